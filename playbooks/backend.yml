@@ -21,7 +21,7 @@
     redis_wait: "{{ 'redis' in ansible_facts.rabbitry.drifting or wiring_certificate | length > 0 }}"
   tasks: &tasks
     - name: Set Redis up
-      ansible.builtin.import_role:
+      ansible.builtin.include_role:
         name: rabbitry.stack.redis
         # Preflight has checked its variables.
         rolespec_validate: false
@@ -38,7 +38,7 @@
     - name: Set Redis up in its turn
       block:
         - name: Redis
-          ansible.builtin.import_role:
+          ansible.builtin.include_role:
             name: rabbitry.stack.redis
             rolespec_validate: false
       rescue:

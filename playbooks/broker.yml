@@ -9,7 +9,7 @@
     rabbitmq_wait: false
   tasks:
     - name: Set the broker up
-      ansible.builtin.import_role:
+      ansible.builtin.include_role:
         name: rabbitry.stack.rabbitmq
         # Preflight has checked its variables.
         rolespec_validate: false
@@ -27,7 +27,7 @@
     - name: Set the broker up in its turn
       block:
         - name: Broker
-          ansible.builtin.import_role:
+          ansible.builtin.include_role:
             name: rabbitry.stack.rabbitmq
             rolespec_validate: false
       rescue:

@@ -5,7 +5,7 @@
   become: true
   tasks:
     - name: Put the tools on PATH
-      ansible.builtin.import_role:
+      ansible.builtin.include_role:
         name: rabbitry.stack.shell_path
         # Preflight has checked its variables.
         rolespec_validate: false

@@ -32,18 +32,6 @@
       changed_when: false
       when: rabbitry_upgrade | default(false)
 
-    - name: Choose the hosts that need work
-      ansible.builtin.group_by:
-        key: "{{ 'rabbitry_contained' if ansible_facts.rabbitry.supervisor == 'compose' else
-          ansible_facts.rabbitry.stale | ternary('rabbitry_stale', 'rabbitry_settled') }}"
-      changed_when: false
-
-    - name: Group hosts on which some roles have nothing to do
-      ansible.builtin.group_by:
-        key: "rabbitry_without_{{ item }}"
-      loop: "{{ ansible_facts.rabbitry.without_work | default([]) }}"
-      changed_when: false
-
     # Ansible evaluates these templates at each use, which takes most of the time of a run. As facts they are evaluated once.
     - name: Resolve the applications once
       ansible.builtin.set_fact:
@@ -71,20 +59,18 @@
       no_log: true
       changed_when: false
 
-    - name: Group hosts whose programs are replaced one after another
+    - name: Group the hosts by the work that they need
       ansible.builtin.group_by:
-        key: rabbitry_in_turn
+        key: "{{ item }}"
+      loop: "{{ validate_groups | select + validate_host.without_work | map('regex_replace', '^', 'rabbitry_without_') }}"
       changed_when: false
-      when: ansible_facts.rabbitry.in_turn | default(false)
-
-    - name: Group brokers of a running cluster
-      ansible.builtin.group_by:
-        key: rabbitry_member
-      changed_when: false
-      when: ansible_facts.rabbitry.member | default(false)
-
-    - name: Group hosts with replicated Redis that will be upgraded
-      ansible.builtin.group_by:
-        key: redis_moving
-      changed_when: false
-      when: wiring_redis_on | length > 1 and 'redis' in ansible_facts.rabbitry.newer | default([]) | map(attribute='role')
+      vars:
+        validate_host: "{{ ansible_facts.rabbitry }}"
+        validate_groups:
+          - "rabbitry_{{ 'contained' if validate_host.supervisor == 'compose' else 'stale' if validate_host.stale else 'settled' }}"
+          # Its programs are replaced after those of another host.
+          - "{{ 'rabbitry_in_turn' if validate_host.in_turn else '' }}"
+          # A broker of a running cluster.
+          - "{{ 'rabbitry_member' if validate_host.member else '' }}"
+          # One of several Redis, which will be upgraded.
+          - "{{ 'redis_moving' if wiring_redis_on | length > 1 and 'redis' in validate_host.newer | map(attribute='role') else '' }}"

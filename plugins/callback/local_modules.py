@@ -41,17 +41,17 @@ Execute = Callable[..., tuple[int, bytes, bytes]]
 COLLECTION = "rabbitry.stack."
 COLLECTIONS = Path(__file__).absolute().parents[5]
 PROFILE = "legacy"
+# Modules of Ansible that a first `up` uses, with their names in Python.
+BUILTIN = {"ansible.builtin.slurp": "ansible.modules.slurp"}
 # What a fork has to import anew, because Ansible on the controller differs from that on a host.
 FOREIGN = ("ansible", "ansible_collections")
 # Modules that most runs use; together they import nearly all of module_utils.
 USUAL = (
-    "data_dir",
     "definitions",
     "packages",
     "place",
     "probe",
     "release",
-    "sandbox",
     "seal",
     "services",
     "venv",
@@ -101,7 +101,9 @@ def install() -> None:
 def _from_disk(pack: Callable[..., _BuiltModule]) -> Callable[..., _BuiltModule]:
     def modify_module(**asked: Any) -> _BuiltModule:
         name = asked["module_name"]
-        if not name.startswith(COLLECTION) or not _runs_here(asked["task_vars"], asked["templar"]):
+        if not (name.startswith(COLLECTION) or name in BUILTIN) or not _runs_here(
+            asked["task_vars"], asked["templar"]
+        ):
             return pack(**asked)
         encoder = get_module_encoder(PROFILE, Direction.CONTROLLER_TO_MODULE)
         program = PROGRAM.format(
@@ -109,7 +111,8 @@ def _from_disk(pack: Callable[..., _BuiltModule]) -> Callable[..., _BuiltModule]
             module=asked["module_path"],
             arguments=json.dumps({"ANSIBLE_MODULE_ARGS": asked["module_args"]}, cls=encoder).encode(),
             profile=PROFILE,
-            name=f"ansible_collections.{COLLECTION}plugins.modules.{name.removeprefix(COLLECTION)}",
+            name=BUILTIN.get(name)
+            or f"ansible_collections.{COLLECTION}plugins.modules.{name.removeprefix(COLLECTION)}",
         )
         return _BuiltModule(
             b_module_data=program.encode(),
