@@ -51,6 +51,11 @@ class Ledger:
         """All entries, oldest first."""
         return list(self._entries.values())
 
+    def reload(self) -> None:
+        """Read what other processes have saved meanwhile; records that are not saved yet stay."""
+        self.order, self._entries = self._load()
+        _apply(self._entries, self._changes)
+
     def find(self, kind: str, name: str) -> Entry | None:
         """The entry of that kind and name, None when there is none."""
         return self._entries.get((kind, name))
@@ -86,9 +91,8 @@ class Ledger:
         if not _apply(on_disk, self._changes):
             return False
         with locked(self.root) as created:
-            self.order, self._entries = self._load()
             self._made(created)
-            _apply(self._entries, self._changes)
+            self.reload()
             self.order = self.order or 1 + max((other.order for other in load_all(self.root)), default=0)
             document = {"schema": SCHEMA, "owner": self.owner, "order": self.order, "entries": self.entries}
             # Before the change is written down: a run that ends halfway must not leave a host that looks

@@ -105,6 +105,11 @@ moving:
   type: list
   elements: str
   returned: success
+paths:
+  description: Files of O(sources) that were written.
+  type: list
+  elements: str
+  returned: success, without O(fetch)
 running:
   description: Whether a transaction is still running.
   type: bool
@@ -126,25 +131,13 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import LedgerError
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
-from ansible_collections.rabbitry.stack.plugins.module_utils.packages.request import Request
+from ansible_collections.rabbitry.stack.plugins.module_utils.packages.request import ARGUMENTS, Request
 
 
 def main() -> None:
     """Run as an Ansible module."""
     os.umask(0o022)  # services must be able to read the new files, whatever umask the caller has
-    file = {"path": {"type": "str", "required": True}, "content": {"type": "str", "required": True}}
-    module = AnsibleModule(
-        argument_spec={
-            "owner": {"type": "str", "required": True},
-            "names": {"type": "list", "elements": "str", "required": True},
-            "sources": {"type": "list", "elements": "dict", "default": [], "options": file},
-            "fetch": {"type": "bool", "default": False},
-            "wait": {"type": "bool", "default": True},
-            "mask": {"type": "list", "elements": "str", "default": []},
-            "timeout": {"type": "int", "default": 900},
-        },
-        supports_check_mode=True,
-    )
+    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     try:
         result = Request.read(module.params).converge(module.check_mode)
     except PackageError as failed:

@@ -10,6 +10,8 @@ description:
   - Writes the description of each service, which is a systemd unit, a supervisord program or a launchd
     property list. Enables the services, starts or restarts those that need it, and waits until each one is
     ready by its own check.
+  - One call takes the whole description of a role. Before the O(services) it installs O(packages), checks
+    O(data), creates what O(place) has and sets the labels of O(selinux).
   - A running service is restarted when its description or a watched file has changed since its start, whoever
     started it.
   - Without O(services), the module starts, stops or restarts the services in the ledgers, in the order of
@@ -61,10 +63,49 @@ options:
     description: Programs that all services use, as texts by their paths; written first, with mode 0755.
     type: dict
     default: {}
+  packages:
+    description: Packages that the O(services) need, as the options C(names), C(sources) and C(mask) of
+      M(rabbitry.stack.packages).
+    type: dict
+  data:
+    description: Where a service keeps its data. The module fails if the service would start empty while its
+      data is in a directory that it used before; the hint has the commands that move the data.
+    type: dict
+    suboptions:
+      service: {description: Name of the service., type: str, required: true}
+      path: {description: Data directory that the service is going to use., type: path, required: true}
+      usual: {description: Default data directory of the platform's package., type: path, required: true}
+      content: {description: Name patterns of the service's data., type: list, elements: str, required: true}
+      others:
+        description: Name patterns of data that the service opens only with the setting O(data.keep).
+        type: list
+        elements: str
+        default: []
+      keep:
+        description: The setting with which the service opens such data; C(%s) stands for its name.
+        type: str
+        default: ""
+      brought:
+        description: Data directories that no package creates, and that are removed with the service.
+        type: list
+        elements: path
+        default: []
   place:
     description: Accounts, directories and files that the O(services) need, as options of
       M(rabbitry.stack.place) without its O(ignore:owner); created before a service starts.
     type: dict
+  selinux:
+    description: Types that the services need where SELinux is enabled, as lists C(ports) of C({port, type})
+      and C(directories) of C({path, type}). The module fails when a port has the type of another service.
+    type: dict
+  sandbox:
+    description: Options of a packaged systemd unit that a container may be unable to provide. Those with
+      which a transient unit does not start on this host are turned off.
+    type: dict
+    suboptions:
+      service: {description: Name of the service., type: str, required: true}
+      options: {description: "Options with their values, most important first.", type: dict, required: true}
+      relaxed: {description: For each option the value that turns it off., type: dict, required: true}
 """
 
 EXAMPLES = r"""
@@ -86,6 +127,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+installed:
+  description: Packages that were missing.
+  returned: always
+  type: list
 paths:
   description: Files that were written or removed.
   returned: always

@@ -19,6 +19,21 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.placement.place imp
 # Repositories have a ledger of their own, since several roles may need the same one.
 LEDGER = "sources"
 OWNER = {"user": "root", "group": "root"}
+TEXT = {"type": "str", "required": True}
+ARGUMENTS: dict[str, dict[str, Any]] = {
+    "owner": TEXT,
+    "names": {"type": "list", "elements": "str", "required": True},
+    "sources": {
+        "type": "list",
+        "elements": "dict",
+        "default": [],
+        "options": {"path": TEXT, "content": TEXT},
+    },
+    "fetch": {"type": "bool", "default": False},
+    "wait": {"type": "bool", "default": True},
+    "mask": {"type": "list", "elements": "str", "default": []},
+    "timeout": {"type": "int", "default": 900},
+}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -57,8 +72,15 @@ class Request:
         if missing:
             old_pins = [f"{name}={before[name]}" for name, _ in map(pins.split, upgraded)]
             diff.append({"before": _lines(old_pins), "after": _lines(missing)})
-        changed = bool(missing or placement.changes.names)
-        return {"changed": changed, "missing": missing, "moving": upgraded, "running": running, "diff": diff}
+        paths = placement.changes.names
+        return {
+            "changed": bool(missing or paths),
+            "missing": missing,
+            "moving": upgraded,
+            "running": running,
+            "paths": paths,
+            "diff": diff,
+        }
 
     def _missing(self, installed: Mapping[str, str]) -> list[str]:
         """The pins without an installed package, also none of another name that provides it."""

@@ -1,4 +1,4 @@
-"""Starts, stops and removes the services of one role, and changes only what differs."""
+"""Brings a host to the packages, files and services of one role, and changes only what differs."""
 
 from __future__ import annotations
 
@@ -12,9 +12,11 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.request import Request
+from ansible_collections.rabbitry.stack.plugins.module_utils.placement import selinux
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permissions import Trees
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.place import Placement
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import (
+    data_dir,
     readiness,
     started_with,
     supervisor,
@@ -76,8 +78,9 @@ def install_supervisor(control: Control) -> None:
 
 @dataclass
 class Outcome:
-    """The changed paths, and the names of started, restarted … services; in check mode what would change."""
+    """Installed packages, changed paths, started, restarted … services; in check mode what would change."""
 
+    installed: list[str] = field(default_factory=list)
     paths: list[str] = field(default_factory=list)
     started: list[str] = field(default_factory=list)
     restarted: list[str] = field(default_factory=list)
@@ -89,7 +92,8 @@ class Outcome:
     @property
     def changed(self) -> bool:
         """Whether anything was changed."""
-        return any((self.paths, self.started, self.restarted, self.stopped, self.removed, self.enabled))
+        services = self.started, self.restarted, self.stopped, self.removed, self.enabled
+        return any((self.installed, self.paths, *services))
 
 
 SHARED = "service"  # the ledger for files that all services share
@@ -117,10 +121,34 @@ class Converge:
         self.outcome = Outcome()
         self.before_start: dict[str, readiness.BeforeStart] = {}
 
-    def place(self, needed: Mapping[str, Any]) -> None:
-        """Create what the services need; `needed` are arguments of the module `place`."""
+    def install(self, packages: Mapping[str, Any]) -> None:
+        """Install packages, or wait for them; `packages` are arguments of the module `packages`."""
+        result = Request.read({**packages, "owner": self.ledger.owner}).converge(self.check)
+        self.outcome.installed += result["missing"]
+        self.outcome.paths += result["paths"]
+        self.files.changes.diff += result["diff"]
+        # The transaction is another process, and has recorded the accounts and directories of its packages.
+        self.ledger.reload()
+
+    def check_data(self, data: Mapping[str, Any]) -> None:
+        """Record a service's data directories; DataElsewhere if it would start without its data."""
+        wanted = data_dir.Data(
+            service=data["service"],
+            own=data["content"],
+            others=data["others"],
+            keep=data["keep"],
+            stop=data_dir.STOP[self.control.kind].format(data["service"]),
+        )
+        data_dir.check(Path(data["path"]), [*data_dir.recorded(self.ledger), Path(data["usual"])], wanted)
+        data_dir.record(self.ledger, [Path(path) for path in data["brought"]])
+
+    def place(self, needed: Mapping[str, Any] | None, labels: Mapping[str, Any] | None = None) -> None:
+        """Create what is `needed`, as the module `place` does, and set the `labels` of SELinux."""
         try:
-            self.files.all(needed)
+            if needed:
+                self.files.all(needed)
+            if labels and selinux.enabled():
+                selinux.Labels(ledger=self.ledger, changes=self.files.changes).converge(**labels)
         finally:
             self._save()  # also what was created before a failure
         self.outcome.paths += self.files.changes.names

@@ -10,9 +10,16 @@ from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisord
 
 # RabbitMQ unpacks its plugins into the data directory; these are not data.
 NOT_DATA = ("*-plugins-expand",)
+# By supervisor, the command that stops a service.
+STOP = {
+    "systemd": "systemctl stop {}",
+    "supervisord": f"supervisorctl -c {supervisord.CONF} stop {{}}",
+    "launchd": "brew services stop {}",
+}
 
 
 class DataElsewhere(HintedError):

@@ -8,18 +8,34 @@ from graphlib import CycleError, TopologicalSorter
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import accounts
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import LedgerError, load_all
+from ansible_collections.rabbitry.stack.plugins.module_utils.packages import request as packages
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement import arguments as placement
-from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor
-from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import Control, SupervisorError
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import sandbox, supervisor
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import Control
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.converge import Converge
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import (
     InvalidService,
     Service,
 )
 
+TEXT, PATH, NUMBER, DICT = ({"type": kind, "required": True} for kind in ("str", "path", "int", "dict"))
+DICTS = {"type": "list", "elements": "dict", "default": []}
+DATA = {
+    "service": TEXT,
+    "path": PATH,
+    "usual": PATH,
+    "content": {"type": "list", "elements": "str", "required": True},
+    "others": {"type": "list", "elements": "str", "default": []},
+    "keep": {"type": "str", "default": ""},
+    "brought": {"type": "list", "elements": "path", "default": []},
+}
+SELINUX = {
+    "ports": {**DICTS, "options": {"port": NUMBER, "type": TEXT}},
+    "directories": {**DICTS, "options": {"path": PATH, "type": TEXT}},
+}
 STATES = ["started", "stopped", "restarted", "present", "absent"]
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "owner": {"type": "str", "default": ""},
@@ -30,7 +46,11 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "prune": {"type": "bool", "default": True},
     "wait": {"type": "bool", "default": True},
     "programs": {"type": "dict", "default": {}},
+    "packages": {"type": "dict", "options": {k: packages.ARGUMENTS[k] for k in ("names", "sources", "mask")}},
+    "data": {"type": "dict", "options": DATA},
     "place": {"type": "dict", "options": {k: v for k, v in placement.ARGUMENTS.items() if k != "owner"}},
+    "selinux": {"type": "dict", "options": SELINUX},
+    "sandbox": {"type": "dict", "options": {"service": TEXT, "options": DICT, "relaxed": DICT}},
 }
 
 
@@ -46,15 +66,11 @@ def execute(arguments: Mapping[str, Any], check: bool) -> dict[str, Any]:
     """Make the changes, or predict them in check mode; returns the module's result. Raises Failure."""
     try:
         return _execute(arguments, check)
-    except InvalidService as invalid:
-        raise Failure(f"{invalid} on {socket.gethostname()}", hint=invalid.hint) from None
-    except (SupervisorError, Refused) as problem:
-        raise Failure(f"{problem} on {socket.gethostname()}", hint=problem.hint) from None
-    except accounts.AccountError as problem:
-        raise Failure(f"{problem} on {socket.gethostname()}") from None
     except PackageError as problem:
         raise Failure(problem.message, hint=problem.hint, log=problem.log) from None
-    except LedgerError as problem:
+    except (InvalidService, HintedError) as problem:
+        raise Failure(f"{problem} on {socket.gethostname()}", hint=problem.hint) from None
+    except (accounts.AccountError, LedgerError) as problem:
         raise Failure(f"{problem} on {socket.gethostname()}") from None
     except OSError as error:
         where = f"`{error.filename}`: " if error.filename else ""
@@ -63,29 +79,42 @@ def execute(arguments: Mapping[str, Any], check: bool) -> dict[str, Any]:
 
 def _execute(arguments: Mapping[str, Any], check: bool) -> dict[str, Any]:
     control = supervisor.control(arguments["supervisor"])
+    if arguments["services"] is None:
+        return _result(control.kind, _change_recorded(arguments, control, check))
+    return _result(control.kind, [_apply_description(arguments, control, check)])
+
+
+def _apply_description(arguments: Mapping[str, Any], control: Control, check: bool) -> Converge:
+    """Bring the host to the description of one role: its packages, then its files, then its services."""
+    if not arguments["owner"]:
+        raise Failure("`owner` is needed with `services`", hint="owner: celery_worker")
+    services = [Service.from_vars(given) for given in arguments["services"]]
+    _refuse_repeated(services)
+    if (unit := arguments["sandbox"]) and control.kind == "systemd":
+        services = [
+            sandbox.relax(one, unit["options"], unit["relaxed"]) if one.name == unit["service"] else one
+            for one in services
+        ]
+    run = Converge(control, arguments["owner"], check)
+    if arguments["packages"]:
+        run.install(arguments["packages"])
+    if arguments["data"]:
+        run.check_data(arguments["data"])
+    run.place(arguments["place"], arguments["selinux"])
     state = arguments["state"]
-    if arguments["services"] is not None:
-        if not arguments["owner"]:
-            raise Failure("`owner` is needed with `services`", hint="owner: celery_worker")
-        services = [Service.from_vars(given) for given in arguments["services"]]
-        _refuse_repeated(services)
-        run = Converge(control, arguments["owner"], check)
-        if arguments["place"]:
-            run.place(arguments["place"])
-        if state in ("started", "restarted"):
-            if not check:
-                _refuse_unknown_accounts(services)
-            run.start(services, arguments["programs"], state == "restarted", arguments["prune"])
-            if arguments["wait"] and not check:
-                run.wait(services)
-        elif state == "present":
-            run.describe(services, arguments["programs"], arguments["prune"])
-        elif state == "stopped":
-            run.stop(services)
-        else:
-            run.remove([service.name for service in services])
-        return _result(control.kind, [run])
-    return _result(control.kind, _change_recorded(arguments, control, check))
+    if state in ("started", "restarted"):
+        if not check:
+            _refuse_unknown_accounts(services)
+        run.start(services, arguments["programs"], state == "restarted", arguments["prune"])
+        if arguments["wait"] and not check:
+            run.wait(services)
+    elif state == "present":
+        run.describe(services, arguments["programs"], arguments["prune"])
+    elif state == "stopped":
+        run.stop(services)
+    else:
+        run.remove([service.name for service in services])
+    return run
 
 
 def _change_recorded(arguments: Mapping[str, Any], control: Control, check: bool) -> list[Converge]:
@@ -159,7 +188,7 @@ def _refuse_repeated(services: Sequence[Service]) -> None:
 
 def _result(kind: str, runs: Sequence[Converge]) -> dict[str, Any]:
     outcomes = [run.outcome for run in runs]
-    lists = ("paths", "started", "restarted", "stopped", "removed", "enabled")
+    lists = ("installed", "paths", "started", "restarted", "stopped", "removed", "enabled")
     result: dict[str, Any] = {key: [one for o in outcomes for one in getattr(o, key)] for key in lists}
     result |= {
         "changed": any(o.changed for o in outcomes),

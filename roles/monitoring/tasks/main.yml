@@ -1,10 +1,3 @@
-- name: Install Prometheus
-  rabbitry.stack.packages:
-    owner: monitoring
-    names: [prometheus]
-    # It would start with the package's own configuration.
-    mask: [prometheus.service]
-
 - name: Prometheus is running
   ansible.builtin.import_role:
     name: rabbitry.stack.service
@@ -12,5 +5,7 @@
     rolespec_validate: false
   vars:
     service_owner: monitoring
+    # Without the mask it would start with the package's own configuration.
+    service_packages: {names: [prometheus], mask: [prometheus.service]}
     service_definitions: ["{{ __monitoring_service }}"]
     service_place: {files: "{{ __monitoring_files }}"}

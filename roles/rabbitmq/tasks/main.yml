@@ -3,22 +3,28 @@
   ansible.builtin.import_tasks: platform.yml
   tags: [platform]
 
-- name: Install
-  ansible.builtin.import_tasks: install.yml
-  tags: [install]
+- name: Set RabbitMQ up
+  tags: [install, configure, run]
+  block:
+    - name: Refuse data of another cluster
+      rabbitry.stack.cookie:
+        value: "{{ rabbitmq_cookie }}"
+      when: rabbitmq_cookie | length > 0 and not rabbitmq_replace_cookie
 
-- name: Configure
-  ansible.builtin.import_tasks: configure.yml
-  tags: [configure]
+    - name: Stop RabbitMQ if it gets another release
+      ansible.builtin.include_tasks: stop_for_upgrade.yml
+      when: (__rabbitmq_vendor.names + rabbitmq_newer_packages) | length > 0
 
-- name: Label
-  ansible.builtin.import_tasks: selinux.yml
-  when: ansible_facts.os_family == 'RedHat'
-  tags: [configure]
+    - name: Leave the cluster if RabbitMQ will be restarted
+      ansible.builtin.include_tasks: leave_for_restart.yml
+      when: __rabbitmq_in_turn
 
-- name: Run
-  ansible.builtin.import_tasks: run.yml
-  tags: [run]
+    - name: Install, configure and run RabbitMQ
+      ansible.builtin.import_tasks: service.yml
+
+    - name: Come back into the cluster
+      ansible.builtin.import_tasks: join_cluster.yml
+      when: __rabbitmq_was_away
 
 - name: Declare accounts and queues
   ansible.builtin.import_tasks: declare_objects.yml

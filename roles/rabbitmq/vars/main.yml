@@ -3,7 +3,7 @@ __rabbitmq_platforms: [Container, Darwin, Debian, RedHat]
 __rabbitmq_platform_files:
   - "{{ ansible_facts.os_family }}-{{ ansible_facts.distribution_major_version | default('') }}.yml"
   - "{{ ansible_facts.os_family }}.yml"
-__rabbitmq_key_file: "{{ rabbitmq_vendor_key or role_path ~ '/files/rabbitmq-release-signing-key.asc' }}"
+__rabbitmq_key_file: "{{ rabbitmq_vendor_key or 'rabbitmq-release-signing-key.asc' }}"
 __rabbitmq_vendor: >-
   {{ rabbitmq_package_source | rabbitry.stack.rabbitmq_vendor(ansible_facts, url=rabbitmq_vendor_url,
     version=rabbitmq_vendor_version, erlang_version=rabbitmq_vendor_erlang_version,
@@ -98,6 +98,10 @@ __rabbitmq_home_trees:
       - {name: ., directory_mode: "0755"}
       # Erlang wants it to be its owner's alone, and makes it read-only.
       - {name: .erlang.cookie, file_mode: "0600", file_least: "0400"}
+# The package's policy has labelled its own ports and directories.
+__rabbitmq_selinux:
+  ports: "{{ __rabbitmq_ports | rejectattr('port', 'in', __rabbitmq_labelled_ports) }}"
+  directories: "{{ __rabbitmq_directory_types | rejectattr('path', 'in', [__rabbitmq_data_dir, __rabbitmq_log_dir]) }}"
 __rabbitmq_definitions:
   vhosts: "{{ rabbitmq_vhosts }}"
   users: "{{ rabbitmq_users }}"

@@ -7,10 +7,6 @@
 - name: Describe Redis
   ansible.builtin.set_fact:
     redis_contained:
-      files:
-        - path: "{{ __redis_config }}"
-          content: "{{ __redis_text }}"
-        - path: "{{ __redis_access }}"
-          content: "{{ lookup('ansible.builtin.template', 'etc/redis/access.conf.j2') }}"
+      files: "{{ [__redis_config_file, __redis_access_file] }}"
       watch: "{{ __redis_watched }}"
   no_log: true

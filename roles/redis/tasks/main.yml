@@ -3,22 +3,20 @@
   ansible.builtin.import_tasks: platform.yml
   tags: [platform]
 
-- name: Install
-  ansible.builtin.import_tasks: install.yml
-  tags: [install]
+- name: Set Redis up
+  tags: [install, configure, run]
+  block:
+    - name: Stop Redis if it gets another release
+      ansible.builtin.include_tasks: stop_for_upgrade.yml
+      when: redis_newer_packages | length > 0
 
-- name: Configure
-  ansible.builtin.import_tasks: configure.yml
-  tags: [configure]
+    - name: Install, configure and run a single Redis
+      ansible.builtin.import_tasks: service.yml
+      when: not __redis_replicated
 
-- name: Label
-  ansible.builtin.import_tasks: selinux.yml
-  when: ansible_facts.os_family == 'RedHat'
-  tags: [configure]
-
-- name: Run
-  ansible.builtin.import_tasks: run.yml
-  tags: [run]
+    - name: Install, configure and run one of several Redis
+      ansible.builtin.include_tasks: replicated.yml
+      when: __redis_replicated
 
 - name: Accept the new and the former password
   ansible.builtin.import_tasks: accept_former_password.yml

@@ -67,6 +67,14 @@ __redis_config_files: "{{ [__redis_config_file] + ([__redis_sentinel_config_file
 __redis_config_file: "{{ {'path': __redis_config, 'content': __redis_text} | combine(__redis_secret_file) }}"
 __redis_sentinel_config_file: "{{ {'path': __redis_sentinel_config,
   'content': lookup('ansible.builtin.template', 'etc/redis/sentinel.conf.j2')} | combine(__redis_secret_file) }}"
+# The package's policy has labelled its own port and directory.
+__redis_selinux:
+  ports: "{{ __redis_ports | rejectattr('port', 'in', __redis_labelled_ports) }}"
+  directories: "{{ __redis_directory_types | rejectattr('path', 'equalto', __redis_data_dir) }}"
+__redis_unit_sandbox:
+  service: redis-server
+  options: "{{ __redis_sandbox }}"
+  relaxed: "{{ __redis_sandbox_relaxed }}"
 __redis_links: []
 __redis_trees:
   - path: "{{ __redis_data }}"
@@ -127,4 +135,4 @@ __redis_service:
     timeout: "{{ redis_start_timeout }}"
   watch: "{{ __redis_watched }}"
   unit_options:
-    Service: "{{ __redis_relaxation.lines + __redis_writing + __redis_unit_command }}"
+    Service: "{{ __redis_writing + __redis_unit_command }}"

@@ -1,6 +1,10 @@
 service_owner: service
 service_definitions: []
+service_packages: {}
+service_data: {}
 service_place: {}
+service_selinux: {}
+service_sandbox: {}
 service_state: started
 service_supervisor: ""
 service_prune: true

@@ -113,8 +113,24 @@ argument_specs:
           unit_options:
             description: Further lines of the systemd unit by section, like `{Service [Nice=5]}`; others ignore them.
             type: dict
+      service_packages:
+        description: Packages that the services need, as `names`, `sources` and `mask` of the module `packages`.
+        type: dict
+        default: {}
+      service_data:
+        description: Where a service keeps the data that it must not start without, as `data` of the module `services`.
+        type: dict
+        default: {}
       service_place:
-        description: Accounts, directories and files that the services need, as for the module `place` without `owner`; created first.
+        description: Accounts, directories and files that the services need, as for the module `place` without `owner`.
+        type: dict
+        default: {}
+      service_selinux:
+        description: SELinux types of their ports and directories, as `selinux` of the module `services`.
+        type: dict
+        default: {}
+      service_sandbox:
+        description: Options of a packaged unit that are turned off where they cannot work, as `sandbox` of the module `services`.
         type: dict
         default: {}
       service_state:

@@ -1,5 +1,5 @@
-# The module writes, enables and restarts changed services, and waits until all of them are ready.
-- name: Services are {{ service_state }}
+# The module installs packages, writes files, restarts changed services, and waits until all of them are ready.
+- name: Set up packages, files and services of {{ service_owner }}
   rabbitry.stack.services:
     owner: "{{ service_owner }}"
     services: "{{ service_definitions }}"
@@ -8,5 +8,9 @@
     prune: "{{ service_prune }}"
     wait: "{{ service_wait }}"
     programs: "{{ __service_programs }}"
-    place: "{{ service_place }}"
+    packages: "{{ service_packages or omit }}"
+    data: "{{ service_data or omit }}"
+    place: "{{ service_place or omit }}"
+    selinux: "{{ service_selinux or omit }}"
+    sandbox: "{{ service_sandbox or omit }}"
   register: __service_result

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.rabbitry.stack.plugins.modules.sandbox import relaxation
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.sandbox import relaxation
 
 OPTIONS = {"PrivateUsers": "yes", "ProtectProc": "invisible", "LockPersonality": "yes"}
 RELAXED = {"PrivateUsers": "no", "ProtectProc": "default", "LockPersonality": "no"}

@@ -6,20 +6,13 @@
     names: "{{ __redis_packages + redis_newer_packages }}"
     fetch: true
   register: __redis_fetched
-  when: redis_newer_packages | length > 0
 
 - name: Another Redis becomes master before the upgrade
   rabbitry.stack.redis_member: "{{ __redis_member | combine({'state': 'replaced'}) }}"
-  when: __redis_replicated and __redis_fetched.moving | default([]) | length > 0
+  when: __redis_replicated and __redis_fetched.moving | length > 0
 
 - name: Stop Redis for another release
   rabbitry.stack.services:
     owner: redis
     state: stopped
-  when: __redis_fetched.moving | default([]) | length > 0
-
-- name: Install Redis
-  rabbitry.stack.packages:
-    owner: redis
-    names: "{{ __redis_packages + redis_newer_packages }}"
-    mask: "{{ __redis_held_units }}"
+  when: __redis_fetched.moving | length > 0

@@ -1,0 +1,19 @@
+# A node of a running cluster moves its queue leaders away before a restart. Check mode tells whether a restart is needed.
+---
+- name: Install and configure RabbitMQ, without a restart
+  ansible.builtin.import_tasks: service.yml
+  vars:
+    __rabbitmq_files_only: true
+
+- name: Find out whether RabbitMQ will be restarted
+  rabbitry.stack.services:
+    owner: rabbitmq
+    services: "{{ __rabbitmq_services }}"
+  check_mode: true
+  changed_when: false
+  register: __rabbitmq_due
+
+- name: Leave the cluster for a restart
+  rabbitry.stack.member: "{{ __rabbitmq_member | combine({'state': 'leaving'}) }}"
+  register: __rabbitmq_left
+  when: "'rabbitmq-server' in __rabbitmq_due.restarted"

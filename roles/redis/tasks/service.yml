@@ -1,0 +1,29 @@
+# All that a host needs for Redis, applied in one call.
+---
+- name: Redis is installed, configured and running
+  ansible.builtin.import_role:
+    name: rabbitry.stack.service
+    # The module `services` checks these variables itself, with better messages.
+    rolespec_validate: false
+  vars:
+    service_owner: redis
+    service_packages:
+      names: "{{ __redis_packages + redis_newer_packages }}"
+      mask: "{{ __redis_held_units }}"
+    service_data:
+      service: redis-server
+      path: "{{ __redis_data }}"
+      usual: "{{ __redis_data_dir }}"
+      content: ["*.rdb", "*.aof", appendonlydir]
+      brought: "{{ [__redis_data] | difference([__redis_data_dir]) }}"
+    service_place:
+      directories: "{{ __redis_directories + (__redis_sentinel_directories if __redis_replicated else []) }}"
+      links: "{{ __redis_links }}"
+      files: "{{ __redis_config_files }}"
+      secret_files: "{{ __redis_secret_files }}"
+      trees: "{{ __redis_trees }}"
+    service_selinux: "{{ __redis_selinux if ansible_facts.os_family == 'RedHat' else {} }}"
+    service_sandbox: "{{ __redis_unit_sandbox }}"
+    service_definitions: "{{ [] if __redis_files_only is defined else __redis_services }}"
+    service_prune: "{{ __redis_files_only is not defined }}"
+    service_wait: "{{ redis_wait }}"
