@@ -27,8 +27,9 @@ def test_the_first_backup_comes_at_once(machine: Remote) -> None:
 def test_a_failed_backup_is_a_failed_service(
     machine: Remote, service: Callable[[str], HostService], converge: Callable[..., int]
 ) -> None:
+    converge(backup_redis_password="wrong")
+    # Not earlier, or the process with the right password may make the missing backup.
     machine.run(f"rm -r {FOLDER}/*")
-    converge(backup_redis_password="wrong", service_wait=False)
     wait_until(lambda: not service("stack-backup").is_running(), 60, "it has ended")
     assert not manifest(machine)
     converge()
