@@ -11,7 +11,7 @@ from __future__ import annotations
 import ast
 import io
 import marshal
-import sys
+import platform
 from contextlib import suppress
 from datetime import datetime
 from importlib.util import MAGIC_NUMBER, source_hash
@@ -58,7 +58,7 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_ok(self, result: Any) -> None:
         """Learn a host's version of Python from the facts of preflight."""
         python = result.result.get("ansible_facts", {}).get("rabbitry", {}).get("python")
-        if python and tuple(python["version"][:2]) != sys.version_info[:2]:
+        if python and tuple(python["version"].split(".")[:2]) != platform.python_version_tuple()[:2]:
             self.sends_bytecode = False
 
     def add_cached_imports(

@@ -6,6 +6,7 @@ import subprocess
 import sys
 from datetime import datetime
 from pathlib import Path
+from platform import python_version
 from types import SimpleNamespace
 from unittest.mock import Mock
 from zipfile import ZipFile
@@ -56,7 +57,7 @@ def test_another_python_uses_the_source(callback, monkeypatch):
     assert imported() == "helper.py"
 
 
-@pytest.mark.parametrize(("version", "file"), [([3, 9, 2], "helper.py"), (sys.version_info, "helper.pyc")])
+@pytest.mark.parametrize(("version", "file"), [("3.9.2", "helper.py"), (python_version(), "helper.pyc")])
 def test_bytecode_is_only_sent_while_all_hosts_can_use_it(callback, version, file):
     for result in ({}, {"ansible_facts": {"rabbitry": {"python": {"version": version}}}}):
         callback.v2_runner_on_ok(SimpleNamespace(result=result))
