@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import atexit
 import difflib
+import gc
 import inspect
 import os
 import re
@@ -211,6 +213,10 @@ class Verbs(Program):
 
 def start(tasks: ModuleType) -> None:
     """Run the verb that the command line names."""
+    # Most objects come from imports and stay. Searching them for garbage, also at the end, takes a sixth of
+    # the time of a short verb.
+    gc.set_threshold(50_000)
+    atexit.register(gc.freeze)
     report.spare_terminal()
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, _interrupt)

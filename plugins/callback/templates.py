@@ -8,6 +8,7 @@ it. And the lookup `template` copies all variables with all that is in them for 
 from __future__ import annotations
 
 import copy
+import gc
 import io
 import marshal
 import os
@@ -61,6 +62,9 @@ class CallbackModule(CallbackBase):
             test_loader.get(name)
         lookup = lookup_loader.get("ansible.builtin.template")
         sys.modules[type(lookup).__module__].deepcopy = copy.copy  # type: ignore[attr-defined]
+        # A fork that searches the playbook's objects for garbage has to copy all of them.
+        gc.freeze()
+        gc.set_threshold(50_000)
 
     def v2_playbook_on_task_start(self, task: object, is_conditional: bool) -> None:
         """Take over what the forks of earlier tasks have compiled."""

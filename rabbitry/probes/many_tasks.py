@@ -40,7 +40,7 @@ def _drain_batch(smoke_tasks: SmokeTasks, size: int, before: int) -> None:
     def all_back() -> bool:
         for names in waiting.values():
             if back := {name for name, _ in backend.get_many(names, interval=0, max_iterations=1)}:
-                clients.redis().delete(*map(backend.get_key_for_task, back))
+                backend.client.delete(*map(backend.get_key_for_task, back))
                 names -= back
                 deadline.restart()
         return not any(waiting.values())

@@ -49,7 +49,7 @@ def smoke(
     listener = _Listener(tell, leave_out, environment.option)
     without = [f"-pno:{name}" for name in ("cacheprovider", "terminal", "logging", "faulthandler")]
     arguments = [
-        *("-c", str(TESTS / "pytest.ini"), "-s", *without),
+        *("-c", str(TESTS / "pytest.ini"), "-s", "--disable-plugin-autoload", *without),
         *("--state", str(environment.state), f"--overall={overall}"),
         *(f"--way={name}={host}:{port}" for name, (host, port) in (addresses or {}).items()),
         *(f"--python={name}={shlex.join(words)}" for name, words in (pythons or {}).items()),
@@ -114,6 +114,10 @@ class _Listener:
         out, err = self.streams
         with contextlib.redirect_stdout(out), contextlib.redirect_stderr(err):
             self.tell(promise)
+
+    def pytest_collection_finish(self) -> None:
+        """pytest collects garbage several times at its end: spare it the objects of all imports."""
+        gc.freeze()
 
     def pytest_collectreport(self, report: pytest.CollectReport) -> None:
         if report.failed:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import shlex
 import time
@@ -170,6 +171,7 @@ def _remember(config: pytest.Config, broken: Broken) -> None:
                 faults.setdefault(name, broken)
 
 
+@functools.cache
 def _stack(config: pytest.Config) -> Stack:
     return Stack.load(Path(config.getoption("state")) / "stack.json")
 
