@@ -7,11 +7,18 @@ import os
 import pwd
 import time
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
-from ansible_collections.rabbitry.stack.plugins.module_utils.services import converge, supervisor
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import (
+    converge,
+    data_dir,
+    request,
+    supervisor,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.converge import Converge, Outcome
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
@@ -190,3 +197,80 @@ def test_stopping_goes_backwards_and_lasts(machine: Machine) -> None:
     again.stop(again.recorded())
     assert not again.outcome.changed
     assert machine.up(*services).started == ["a", "b"]
+
+
+@pytest.fixture
+def apply_role(machine, monkeypatch):
+    """Applies a role's whole description as the module does. Its package brings a file and a directory."""
+    usual = machine.folder / "data"
+
+    def install(check):
+        missing = [] if usual.exists() else ["server"]
+        if missing and not check:
+            usual.mkdir()
+            machine.config.write_text("of the package")
+            ledger = Ledger("test", machine.folder / "ledger")
+            ledger.record("file", str(machine.config), created=True)
+            ledger.save()
+        return {"missing": missing, "paths": [], "diff": []}
+
+    monkeypatch.setattr(converge.Request, "read", lambda _: SimpleNamespace(converge=install))
+    monkeypatch.setattr(request, "Converge", lambda control, owner, check: machine.converge(check))
+    monkeypatch.setitem(data_dir.STOP, "fake", "stop {}")
+
+    def apply(check=False, data=usual, content="ours", **more):
+        description = {
+            "owner": "test",
+            "packages": {"names": ["server"]},
+            "data": {"service": "a", "path": str(data), "usual": str(usual), "content": ["*.db"]},
+            "place": {"files": [{"path": str(machine.config), "content": content, **ME}]},
+            "services": [{"name": "a", "command": ["/bin/x"], **ME}],
+        }
+        checked = ArgumentSpecValidator(request.ARGUMENTS).validate(description | more)
+        assert not checked.error_messages
+        return request.execute(checked.validated_parameters, check)
+
+    return apply
+
+
+def test_one_call_installs_then_configures_then_starts(machine, apply_role):
+    predicted = apply_role(check=True)
+    assert list(machine.folder.iterdir()) == [machine.config]
+    done = apply_role()
+    assert done["installed"] == predicted["installed"] == ["server"]
+    assert done["started"] == predicted["started"] == ["a"]
+    assert machine.config.read_text() == "ours"
+    assert "original" not in Ledger("test", machine.folder / "ledger").find("file", str(machine.config))
+    assert not apply_role()["changed"]
+
+
+def test_a_missing_package_alone_is_a_change(apply_role):
+    assert apply_role(services=[], place=None)["changed"]
+
+
+def test_an_invalid_service_is_refused_before_its_package_is_installed(machine, apply_role):
+    with pytest.raises(request.Failure):
+        apply_role(services=[{"name": "a", "comand": ["/bin/x"]}])
+    assert not (machine.folder / "data").exists()
+
+
+def test_data_in_another_directory_is_refused_before_a_file_changes(machine, apply_role):
+    apply_role()
+    (machine.folder / "data/results.db").write_text("results")
+    with pytest.raises(request.Failure, match="would start empty") as refusal:
+        apply_role(data=machine.folder / "new", content="another directory")
+    assert refusal.value.facts["hint"].startswith("stop a && ")
+    assert machine.config.read_text() == "ours"
+
+
+@pytest.mark.parametrize("enabled", [True, False])
+def test_ports_are_labelled_before_the_start_where_selinux_is_enabled(
+    machine, apply_role, monkeypatch, enabled
+):
+    def label(self, ports, directories):
+        machine.hand.calls.append(f"label {ports[0]['port']}")
+
+    monkeypatch.setattr(converge.selinux, "enabled", lambda: enabled)
+    monkeypatch.setattr(converge.selinux.Labels, "converge", label)
+    apply_role(place=None, selinux={"ports": [{"port": 6380, "type": "redis_port_t"}]})
+    assert machine.hand.calls == [*["label 6380"] * enabled, "enable a", "reload", "start a"]

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import sandbox
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.sandbox import relaxation
 
 OPTIONS = {"PrivateUsers": "yes", "ProtectProc": "invisible", "LockPersonality": "yes"}
@@ -35,3 +37,11 @@ def test_of_two_that_fail_only_together_the_first_stays() -> None:
 
 def test_a_host_that_cannot_even_then_has_no_answer() -> None:
     assert relaxation(OPTIONS, RELAXED, lambda _: False) is None
+
+
+def test_the_unit_gets_the_relaxed_options_before_its_own(monkeypatch):
+    monkeypatch.setattr(sandbox, "_starts", lambda options: options["PrivateUsers"] == "no")
+    own = {"Unit": ["After=x"], "Service": ["Nice=5"]}
+    service = Service.from_vars({"name": "a", "command": ["/bin/x"], "user": "app", "unit_options": own})
+    relaxed = sandbox.relax(service, {"PrivateUsers": "yes"}, {"PrivateUsers": "no"})
+    assert relaxed.unit_options == {"Unit": ("After=x",), "Service": ("PrivateUsers=no", "Nice=5")}
