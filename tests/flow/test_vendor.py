@@ -32,7 +32,7 @@ VENDOR = {
 
 
 # The part of `up` that has to do with it: all faults first, the background transaction, the role.
-PLAYS = ("validate", "gate", "packages", "broker")
+PLAYS = ("validate", "steps/broker_may_move", "steps/fetch_packages", "broker")
 
 
 @pytest.fixture(scope="module")
