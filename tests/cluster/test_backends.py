@@ -25,16 +25,16 @@ def site() -> Iterator[ssh.Site]:
         yield site
 
 
-def decide(site: ssh.Site, *backends: str) -> None:
-    """Write which hosts have a Redis. All stay in the inventory, so that those that leave are cleared."""
-    groups: dict[str, tuple[str, ...]] = dict.fromkeys(
-        ("brokers", "workers", "scheduler", "dashboard"), NAMES[:1]
-    )
-    groups["backends"] = backends
+def decide(site: ssh.Site, *backends: str, workers: tuple[str, ...] = NAMES[:1]) -> None:
+    """Write which hosts have a Redis."""
+    first = dict.fromkeys(("brokers", "scheduler", "dashboard"), NAMES[:1])
+    write_inventory(site, ENV, backends=backends, workers=workers, **first)
+
+
+def write_inventory(site: ssh.Site, env: str, **groups: tuple[str, ...]) -> None:
     children = {group: {"hosts": dict.fromkeys(hosts)} for group, hosts in groups.items()}
-    hosts = dict.fromkeys(NAMES)
-    tree = {"vars": {"ansible_user": "ops"}, "children": {ENV: {"hosts": hosts, "children": children}}}
-    site.write(f"inventory/{ENV}.yml", json.dumps({"all": tree}, indent=1))
+    tree = {"vars": {"ansible_user": "ops"}, "children": {env: {"children": children}}}
+    site.write(f"inventory/{env}.yml", json.dumps({"all": tree}, indent=1))
 
 
 def redis(site: ssh.Site, host: str, *words: str, port: int = 6379) -> list[str]:
@@ -99,7 +99,11 @@ class TestBackends:
         )
         redis(site, "r1", "SENTINEL", "FAILOVER", "stack", port=26379)
         wait_until(lambda: "role:master" in redis(site, "r5", "INFO", "replication"), 30)
-        decide(site, *NAMES[:3])
+        # Both ways of docs/hosts.md: one host leaves the stack, and the master's stays in another group.
+        write_inventory(site, "gone", workers=("r4",))
+        site.inv("destroy", "--env", "gone", "--yes", seconds=UP)
+        assert not site.targets["r4"].exists("/etc/redis")
+        decide(site, *NAMES[:3], workers=("r1", "r5"))
         site.inv("up", "--env", ENV, seconds=UP)
         wait_until(lambda: holds(site, *NAMES[:3]), 30)
         # The package stays, and nothing of it runs, or will.
