@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.cluster.stream import Stream
-from tests.cluster.troubles import TROUBLES, named
+from tests.cluster.troubles import TROUBLES, doctor_names
 from tests.support import ssh
 from tests.support.wait import wait_until
 
@@ -165,11 +165,11 @@ class TestThreeBrokers:
     @pytest.mark.parametrize("slug", TROUBLES)
     def test_a_trouble_of_one_node_is_named_and_mended(self, site: ssh.Site, slug: str) -> None:
         bring_about, mend = TROUBLES[slug]
-        wait_until(lambda: named(site) == set(), QUICK, "all is well to begin with")
+        wait_until(lambda: doctor_names(site), QUICK, "all is well to begin with")
         bring_about(site)
-        wait_until(lambda: named(site) == {slug}, QUICK, f"doctor names {slug} alone")
+        wait_until(lambda: doctor_names(site, slug), QUICK, f"doctor names {slug} alone")
         mend(site)
-        wait_until(lambda: named(site) == set(), QUICK, "doctor is silent again")
+        wait_until(lambda: doctor_names(site), QUICK, "doctor is silent again")
         assert all(one == NODES for one in members(site))
 
     def test_data_of_another_cluster_is_refused(self, site: ssh.Site) -> None:

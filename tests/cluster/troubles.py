@@ -17,11 +17,12 @@ MENDING = 600
 Step = Callable[[ssh.Site], object]
 
 
-def named(site: ssh.Site) -> set[str]:
-    """The slugs of what doctor finds of RabbitMQ; a busy machine may have other troubles."""
+def doctor_names(site: ssh.Site, *slugs: str) -> bool:
+    """Assert that doctor finds just these troubles of RabbitMQ; a busy machine may have others."""
     said = site.inv("doctor", *ENV, seconds=300, check=False).text
     assert re.search(r"checks on \d+ hosts|no trouble found", said), said
-    return set(re.findall(r"^x (rabbitmq/\S+)", said, re.M))
+    assert set(re.findall(r"^x (rabbitmq/\S+)", said, re.M)) == set(slugs), said
+    return True
 
 
 def _filter(site: ssh.Site, action: str) -> None:
