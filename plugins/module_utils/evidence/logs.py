@@ -19,6 +19,9 @@ ROUTINE = re.compile(
     r"|(?:accepting|closing) AMQP connection|authenticated and granted access|has a client-provided name"
     r"|\] 200 (?:GET|POST) "
 )
+# The lines by which a RabbitMQ node without a majority pauses, and by which it serves again.
+PAUSES = re.compile(r"Cluster minority\S* status detected")
+SERVES = "Server startup complete"
 # Files in which RabbitMQ's start script writes why it failed, on Debian and with Homebrew.
 BOOT_LOGS = {
     "rabbitmq-server": (
@@ -45,7 +48,7 @@ TIMES = (
 
 
 def collect(question: Question) -> dict[str, list[str]]:
-    """Return {service: the last lines of its log}, at most 120, oldest first, without routine ones.
+    """Return {service: the last lines of its log}, about 120, oldest first, without routine ones.
 
     For a running service only lines since its start and of the last hour: older ones may be about faults that
     were repaired since.
@@ -59,14 +62,24 @@ def collect(question: Question) -> dict[str, list[str]]:
         if state["running"]:
             crashing = state["restarts"] >= CRASHES and time.time() - state["since"] < MOMENT
             start = state["since"] - (MOMENT if crashing else SLACK)
-            lines = since(lines, max(start, time.time() - RECENT))
+            lines = since(lines, start)
+            lines = _with_pause(since(lines, time.time() - RECENT), lines)
         lines_by_service[name] = without_routine(lines)
     return lines_by_service
 
 
 def without_routine(lines: list[str]) -> list[str]:
     """Return the last lines without routine ones, which would push errors out."""
-    return [line for line in lines if not ROUTINE.search(line)][-LINES:]
+    return _with_pause([line for line in lines if not ROUTINE.search(line)][-LINES:], lines)
+
+
+def _with_pause(kept: list[str], lines: list[str]) -> list[str]:
+    """Return the `kept` ones of all `lines`, and the line by which a RabbitMQ node paused if it still does.
+
+    Only that line tells why the node does not serve. Two lines for each connection follow it.
+    """
+    last = next((line for line in reversed(lines) if SERVES in line or PAUSES.search(line)), "")
+    return [last, *kept] if PAUSES.search(last) and last not in kept else kept
 
 
 def since(lines: list[str], moment: float) -> list[str]:

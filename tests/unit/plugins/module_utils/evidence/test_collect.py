@@ -164,3 +164,19 @@ def test_a_service_that_runs_tells_of_the_last_hour(
         monkeypatch.setattr(supervisor, "logs", lambda *_: list(lines))
         monkeypatch.setattr(time, "time", lambda: now)
         assert logs.collect(question)["stack-beat"] == expected
+
+
+@pytest.mark.parametrize(("clock", "connections"), [("18:59", 200), ("03:00", 1)])
+@pytest.mark.parametrize("serves_again", [False, True])
+def test_a_paused_broker_tells_why_after_many_lines_and_after_hours(
+    question, monkeypatch, clock, connections, serves_again
+):
+    now, stamp = 1795460400.0, f"2026-11-23 {clock}:00.780280+00:00"
+    pause = f"{stamp} [warning] <0.1347.0> Cluster minority/secondary status detected - awaiting recovery"
+    lines = [pause, *[f"{stamp} [error] <0.2390.0> Error on AMQP connection"] * connections]
+    lines += [f"{stamp} [info] <0.9.0> Server startup complete; 3 plugins started."] * serves_again
+    state = {"running": True, "since": now - 86400, "restarts": 0}
+    monkeypatch.setattr(supervisor, "states", lambda names, _: dict.fromkeys(names, state))
+    monkeypatch.setattr(supervisor, "logs", lambda *_: list(lines))
+    monkeypatch.setattr(time, "time", lambda: now)
+    assert logs.collect(question)["rabbitmq-server"].count(pause) == (not serves_again)
