@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from typing import Any
 from urllib.parse import quote
 
@@ -46,9 +47,11 @@ class Members:
         First waits until all queues keep their quorum without it; BrokerError if they do not. Returns what
         was done: nothing for a node with a name that is not in `nodes`, since it is not in the cluster.
         """
-        # The API may still be at another port, which is why the node has to restart.
-        if self.broker.tool("rabbitmqctl", "--quiet", "eval", "node().").strip("'\n ") not in self.nodes:
-            return []
+        # Only the API knows that name: the tools read the new configuration already. But the API may still be
+        # at another port, which is why the node has to restart.
+        with suppress(BrokerError):
+            if self.broker.get("/api/overview")["node"] not in self.nodes:
+                return []
         if len(self.nodes) >= MAJORITY:
             wait = ("--timeout", str(seconds))
             self._as("rabbitmq-upgrade", "await_online_quorum_plus_one", *wait)

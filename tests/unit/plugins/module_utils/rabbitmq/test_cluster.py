@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import cluster, erlang_cookie
@@ -17,6 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.cluster im
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import (
     Management,
     ManagementError,
+    Unreachable,
 )
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.broker import judge_cookie
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import cluster_nodes
@@ -126,6 +128,8 @@ class Api(Management):
         if path == NODES:
             every = dict.fromkeys([*TRIO, *self.absent])
             return [{"name": name, "running": name not in self.absent} for name in every]
+        if path == "/api/overview":
+            return {"node": self.own}
         if path == QUEUES:
             return self.queues
         self.sent.append((method, path, body["node"]))
@@ -142,8 +146,9 @@ def members(api: Api, said: list[list[str]] | None = None, status: int = 0) -> M
     """The cluster as its first node sees it; `said` takes the commands, which end with `status`."""
 
     def run(words: list[str]) -> tuple[int, str, str]:
-        if words[-1] == "node().":
-            return 0, f"'{api.own}'\n", ""
+        if api.own not in TRIO:
+            # The tools ask for the node that the configuration names.
+            return 69, "", "epmd reports: node 'rabbit' not running at all"
         if words[-1] == cluster.ONLINE:
             told = [{"online": [], **one} for one in api.queues if "members" in one]
             return 0, json.dumps({"result": "ok", "value": told}), ""
@@ -221,6 +226,12 @@ def test_one_that_runs_under_another_name_has_nothing_to_hand_over() -> None:
     api, said = Api(), list[list[str]]()
     api.own = "rabbit-new@localhost"
     assert members(api, said).drain(9) == [] == said
+
+
+def test_a_node_whose_api_is_still_at_another_port_is_drained() -> None:
+    api = Api()
+    api.request = Mock(side_effect=Unreachable("connection refused"))
+    assert members(api).drain(9) == ["drained"]
 
 
 def test_former_names_of_the_hosts_are_forgotten_and_no_other_node() -> None:
