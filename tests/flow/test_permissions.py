@@ -70,7 +70,9 @@ class Site:
         return self.host.run(command, env={"REDISCLI_AUTH": password}).out.strip()
 
     def up_with(self, umask: str) -> None:
-        self.host.run(["sh", "-c", f"umask {umask} && exec ./inv up"], cwd=CLONE, seconds=UP)
+        # Not the cache that all test hosts share: on a new machine it is filled with this umask too.
+        cache = {"UV_CACHE_DIR": "/root/uv-cache"}
+        self.host.run(["sh", "-c", f"umask {umask} && exec ./inv up"], cwd=CLONE, seconds=UP, env=cache)
 
     def modes(self, *paths: str) -> dict[str, list[str]]:
         found: Any = self.host.script(MODES, *paths)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import platform
+import stat
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -92,10 +93,20 @@ def build(environments: VersionedDirectory, recipe: Recipe, program: uv.Uv, ledg
         installer.install(recipe.lock, recipe.own, recipe.requirements, recipe.leading, recipe.install)
         # uv leaves a lock file that every account can write to.
         (path / ".lock").unlink(missing_ok=True)
+        _make_readable(path)
     except BaseException:
         environments.discard(recipe.digest)
         raise
     environments.complete(recipe.digest, python=recipe.version)
+
+
+def _make_readable(environment: Path) -> None:
+    """Let every account read the files, which have the modes of uv's cache, and so of any umask."""
+    for path in environment.rglob("*"):
+        mode = path.lstat().st_mode
+        wanted = 0o755 if mode & stat.S_IXUSR else 0o644
+        if not stat.S_ISLNK(mode) and stat.S_IMODE(mode) != wanted:
+            path.chmod(wanted)
 
 
 def uv_for(params: Mapping[str, Any], home: Path, python: str, ledger: Ledger) -> uv.Uv:

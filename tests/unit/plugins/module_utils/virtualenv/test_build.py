@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
@@ -48,3 +49,21 @@ def test_every_index_is_asked_only_for_versions_that_are_locked(
 
 def test_a_package_of_an_index_is_installed_by_its_name(params: dict[str, Any]) -> None:
     assert Recipe.of({**params, "archive": None, "package": "shop==1.4.2"}).install == "shop==1.4.2"
+
+
+@pytest.mark.parametrize(("cached", "expected"), [(0o600, 0o644), (0o700, 0o755), (0o666, 0o644)])
+def test_modes_do_not_come_from_the_cache_of_uv(params, tmp_path, monkeypatch, cached, expected):
+    environment, outside = tmp_path / "venv", tmp_path / "python"
+    module = environment / "lib/module.py"
+    module.parent.mkdir(parents=True)
+    outside.touch(0o700)
+    (environment / "python").symlink_to(outside)
+
+    def install(*_):
+        module.touch()
+        module.chmod(cached)
+
+    monkeypatch.setattr(build.PackageInstaller, "install", install)
+    build.build(Mock(path=lambda _: environment), Recipe.of(params), Mock(run=lambda *_: ""), Mock())
+    assert module.stat().st_mode & 0o777 == expected
+    assert outside.stat().st_mode & 0o777 == 0o700, "a link is not followed"
