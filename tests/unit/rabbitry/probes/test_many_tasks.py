@@ -19,6 +19,7 @@ class Workers:
     def __init__(self, most: int) -> None:
         self.left, self.published = most, 0
         self.forgotten: list[str] = []
+        self.client = SimpleNamespace(delete=self.delete)
 
     def send_many(self, *_: Any, count: int, **__: Any) -> set[str]:
         self.published += count
@@ -38,7 +39,7 @@ class Workers:
 
 def ask(workers: Workers, slack: float = 0.0) -> None:
     celery = SimpleNamespace(backend=workers)
-    workers.clients = SimpleNamespace(celery=celery, redis=lambda: workers)  # type: ignore[attr-defined]
+    workers.clients = SimpleNamespace(celery=celery)  # type: ignore[attr-defined]
     many_tasks.drain(SimpleNamespace(slack=slack, probe_tasks=workers, stack=stack()))  # type: ignore[arg-type]
 
 
