@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import importlib
 import sys
 from collections.abc import Generator
 from pathlib import Path
@@ -16,6 +17,7 @@ LINK = COLLECTIONS / "ansible_collections" / "rabbitry" / "stack"
 if not LINK.exists():  # `inv` makes it too; a bare pytest has not asked `inv`
     LINK.parent.mkdir(parents=True, exist_ok=True)
     LINK.symlink_to("../../../..")
+    importlib.invalidate_caches()  # Python remembers that the folder was missing
 sys.path[:0] = [str(REPOSITORY), str(COLLECTIONS)]
 
 from tests.support import evidence, images  # noqa: E402 - it is importable only from here on
