@@ -35,9 +35,12 @@ def test_flower_lists_every_worker_with_its_queues(
     smoke_tasks.send()
     assert smoke_tasks.flower is not None
     with blaming(name, stack.where(stack.app.flower)):
-        response = smoke_tasks.flower.result()
-        if response.status == 200 and unlisted(stack, response):
-            # A worker that was busy with the tasks may have answered too late.
+        try:
+            response = smoke_tasks.flower.result()
+        except TimeoutError:
+            response = None
+        if response is None or (response.status == 200 and unlisted(stack, response)):
+            # Flower and the workers were busy with the tasks, and may have answered too late.
             response = clients.flower(FLOWER_WORKERS)
     if response.status != 200:
         raise Broken(
