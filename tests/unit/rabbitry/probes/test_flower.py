@@ -7,9 +7,9 @@ from unittest.mock import Mock
 
 import pytest
 
+from rabbitry.probes import flower
 from rabbitry.probes.http import Response
 from rabbitry.probes.promise import Broken
-from tests.smoke import test_flower as promises
 from tests.unit.stack_document import stack
 
 WORKERS = {
@@ -24,7 +24,7 @@ def requests_after(first, second):
     early = Future()
     (early.set_exception if isinstance(first, Exception) else early.set_result)(first)
     clients = SimpleNamespace(flower=Mock(side_effect=[second]))
-    promises.test_flower_lists_every_worker_with_its_queues(Mock(flower=early), clients, stack())
+    flower.check_workers(Mock(flower=early, probe_tasks=Mock(clients=clients), stack=stack()))
     return clients.flower.call_count
 
 
