@@ -10,7 +10,8 @@ from rabbitry.doctor.checks.service import STOPPED, down_unless_waiting, service
 from rabbitry.stack.model import Stack
 
 CANNOT_WRITE = (
-    r"Removing corrupted schedule file|beat raised exception|cannot add item to database"
+    r"Removing corrupted schedule file|cannot add item to database"
+    r"|beat raised exception <class '(?:_?g?dbm\.|PermissionError)"
     r"|_destroy_open_corrupted_schedule|Permission denied: '.*/schedule"
 )
 

@@ -51,6 +51,23 @@ def test_beat_cannot_write_its_schedule() -> None:
 
 
 @pytest.mark.parametrize(
+    ("error", "is_file"),
+    [
+        ("_gdbm.error", True),
+        ("dbm.sqlite3.error", True),
+        ("PermissionError", True),
+        ("redis.exceptions.LockNotOwnedError", False),
+        ("django.db.utils.OperationalError", False),
+    ],
+)
+def test_not_every_exception_of_beat_comes_from_its_schedule_file(error: str, is_file: bool) -> None:
+    logs = {"stack-beat": [f"beat raised exception <class '{error}'>: error()"]}
+    seen = evidence({"stack-beat": state("failed")}, logs=logs)
+    assert bool(beat.schedule_file(stack(), seen)) is is_file
+    assert beat.down(stack(), seen)
+
+
+@pytest.mark.parametrize(
     "command", ["-A sample beat", "-A sample worker -B", "-A sample worker -l INFO --beat -Q default"]
 )
 def test_a_second_beat_is_one_that_is_not_the_service_s(command: str) -> None:
