@@ -146,7 +146,8 @@ class TestThreeHosts:
 
     def test_smoke_and_doctor_find_all_in_order(self, three: Three) -> None:
         assert "promises kept" in three.inv("smoke").text
-        assert "no trouble found" in three.inv("doctor").text
+        # The tests above may have ended the same beat twice, which counts as crashing for a short time.
+        wait_until(lambda: "no trouble found" in three.inv("doctor").text, 60, "doctor finds nothing")
 
 
 def figures(told: dict[str, Any], seconds: float) -> tuple[str, ...]:

@@ -40,7 +40,7 @@ class Signals:
     def test_a_task_sets_off_these_in_the_worker(
         self, shown: str, seen: list[dict[str, Any]], task: str, process: str, signals: list[str]
     ) -> None:
-        of_task = [record for record in seen if record["id"] == identifier(shown, task)]
+        of_task = records_of(seen, identifier(shown, task))
         sent, run = of_task[:2], of_task[2:]
         assert [record["signal"] for record in sent] == ["before_task_publish", "after_task_publish"]
         assert {record["process"] for record in sent} == {"show/MainProcess"}
@@ -50,10 +50,7 @@ class Signals:
     def test_a_retry_is_published_by_the_worker_under_the_same_id(
         self, shown: str, seen: list[dict[str, Any]]
     ) -> None:
-        records = [record for record in seen if record["id"] == identifier(shown, "fail_once")]
-        # The worker may begin before the program hears that the task was published.
-        records.sort(key=lambda record: record["process"].startswith("celery/"))
-        again = [record["signal"] for record in records]
+        again = [record["signal"] for record in records_of(seen, identifier(shown, "fail_once"))]
         first = ["task_prerun", "before_task_publish", "after_task_publish", "task_retry", "task_postrun"]
         last = ["task_prerun", "task_success", "task_postrun"]
         assert again == ["before_task_publish", "after_task_publish", *first, *last]
@@ -82,3 +79,9 @@ class TestSignals(Signals, Deployed):
 def identifier(shown: str, task: str) -> str:
     """The id that the program printed for a task."""
     return next(line.split()[-1] for line in shown.splitlines() if line.startswith(f"{task}  "))
+
+
+def records_of(seen: list[dict[str, Any]], task_id: str) -> list[dict[str, Any]]:
+    """A task's records, the program's first: a worker may begin before the program has its confirm."""
+    records = [record for record in seen if record["id"] == task_id]
+    return sorted(records, key=lambda record: record["process"].startswith("celery/"))
