@@ -14,3 +14,4 @@
       rabbitry.stack.services:
         names: "{{ wiring_apps | rabbitry.stack.app_services('worker') }}"
         state: restarted
+        wait: false  # a server that they need may be down too
