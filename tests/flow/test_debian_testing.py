@@ -127,7 +127,8 @@ def test_objects_of_every_kind_are_declared_once(newest: Checkout) -> None:
     newest.inv("topology", seconds=QUICK)
     assert plan(newest) == []
     newest.inv("up", "--full", seconds=UP)
-    assert newest.changed() == 0
+    # Only the host's record of its variables: `topology` applies a part of them, and leaves that to `up`.
+    assert newest.changed() == 1
     # An empty stream is not worth a word.
     assert "reports/" not in newest.inv("backup", seconds=QUICK).text
 
