@@ -36,7 +36,7 @@
         chdir: /tmp/rabbitry-trouble
         cmd: |
           celery=/opt/rabbitry/venv/bin/celery
-          $celery -A twice call --countdown 300 example.long
+          $celery -A twice call --countdown 1200 example.long
           timeout 25 $celery -A twice worker --pool threads --concurrency 1 --loglevel info >twice.log 2>&1
           timeout --signal KILL 8 $celery -A twice worker --pool threads --concurrency 1 --loglevel info
           tag=$(redis-cli -n 9 ZRANGE unacked_index 0 0)
