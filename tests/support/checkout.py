@@ -79,8 +79,9 @@ class Checkout:
 
         When `up` found nothing to do, it has a log of its own.
         """
-        logs = self.host.run(["ls", f".state/{env}/log"], cwd=clone).out.split()
-        newest = max(name for name in logs if name.endswith((f"-{playbook}.log", "-unchanged.log")))
+        # By time and not by name: both logs of one `up` may begin in the same second.
+        logs = self.host.run(["ls", "-t", f".state/{env}/log"], cwd=clone).out.split()
+        newest = next(name for name in logs if name.endswith((f"-{playbook}.log", "-unchanged.log")))
         if newest.endswith("-unchanged.log"):
             return 0
         log = self.host.read(f"{clone}/.state/{env}/log/{newest}")
