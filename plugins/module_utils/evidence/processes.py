@@ -23,7 +23,8 @@ def collect(question: Question, proc: Path = processes.PROC) -> list[dict[str, A
     """
     stack_processes = []
     for process in processes.running(proc):
-        words = process.arguments[:3]
+        # The text after `python -c` is no path, whatever it mentions.
+        words = [word for word in process.arguments[:3] if "\n" not in word]
         if not any(program in Path(word).name for word in (process.name, *words) for program in PROGRAMS):
             continue
         stack_processes.append(
