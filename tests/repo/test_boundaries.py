@@ -22,6 +22,10 @@ CLIENTS = ("celery", "docker", "kombu", "amqp", "pika", "redis", "pytest", "rich
 MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "plugins/modules/": HOST_SIDE,
     "plugins/module_utils/": HOST_SIDE,
+    "plugins/module_utils/in_application/": (
+        f"{COLLECTION}.plugins.module_utils.in_application",
+        *("celery", "kombu", "redis", "stack_settings"),
+    ),
     # Both come with Ansible: they know what a package's requirement means, and make certificates.
     "plugins/plugin_utils/": (*PURE, "packaging", "cryptography"),
     "plugins/filter/": (*PURE, "ansible.errors"),
@@ -57,6 +61,8 @@ def is_below(name: str, packages: tuple[str, ...]) -> bool:
 @pytest.mark.parametrize("folder", MAY_IMPORT)
 def test_imports_stay_within_their_boundary(folder: str) -> None:
     paths = [Path(folder)] if (ROOT / folder).is_file() else python_files(folder)
+    inner = tuple(one for one in MAY_IMPORT if one != folder and one.startswith(folder))
+    paths = [path for path in paths if not str(path).startswith(inner)]
     assert paths
     crossing = [
         f"{path}: {name}"
@@ -67,6 +73,12 @@ def test_imports_stay_within_their_boundary(folder: str) -> None:
     assert not crossing, "\n".join(
         ["CONTRIBUTING.md, `Where a line belongs`, says what is for them", *crossing]
     )
+
+
+def test_a_host_loads_the_programs_for_applications_without_their_packages() -> None:
+    paths = python_files(f"{HOST}/in_application/")
+    at_once = {name.partition(".")[0] for path in paths for name in imports(path, functions=False)}
+    assert at_once - sys.stdlib_module_names == {"ansible_collections"}, "import it inside of the function"
 
 
 def test_only_three_modules_start_programs() -> None:

@@ -61,7 +61,7 @@ def run_due(compose: Compose, record: Path, releases: Sequence[Release]) -> None
 
 
 def queues(compose: Compose, record: Path, releases: Sequence[Release]) -> dict[str, Any]:
-    """{label of an application: the queues that it uses}, as `used_queues` in used_queues.py returns them.
+    """{label of an application: the queues that it uses}, as in_application/trial.py finds them.
 
     An application is imported once for each image; DeploymentError when that fails.
     """

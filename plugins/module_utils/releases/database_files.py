@@ -8,23 +8,6 @@ from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
 
-# Defines `database_files(app)` for programs that run in the application's interpreter and in its release.
-DATABASES = '''
-import os, sys
-
-def database_files(app):
-    """The paths of SQLite files in the application's release, as Django's or the results' database."""
-    django, here = sys.modules.get("django.conf"), os.path.realpath(os.getcwd()) + os.sep
-    databases = django.settings.DATABASES.values() if django and django.settings.configured else ()
-    names = [str(one.get("NAME") or "") for one in databases if "sqlite3" in str(one.get("ENGINE"))]
-    scheme, _, name = str(app.conf.result_backend or "").partition(":///")
-    names += [name] if scheme.startswith("db+sqlite") and name else []
-    # Neither `:memory:` nor a URL.
-    paths = [os.path.realpath(name) for name in names if not name.startswith((":", "file:"))]
-    return sorted({path[len(here):] for path in paths if path.startswith(here)})
-
-'''
-
 
 def keep(release: Path, names: Iterable[str], data: Path, owner: Mapping[str, int]) -> None:
     """Move these files of a release to the directory `data`, and leave a link to each in the release.

@@ -9,53 +9,21 @@ import os
 import pwd
 import re
 import subprocess
-from collections.abc import Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import programs
+from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import settings, source, trial
 from ansible_collections.rabbitry.stack.plugins.module_utils.masking import masked
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import unheeded_settings
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.database_files import DATABASES
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.failure import explain
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shell_environment import VARIABLES
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.used_queues import QUEUES
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import secrets_in
 
-# Arguments: the module as for `celery -A`, and the pools of the workers. Imports what the services import:
-# the application, its modules of tasks, Rabbitry's own tasks, and the pools' packages. Its last output is a
-# JSON document: {"tasks": [name], "ignored": [setting], "databases": [path], "queues": {name: {...}}}; or
-# {"mixed": [setting]}, followed by Celery's error about old and new names of settings.
-PROGRAM = (
-    unheeded_settings.SETTINGS
-    + DATABASES
-    + QUEUES
-    + """
-import json, sys
-from celery.app.utils import find_app
-
-try:
-    app = find_app(sys.argv[1])
-    app.loader.import_default_modules()
-    app.finalize()
-    if sys.argv[2:]:
-        import rabbitry_beat, rabbitry_probe
-    for pool in {"gevent", "eventlet"}.intersection(sys.argv[2:]):
-        __import__(pool)
-    tasks = sorted(name for name in app.tasks if not name.startswith("celery."))
-    result = {"tasks": tasks, "ignored": ignored_settings(app)}
-    result |= {"databases": database_files(app), "queues": used_queues(app)}
-except Exception as error:
-    if "Cannot mix new" in str(error):
-        print("\\n" + json.dumps({"mixed": old_settings()}))
-    raise
-print("\\n" + json.dumps(result))
-"""
-)
-
-
+PROGRAM = source.program(settings, trial)
 DEADLINE = 60
 
 # Arguments: the environment file, the command.
@@ -68,7 +36,7 @@ class Imported:
     """An application that was imported: its tasks, and `notes` {"message", "hint"} about its settings.
 
     `databases` are the SQLite files in its release; `queues` are those that it declares or sends tasks to, as
-    `used_queues` in used_queues.py returns them.
+    `used_queues` in in_application/trial.py returns them.
     """
 
     tasks: list[str] = field(default_factory=list)
@@ -113,8 +81,23 @@ def judged(
             _hint(failure.cause, module, release) or failure.hint,
             failure.lines,
         )
-    settings = unheeded_settings.notes(module, answer.get("ignored", []))
-    return Imported(answer.get("tasks", []), settings, answer.get("databases", []), answer.get("queues", {}))
+    notes = unheeded_settings.notes(module, answer.get("ignored", []))
+    return Imported(answer.get("tasks", []), notes, answer.get("databases", []), answer.get("queues", {}))
+
+
+def unconsumed(
+    module: str, queues: Mapping[str, Mapping[str, Any]], consumed: Collection[str]
+) -> list[dict[str, str]]:
+    """{"message", "hint"} for each queue that `module` sends tasks to and that is not `consumed`."""
+    return [
+        {
+            "message": f"`{module}` sends the task `{queue['task']}` to queue `{name}`, "
+            "which no worker consumes",
+            "hint": f"add `{name}` to `stack_queues` and to a worker of `stack_workers` in your group_vars",
+        }
+        for name, queue in queues.items()
+        if queue["task"] and name not in consumed
+    ]
 
 
 def document(output: str) -> dict[str, Any]:

@@ -27,13 +27,13 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_che
     Imported,
     account,
     import_check,
+    unconsumed,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import (
     VersionedDirectory,
     switch,
     target,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.used_queues import notes
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import secrets_in
 
 
@@ -157,9 +157,8 @@ def converge(params: dict[str, Any], check: bool) -> dict[str, Any]:
                 unpack(releases, params)
             if not tried:
                 imported = trial_run(releases, params, note, trial)
-                queue_notes = (
-                    notes(params["module"], imported.queues, params["queues"]) if params["queues"] else []
-                )
+                consumed = params["queues"]
+                queue_notes = unconsumed(params["module"], imported.queues, consumed) if consumed else []
                 result |= {
                     "tasks": imported.tasks,
                     "notes": imported.notes + queue_notes,

@@ -9,29 +9,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import source, worker
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import run
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
 # Seconds that starting Python and importing the application may take, in addition to the check.
 IMPORTING = 60
-
-# Arguments: the application's module, the worker's name, its queues as JSON, and the seconds for the check.
-BEGIN = """
-import json, sys, time
-from celery.app.utils import find_app
-from celery.utils.nodenames import default_nodename, host_format
-
-module, name, queues, seconds = sys.argv[1], sys.argv[2], json.loads(sys.argv[3]), float(sys.argv[4])
-app = find_app(module)
-app.loader.import_default_modules()
-app.finalize()
-node = host_format(default_nodename(name))
-end = time.monotonic() + seconds
-
-def ask(question):
-    left = min(2.0, max(0.1, end - time.monotonic()))
-    return (getattr(app.control.inspect([node], timeout=left, limit=1), question)() or {}).get(node)
-"""
+PROGRAM = source.program(worker)
 
 
 @dataclass(frozen=True)
@@ -60,67 +44,14 @@ def is_program(service: Service) -> bool:
 
 
 def ask(
-    program: str, service: Service, application: Application, home: Path, seconds: float
+    action: str, service: Service, application: Application, home: Path, seconds: float
 ) -> subprocess.CompletedProcess[str]:
-    """Run BEGIN and `program` for a worker; TimeoutExpired when that takes far longer than `seconds`."""
+    """Run `check` or `drain` for a worker; TimeoutExpired when that takes far longer than `seconds`."""
     queues = json.dumps(option_value(service, "-Q").split(","))
     words = (application.module, option_value(service, "-n"), queues, f"{seconds:.1f}")
     python, release = (home / "venv").resolve() / "bin" / "python", (home / "current").resolve()
     account = application.user, application.environment_file
-    return run(python, (BEGIN + program, *words), release, *account, seconds + IMPORTING)
-
-
-# Runs in the release that the worker was started with. The worker works if it has started a task, or if its
-# queues are empty after this program has sent a task to each of them.
-PROGRAM = """
-from stack_settings import stack_queue
-
-internal = ("celery.", "rabbitry.")
-declared = {task for task in app.tasks if not task.startswith(internal)}
-
-def waiting():
-    with app.connection_for_read() as connection:
-        channel = connection.default_channel
-        # Redis knows no queue without a message.
-        passive = connection.transport.driver_type == "amqp"
-        return sum(channel.queue_declare(queue, passive=passive).message_count for queue in queues)
-
-def judge():
-    global asked, quiet
-    consumed = ask("active_queues")
-    if consumed is None:
-        return {"lacks": "does not answer", "mute": True}
-    names = [queue["name"] for queue in consumed]
-    if missing := [queue for queue in queues if queue not in names]:
-        other = ", ".join(sorted(name for name in set(names) - set(queues) if not name.startswith(internal)))
-        other = other and f"it consumes from {other}"
-        return {"lacks": f"does not consume from queue {', '.join(missing)}", "but": other}
-    registered = {task.partition(" [")[0] for task in ask("registered") or ()}
-    registered = {task for task in registered if not task.startswith(internal)}
-    if registered != declared:
-        return {"missing": sorted(declared - registered), "strange": sorted(registered - declared)}
-    if not asked:
-        for queue in queues:
-            options = {"queue": stack_queue(queue), "declare": [], "ignore_result": True}
-            app.send_task("rabbitry.probe.add", (2, 3), **options)
-        asked = True
-    if sum(((ask("stats") or {}).get("total") or {}).values()):
-        return {}
-    messages = waiting() + len(ask("reserved") or ())
-    quiet = 0 if messages else quiet + 1
-    return {} if quiet > 1 else {"lacks": "has begun no task", "but": f"{messages} wait", "mute": True}
-
-asked, quiet = False, 0
-while True:
-    try:
-        result = judge()
-    except Exception as error:
-        result = {"lacks": "cannot be asked", "but": f"{type(error).__name__}: {error}"}
-    if not result or "missing" in result or time.monotonic() > end:
-        break
-    time.sleep(0.1)
-print(json.dumps(result))
-"""
+    return run(python, (PROGRAM, action, *words), release, *account, seconds + IMPORTING)
 
 
 @dataclass(frozen=True)
@@ -148,7 +79,7 @@ def check(service: Service, application: Application, home: Path, seconds: float
     It must have the tasks that the release at `<home>/current` has when it is imported now.
     """
     try:
-        result = ask(PROGRAM, service, application, home, seconds)
+        result = ask("check", service, application, home, seconds)
     except subprocess.TimeoutExpired:
         return Lack("could not be asked", mute=True, late=True)
     if result.returncode:
@@ -184,13 +115,6 @@ def listed(names: Sequence[str], shown: int = 5) -> str:
 # Seconds that a worker gets to finish its tasks before it is stopped.
 SECONDS = 10
 
-DRAIN_PROGRAM = """
-for queue in [queue["name"] for queue in ask("active_queues") or ()]:
-    app.control.cancel_consumer(queue, destination=[node], reply=True, limit=1, timeout=2)
-while time.monotonic() < end and (ask("reserved") or ask("active")):
-    time.sleep(0.05)
-"""
-
 
 def drain(service: Service, application: Application, home: Path) -> None:
     """Stop a worker from consuming, and wait a few seconds until it is idle.
@@ -198,6 +122,6 @@ def drain(service: Service, application: Application, home: Path) -> None:
     Does nothing for a worker that does not answer.
     """
     try:
-        ask(DRAIN_PROGRAM, service, application, home, SECONDS)
+        ask("drain", service, application, home, SECONDS)
     except subprocess.TimeoutExpired:
         return

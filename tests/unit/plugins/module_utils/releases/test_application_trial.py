@@ -7,11 +7,12 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import database_files, used_queues
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import database_files
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import (
     Imported,
     import_check,
+    unconsumed,
 )
 
 from rabbitry.stack.environment import ROOT
@@ -77,7 +78,7 @@ def test_its_own_queues_are_told_as_it_declares_them(tmp_path: Path) -> None:
 
 
 def test_a_queue_that_no_worker_consumes_is_named_with_a_task(tmp_path: Path) -> None:
-    (note,) = used_queues.notes("shop", tried(tmp_path).queues, ["default", "math"])
+    (note,) = unconsumed("shop", tried(tmp_path).queues, ["default", "math"])
     assert note["message"] == "`shop` sends the task `shop.print` to queue `labels`, which no worker consumes"
     assert note["hint"].startswith("add `labels` to `stack_queues`")
 

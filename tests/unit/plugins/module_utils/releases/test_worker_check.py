@@ -80,7 +80,7 @@ def test_the_program_is_asked_in_the_release_and_its_environment(
     assert check(WORKER, Application("shop", "celery", "/env"), tmp_path, 7.25) is None
     python, (_, *words), place, *rest = asked
     assert (python, place) == (tmp_path / "venvs/one/bin/python", tmp_path / "releases/one")
-    assert words == ["shop", "w@%h", json.dumps(["a", "b"]), "7.2"]
+    assert words == ["check", "shop", "w@%h", json.dumps(["a", "b"]), "7.2"]
     assert rest == ["celery", "/env", 7.25 + worker_check.IMPORTING]
     code = 1
     assert check(WORKER, Application("shop", "celery", "/env"), tmp_path, 7) == Lack(
@@ -121,13 +121,12 @@ HEALTHY: dict[str, Any] = {
 }
 
 
-def said(folder: Path, program: str, answers: dict[str, Any]) -> list[str]:
+def said(folder: Path, action: str, answers: dict[str, Any]) -> list[str]:
     """What the program prints when it asks a worker with these answers."""
     pytest.importorskip("celery")
     (folder / "stack_settings.py").write_text(SETTINGS.format(answers=repr(answers)))
     (folder / "shop.py").write_text(SHOP)
-    source = worker_check.BEGIN + program
-    words = [sys.executable, "-c", source, "shop", "w@%h", '["a", "b"]', "1.0"]
+    words = [sys.executable, "-c", worker_check.PROGRAM, action, "shop", "w@%h", '["a", "b"]', "1.0"]
     environment = {"PATH": os.environ["PATH"], "PYTHONPATH": str(folder)}
     done = subprocess.run(
         words, cwd=folder, env=environment, capture_output=True, text=True, timeout=60, check=False
@@ -151,23 +150,23 @@ def said(folder: Path, program: str, answers: dict[str, Any]) -> list[str]:
 def test_the_program_judges_a_workers_answers(
     tmp_path: Path, changed: dict[str, Any], found: dict[str, Any]
 ) -> None:
-    assert json.loads(said(tmp_path, worker_check.PROGRAM, HEALTHY | changed)[-1]) == found
+    assert json.loads(said(tmp_path, "check", HEALTHY | changed)[-1]) == found
 
 
 def test_a_worker_takes_no_more_and_finishes_what_it_has(tmp_path: Path) -> None:
-    lines = said(tmp_path, worker_check.DRAIN_PROGRAM, HEALTHY)
+    lines = said(tmp_path, "drain", HEALTHY)
     assert lines[:3] == ["asked active_queues", "cancelled a", "cancelled b"]
     assert lines[3:] == ["asked reserved", "asked reserved", "asked reserved", "asked active"]
 
 
 def test_a_worker_with_long_tasks_is_waited_for_a_while(tmp_path: Path) -> None:
-    lines = said(tmp_path, worker_check.DRAIN_PROGRAM, HEALTHY | {"reserved": [["one"]] * 100})
+    lines = said(tmp_path, "drain", HEALTHY | {"reserved": [["one"]] * 100})
     assert 2 < lines.count("asked reserved") < 100 and "asked active" not in lines
 
 
 def test_a_worker_that_does_not_answer_is_left_alone(tmp_path: Path) -> None:
     silent = HEALTHY | {"active_queues": None, "reserved": [None], "active": None}
-    assert said(tmp_path, worker_check.DRAIN_PROGRAM, silent) == [
+    assert said(tmp_path, "drain", silent) == [
         "asked active_queues",
         "asked reserved",
         "asked active",

@@ -1,0 +1,187 @@
+"""Prints what an application uses and reaches as one JSON document; evidence/app.py describes its keys.
+
+Arguments: the module as for `celery -A`, and the names of the workers.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import socket
+import sys
+import threading
+import traceback
+from collections import Counter
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.settings import (
+    ignored_settings,
+    old_settings,
+)
+
+SHADOWED = ("celery", "kombu", "amqp", "redis", "flower", "billiard", "vine", "pika")
+SETTINGS = (
+    *("accept_content", "task_serializer", "task_default_queue", "task_ignore_result", "task_acks_late"),
+    *("timezone", "enable_utc", "worker_concurrency", "worker_prefetch_multiplier", "worker_pool"),
+    *("worker_enable_remote_control", "worker_max_tasks_per_child", "broker_heartbeat"),
+)
+PATIENCE = 5.0
+PASSWORD = re.compile(r"^[^:/]+://[^:]*:(?P<password>.*)@")
+
+Facts = dict[str, Any]
+
+
+class AllAnswered(Exception):
+    """Every expected worker has answered, so nobody need wait any longer."""
+
+
+def in_one_line(error: BaseException) -> str:
+    return " ".join(" ".join(traceback.format_exception_only(type(error), error)).split())[:600]
+
+
+def without_password(url: object) -> str:
+    return re.sub(r"://([^:/@]*):.*@", r"://\1:**@", str(url or ""))
+
+
+def unquoted(url: str) -> list[str]:
+    """Characters in a URL's password that should be percent-encoded, and break the URL."""
+    # Several brokers, or sentinels, have a URL each.
+    matches = [PASSWORD.match(part) for part in re.split(r";(?=(?:sentinel|amqps?):)", url)]
+    return sorted({one for match in matches if match for one in match["password"]} & set("#/?@[]"))
+
+
+def of_environment() -> Facts:
+    """What is known without importing the application."""
+    from importlib import metadata
+
+    packages = {}
+    for name in (*SHADOWED, "setuptools", "celery-once"):
+        with suppress(metadata.PackageNotFoundError):
+            packages[name] = metadata.version(name)
+    places = [one for one in sys.path if one and "site-packages" not in one and "/python3" not in one]
+    urls = {name: os.environ.get(name, "") for name in ("CELERY_BROKER_URL", "CELERY_RESULT_BACKEND")}
+    return {
+        "python": sys.version.split()[0],
+        "packages": packages,
+        "shadows": [
+            str(path)
+            for place in dict.fromkeys([str(Path.cwd()), *places])
+            for name in SHADOWED
+            for path in (Path(place, f"{name}.py"), Path(place, name, "__init__.py"))
+            if os.access(path, os.F_OK)
+        ],
+        "variables": {
+            name: {"url": without_password(url), "unquoted": unquoted(url)} for name, url in urls.items()
+        },
+        "results_chosen": bool({"CELERY_RESULT_BACKEND", "RABBITRY_RESULT_BACKEND"} & set(os.environ)),
+        "hostname": socket.gethostname(),
+    }
+
+
+def add_settings(found: Facts, app: Any) -> None:
+    conf = app.conf
+    found["main"] = app.main
+    found["broker"], found["backend"] = map(without_password, (conf.broker_url, conf.result_backend))
+    found["conf"] = {name: conf.get(name) for name in SETTINGS}
+    found["visibility_timeout"] = (conf.broker_transport_options or {}).get("visibility_timeout")
+    found["ignored"] = ignored_settings(app)
+    found["tasks"] = sorted(name for name in app.tasks if not name.startswith("celery."))
+    schedule = dict(conf.beat_schedule or {})
+    found["schedule"] = {name: str(entry.get("task")) for name, entry in schedule.items()}
+    queues = {str((entry.get("options") or {}).get("queue") or "") for entry in schedule.values()}
+    queues |= {str(getattr(task, "queue", None) or "") for task in app.tasks.values()}
+    routes = conf.task_routes if isinstance(conf.task_routes, dict) else {}
+    queues |= {str(to.get("queue") or "") if isinstance(to, dict) else str(to) for to in routes.values()}
+    found["sends_to"] = sorted(queues - {""} | {conf.task_default_queue})
+
+
+def connect(app: Any) -> tuple[Any, str]:
+    """A connection to the broker, or None and why there is none."""
+    try:
+        connection = app.connection_for_write(connect_timeout=1.5)
+        connection.connect()
+    except Exception as error:
+        return None, in_one_line(error)
+    return connection, ""
+
+
+def backend_error(app: Any) -> str:
+    """Why the application cannot use its result backend; "" when it can."""
+    url = str(app.conf.result_backend or "")
+    try:
+        if url.startswith(("redis://", "rediss://")):
+            from redis import Redis, backoff, retry
+
+            once = retry.Retry(backoff.NoBackoff(), 0)
+            Redis.from_url(url, socket_connect_timeout=1.5, socket_timeout=1.5, retry=once).ping()
+        else:
+            backend = app.backend  # Celery makes it now, and refuses one that it does not know
+            if url.startswith("sentinel://"):
+                backend.client.ping()
+    except Exception as error:
+        return in_one_line(error)
+    return ""
+
+
+def nodes(app: Any, connection: Any, expected: Sequence[str]) -> dict[str, list[str]]:
+    """The queues of each worker that answers, by its node name, until all expected ones have."""
+    answers = {}
+
+    def hear(reply: dict[str, Any]) -> None:
+        for name, queues in reply.items():
+            if isinstance(queues, list):
+                answers[name] = [queue["name"] for queue in queues]
+        if not Counter(expected) - Counter(name.partition("@")[0] for name in answers):
+            raise AllAnswered
+
+    with suppress(AllAnswered):
+        app.control.broadcast("active_queues", reply=True, connection=connection, timeout=1.5, callback=hear)
+    return answers
+
+
+def add_nodes(found: Facts, app: Any, connection: Any, expected: Sequence[str]) -> None:
+    """Add the answer of `nodes`, or an error after PATIENCE seconds: a broker with an alarm hangs."""
+
+    def ask() -> None:
+        try:
+            found["nodes"] = nodes(app, connection, expected)
+            # Close the connections properly: the broker logs those that just end.
+            connection.release()
+            app.pool.force_close_all()
+        except Exception as error:
+            found["broker_error"] = in_one_line(error)
+
+    asking = threading.Thread(target=ask, daemon=True)
+    asking.start()
+    asking.join(PATIENCE)
+    if asking.is_alive():
+        found["broker_error"] = f"the broker did not take a message within {PATIENCE:g} s"
+
+
+def main(module: str, *workers: str) -> None:
+    found = {**of_environment(), "error": ""}
+    try:
+        from celery.app.utils import find_app
+
+        app = find_app(module)
+        app.loader.import_default_modules()
+        app.finalize()
+        add_settings(found, app)
+        connection, found["broker_error"] = connect(app)
+        found["backend_error"] = backend_error(app)
+        if connection:
+            add_nodes(found, app, connection, workers)
+    except BaseException as error:
+        found["error"] = in_one_line(error) or type(error).__name__
+        if "Cannot mix new" in found["error"]:
+            found["mixed"] = old_settings()
+    print(json.dumps(found, default=str), flush=True)
+    os._exit(0)  # a thread may still wait for the broker
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

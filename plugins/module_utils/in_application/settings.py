@@ -1,0 +1,109 @@
+"""Finds the settings of an imported application that Celery ignores or refuses, and their lines."""
+
+from __future__ import annotations
+
+import ast
+import os
+import sys
+from collections.abc import Collection
+from pathlib import Path
+from typing import Any
+
+# Settings of Celery's extensions: celery_once reads `ONCE`.
+COMPANIONS = {"ONCE"}
+
+
+def old_names() -> dict[str, str]:
+    """{old name of a setting: its new name}, from Celery."""
+    from celery.app.defaults import _TO_NEW_KEY
+
+    return dict(_TO_NEW_KEY)
+
+
+def names_set_by(node: ast.AST) -> list[tuple[Any, int]]:
+    """(name, line) of the variable, attribute, keyword argument or keys of a dictionary that a node sets."""
+    if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store):
+        return [(node.id, node.lineno)]
+    if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store):
+        return [(node.attr, node.lineno)]
+    if isinstance(node, ast.keyword):
+        return [(node.arg, node.value.lineno)]
+    if isinstance(node, ast.Dict):
+        return [(key.value, key.lineno) for key in node.keys if isinstance(key, ast.Constant)]
+    if isinstance(node, ast.Subscript) and isinstance(node.ctx, ast.Store):
+        return [(node.slice.value, node.lineno)] if isinstance(node.slice, ast.Constant) else []
+    return []
+
+
+def find_in_files(names: Collection[str]) -> dict[str, str]:
+    """Where these settings are set: {name: "shop/settings.py:12"}, in the application's imported modules."""
+    places, folder = {}, os.path.realpath(Path.cwd())
+    for module in list(sys.modules.values()):
+        path = os.path.realpath(getattr(module, "__file__", None) or "")
+        if not path.startswith(folder) or not path.endswith(".py"):
+            continue
+        try:
+            nodes = list(ast.walk(ast.parse(Path(path).read_text(encoding="utf-8"))))
+        except (OSError, SyntaxError, ValueError):
+            continue
+        for node in nodes:
+            for name, line in names_set_by(node):
+                if name in names:
+                    places[name] = f"{os.path.relpath(path, folder)}:{line}"
+    return places
+
+
+def old_settings() -> list[dict[str, str]]:
+    """The old names of settings in the application's files: [{"name", "new", "where"}]."""
+    old = old_names()
+    places = sorted(find_in_files(old).items())
+    return [{"name": name, "new": old[name], "where": where} for name, where in places]
+
+
+def differ(one: Any, other: Any) -> bool:
+    try:
+        return bool(one != other)
+    except Exception:
+        return True
+
+
+def ignored_settings(app: Any) -> list[dict[str, str]]:
+    """Settings without effect: [{"name", "where", "new", "why"}]; `new` is the name that Celery reads.
+
+    `why` is "shadowed" (the new name is given too, and wins), "namespace" (the application reads its settings
+    without this prefix) or "environment" (an environment variable wins).
+    """
+    from celery.app.defaults import SETTING_KEYS
+
+    app.conf.finalize()
+    source, first = app.loader.conf or {}, dict(app.conf.changes)
+    names_set, old, prefix = set(source.keys()), old_names(), app.conf.prefix or ""
+    ignored = []
+
+    def spelled(new: str) -> list[str]:
+        """The names under which Celery looks for a setting, the first one wins."""
+        full = prefix + new
+        return [full.upper() if prefix.isupper() else full] * bool(prefix) + [new]
+
+    for name in sorted(names_set & set(old)):
+        new = old[name]
+        if name in spelled(new):
+            continue
+        winner = next((one for one in spelled(new) if one in names_set), "")
+        wins = first[new] if new in first else source[winner] if winner else source[name]
+        if differ(source[name], wins):
+            ignored.append({"name": name, "new": winner or new, "why": "shadowed"})
+    for name in sorted(names_set if not prefix else ()):
+        bare = str(name).removeprefix("CELERY_")
+        is_setting = bare.lower() in SETTING_KEYS or bare in COMPANIONS
+        if bare != name and name.isupper() and is_setting and name not in old:
+            new = bare if bare in COMPANIONS else bare.lower()
+            if new not in names_set and new not in first:
+                ignored.append({"name": name, "new": new, "why": "namespace"})
+    variable = os.environ.get("CELERY_RESULT_BACKEND", "")
+    names = [*spelled("result_backend"), "CELERY_RESULT_BACKEND"]
+    name = next((one for one in names if one in names_set and source[one]), "")
+    if variable and name and str(source[name]).partition(":")[0] != variable.partition(":")[0]:
+        ignored.append({"name": name, "new": "", "why": "environment"})
+    where = find_in_files({one["name"] for one in ignored}) if ignored else {}
+    return [{**one, "where": where.get(one["name"], "")} for one in ignored]
