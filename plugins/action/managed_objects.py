@@ -18,7 +18,7 @@ class ActionModule(ActionBase):
     """Takes the module's arguments, and `directory`, in which NAME is written.
 
     Fails when the stack cannot work without what the accounts may not declare. With `plans`, for check mode,
-    it returns a `plan` as the module `definitions_plan` does.
+    it returns a `plan` as the module `broker` does.
     """
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:

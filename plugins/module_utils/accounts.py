@@ -8,9 +8,10 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import programs
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 
 
-class AccountError(Exception):
+class AccountError(HintedError):
     """An account tool refused; the message names the account and carries the tool's own words."""
 
 

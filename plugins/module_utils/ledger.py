@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files, layout
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 
 ROOT = Path(layout.HERE.state) / "ledger"
 # The note of who changes this host. Earlier versions take every file here for an owner's, unless its name
@@ -24,7 +25,7 @@ KEPT = ("created", "original", "data", "by", "keep_configuration")
 Entry = dict[str, Any]
 
 
-class LedgerError(Exception):
+class LedgerError(HintedError):
     """A ledger file cannot be used; the message names it."""
 
 

@@ -69,13 +69,11 @@ queues: {description: The queues that each application uses., type: dict, return
 
 from pathlib import Path
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers import (
     release_commands,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers.compose_project import Compose
-from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import DockerError
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 
 ARGUMENTS = {
     "file": {"type": "path", "required": True},
@@ -87,21 +85,16 @@ ARGUMENTS = {
 
 
 def main() -> None:
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    params = module.params
-    compose = Compose(params["file"], params["env_file"], params["project"])
-    record = Path(params["record"])
-    applications = [str(release["label"]) for release in release_commands.due(record, params["releases"])]
-    queues = {}
-    try:
+    with ansible_module(ARGUMENTS) as module:
+        params = module.params
+        compose = Compose(params["file"], params["env_file"], params["project"])
+        record = Path(params["record"])
+        applications = [str(release["label"]) for release in release_commands.due(record, params["releases"])]
+        queues = {}
         if not module.check_mode:
             queues = release_commands.queues(compose, record, params["releases"])
             release_commands.run_due(compose, record, params["releases"])
-    except (DeploymentError, DockerError) as error:
-        module.fail_json(msg=str(error), hint=error.hint, log=error.log)
-    except (OSError, ValueError) as error:
-        module.fail_json(msg=str(error))
-    module.exit_json(changed=bool(applications), applications=applications, queues=queues)
+        module.exit_json(changed=bool(applications), applications=applications, queues=queues)
 
 
 if __name__ == "__main__":

@@ -85,7 +85,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers import remove
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers.compose_project import Compose
-from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import DockerError
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 
 ARGUMENTS = {
     "file": {"type": "path", "default": ""},
@@ -117,12 +117,8 @@ def run(module: AnsibleModule) -> dict[str, Any]:
 
 
 def main() -> None:
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    try:
-        result = run(module)
-    except DockerError as error:
-        module.fail_json(msg=str(error), hint=error.hint, log=error.log)
-    module.exit_json(**result)
+    with ansible_module(ARGUMENTS) as module:
+        module.exit_json(**run(module))
 
 
 if __name__ == "__main__":

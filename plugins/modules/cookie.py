@@ -5,7 +5,8 @@ from __future__ import annotations
 
 import socket
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import erlang_cookie
 
 DOCUMENTATION = r"""
@@ -38,14 +39,11 @@ members:
 
 
 def main() -> None:
-    """Run as an Ansible module."""
-    spec = {"value": {"type": "str", "required": True, "no_log": True}}
-    module = AnsibleModule(argument_spec=spec, supports_check_mode=True)
-    present = erlang_cookie.look()
-    if refusal := erlang_cookie.refusal(present, module.params["value"], socket.gethostname()):
-        message, hint = refusal
-        module.fail_json(msg=message, hint=hint)
-    module.exit_json(changed=False, members=present["members"])
+    with ansible_module({"value": {"type": "str", "required": True, "no_log": True}}) as module:
+        present = erlang_cookie.look()
+        if refusal := erlang_cookie.refusal(present, module.params["value"], socket.gethostname()):
+            raise HintedError(*refusal)
+        module.exit_json(changed=False, members=present["members"])
 
 
 if __name__ == "__main__":

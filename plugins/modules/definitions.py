@@ -8,6 +8,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import ROOT, Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import definitions
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.argument_spec import COMPARED
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import (
@@ -218,16 +219,13 @@ def record(ledger: Ledger, url: str, declared: Fields, exported: Fields) -> str:
 
 
 def main() -> None:
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    try:
+    with ansible_module(ARGUMENTS) as module:
         result = run(module)
         for user in (name for name in result["undeclared"] if name.startswith("user ")):
             module.warn(f"the {user} is not declared and can log in to RabbitMQ; it was not deleted")
         for name_and_reason in result.get("kept", ()):
             module.warn(f"did not delete the undeclared {name_and_reason}")
         module.exit_json(**result)
-    except BrokerError as error:
-        module.fail_json(msg=str(error), hint=error.hint, log=error.log, faults=error.faults)
 
 
 if __name__ == "__main__":

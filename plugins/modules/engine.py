@@ -42,16 +42,16 @@ family:
   returned: always
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers import engine
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import LINUX
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 
 
 def main() -> None:
-    module = AnsibleModule(argument_spec={}, supports_check_mode=True)
-    docker = engine.look()
-    facts = {"layout": LINUX.facts(), "supervisor": "compose", "engine": docker}
-    module.exit_json(changed=False, engine=docker, facts=facts, family="Container")
+    with ansible_module({}) as module:
+        docker = engine.look()
+        facts = {"layout": LINUX.facts(), "supervisor": "compose", "engine": docker}
+        module.exit_json(changed=False, engine=docker, facts=facts, family="Container")
 
 
 if __name__ == "__main__":

@@ -65,9 +65,10 @@ evidence:
 from collections.abc import Callable
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import collect, status
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import SupervisorError
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import report
 
@@ -79,25 +80,24 @@ COLLECTORS: dict[str, Callable[[Question], dict[str, Any]]] = {
 }
 
 
+ARGUMENTS = {
+    "collector": {"type": "str", "choices": [*COLLECTORS], "default": "evidence.collect"},
+    "stack": {"type": "dict", "required": True},
+    "secrets": {"type": "dict", "required": True, "no_log": True},
+    "host": {"type": "str", "required": True},
+}
+
+
 def main() -> None:
-    """Run as an Ansible module."""
-    module = AnsibleModule(
-        argument_spec={
-            "collector": {"type": "str", "choices": [*COLLECTORS], "default": "evidence.collect"},
-            "stack": {"type": "dict", "required": True},
-            "secrets": {"type": "dict", "required": True, "no_log": True},
-            "host": {"type": "str", "required": True},
-        },
-        supports_check_mode=True,
-    )
-    params = module.params
-    if params["host"] not in [each["name"] for each in params["stack"]["hosts"]]:
-        module.fail_json(msg=f"host `{params['host']}` is not in the stack", hint="./inv describe")
-    question = Question(params["stack"], params["secrets"], params["host"])
-    try:
-        module.exit_json(changed=False, evidence=COLLECTORS[params["collector"]](question))
-    except SupervisorError as error:
-        module.fail_json(msg=f"{error} (host {question.host})", hint=error.hint)
+    with ansible_module(ARGUMENTS) as module:
+        params = module.params
+        if params["host"] not in [each["name"] for each in params["stack"]["hosts"]]:
+            raise HintedError(f"host `{params['host']}` is not in the stack", "./inv describe")
+        question = Question(params["stack"], params["secrets"], params["host"])
+        try:
+            module.exit_json(changed=False, evidence=COLLECTORS[params["collector"]](question))
+        except SupervisorError as error:
+            raise HintedError(f"{error} (host {question.host})", error.hint) from error
 
 
 if __name__ == "__main__":

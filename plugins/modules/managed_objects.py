@@ -7,6 +7,8 @@ import ssl
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import managed
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.amqp import AmqpError, Connection
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import Management
@@ -121,12 +123,12 @@ def run(module: AnsibleModule) -> dict[str, Any]:
 
 
 def main() -> None:
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    try:
-        module.exit_json(**run(module))
-    except (AmqpError, OSError) as error:
-        place = f"{' and '.join(module.params['hosts'])}, port {module.params['port']}"
-        module.fail_json(msg=f"RabbitMQ at {place} gives no answer: {error}", hint="./inv up")
+    with ansible_module(ARGUMENTS) as module:
+        try:
+            module.exit_json(**run(module))
+        except (AmqpError, OSError) as error:
+            place = f"{' and '.join(module.params['hosts'])}, port {module.params['port']}"
+            raise HintedError(f"RabbitMQ at {place} gives no answer: {error}", "./inv up") from error
 
 
 if __name__ == "__main__":

@@ -3,9 +3,11 @@
 
 from __future__ import annotations
 
-from ansible.module_utils.basic import AnsibleModule
+from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import cluster
-from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import Broker, BrokerError
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import Broker
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.cluster import Members
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import Management
 
@@ -80,34 +82,32 @@ ARGUMENTS = {
 }
 
 
+def change(broker: Broker, params: dict[str, Any]) -> list[str]:
+    """Bring the node into the state; returns the changes. Raises BrokerError."""
+    members, seconds = Members(broker, params["nodes"], params["group_size"]), params["timeout"]
+    if params["state"] == "leaving":
+        return members.drain(seconds)
+    if params["state"] == "stopped":
+        members.stop_for_good(params["node"], seconds)
+        return ["stopped"]
+    if params["state"] == "forgotten":
+        return members.remove_node(params["node"])
+    if params["state"] == "alone":
+        return cluster.recover_single_node(broker, params["node"], params["nodes"], seconds)
+    members.wait_until_running(seconds)
+    changes = cluster.remove_former_nodes(members) + members.add_missing_members(seconds)
+    if changes or params["rebalance"]:
+        members.rebalance()
+    return changes
+
+
 def main() -> None:
-    """Run as an Ansible module."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    params = module.params
-    api = Management(params["url"], params["username"], params["password"])
-    broker = Broker(api, params["username"], module.run_command, params["rabbitmqctl"])
-    members = Members(broker, params["nodes"], params["group_size"])
-    changes: list[str] = []
-    try:
-        if module.check_mode:
-            pass
-        elif params["state"] == "leaving":
-            changes = members.drain(params["timeout"])
-        elif params["state"] == "stopped":
-            members.stop_for_good(params["node"], params["timeout"])
-            changes = ["stopped"]
-        elif params["state"] == "forgotten":
-            changes = members.remove_node(params["node"])
-        elif params["state"] == "alone":
-            changes = cluster.recover_single_node(broker, params["node"], params["nodes"], params["timeout"])
-        else:
-            members.wait_until_running(params["timeout"])
-            changes = cluster.remove_former_nodes(members) + members.add_missing_members(params["timeout"])
-            if changes or params["rebalance"]:
-                members.rebalance()
-    except BrokerError as error:
-        module.fail_json(msg=str(error), hint=error.hint, log=error.log)
-    module.exit_json(changed=bool(changes), changes=changes)
+    with ansible_module(ARGUMENTS) as module:
+        params = module.params
+        api = Management(params["url"], params["username"], params["password"])
+        broker = Broker(api, params["username"], module.run_command, params["rabbitmqctl"])
+        changes = [] if module.check_mode else change(broker, params)
+        module.exit_json(changed=bool(changes), changes=changes)
 
 
 if __name__ == "__main__":

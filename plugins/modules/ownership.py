@@ -55,38 +55,30 @@ hint:
 
 import socket
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.rabbitry.stack.plugins.module_utils.changes import Changes
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import LedgerError, load_all
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import load_all
 from ansible_collections.rabbitry.stack.plugins.module_utils.maintenance.ownership import Ownership
-from ansible_collections.rabbitry.stack.plugins.module_utils.redis.persistence import CannotSave
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
+
+ARGUMENTS = {"backend_password": {"type": "str", "default": "", "no_log": True}}
 
 
 def main() -> None:
-    """Run as an Ansible module."""
-    module = AnsibleModule(
-        argument_spec={"backend_password": {"type": "str", "default": "", "no_log": True}},
-        supports_check_mode=True,
-    )
-    changes = Changes(check=module.check_mode)
-    failure = {}
-    try:
-        faults = Ownership(load_all(), changes=changes, password=module.params["backend_password"]).restore()
-        host = socket.gethostname()
-        faults = [{**fault, "message": f"host {host}: {fault['message']}"} for fault in faults]
-        if faults:
-            failure = {"msg": faults[0]["message"], "hint": faults[0]["hint"], "faults": faults}
-    except (LedgerError, Refused, CannotSave, OSError) as failed:
-        failure = {"msg": str(failed), "hint": getattr(failed, "hint", "")}
-    restored = [
-        {"name": diff["after_header"], "before": diff["before"].strip(), "after": diff["after"].strip()}
-        for diff in changes.diff
-    ]
-    result = {"changed": bool(restored), "restored": restored, "diff": changes.diff}
-    if failure:
-        module.fail_json(**result, **failure)
-    module.exit_json(**result)
+    result: dict[str, object] = {}
+    with ansible_module(ARGUMENTS, result) as module:
+        changes, password = Changes(check=module.check_mode), module.params["backend_password"]
+        try:
+            faults = Ownership(load_all(), changes=changes, password=password).restore()
+        finally:
+            restored = [
+                {"name": one["after_header"], "before": one["before"].strip(), "after": one["after"].strip()}
+                for one in changes.diff
+            ]
+            result |= {"changed": bool(restored), "restored": restored, "diff": changes.diff}
+        if faults := [{**one, "message": f"host {socket.gethostname()}: {one['message']}"} for one in faults]:
+            raise HintedError(faults[0]["message"], faults[0]["hint"], faults=faults)
+        module.exit_json(**result)
 
 
 if __name__ == "__main__":

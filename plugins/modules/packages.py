@@ -125,26 +125,14 @@ log:
   returned: failure
 """
 
-import os
 
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import LedgerError
-from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.request import ARGUMENTS, Request
 
 
 def main() -> None:
-    """Run as an Ansible module."""
-    os.umask(0o022)  # services must be able to read the new files, whatever umask the caller has
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    try:
-        result = Request.read(module.params).converge(module.check_mode)
-    except PackageError as failed:
-        module.fail_json(msg=failed.message, hint=failed.hint, log=failed.log)
-    except (Refused, LedgerError, OSError) as failed:
-        module.fail_json(msg=str(failed), hint=getattr(failed, "hint", ""))
-    module.exit_json(**result)
+    with ansible_module(ARGUMENTS) as module:
+        module.exit_json(**Request.read(module.params).converge(module.check_mode))
 
 
 if __name__ == "__main__":

@@ -179,31 +179,24 @@ hint:
   returned: failure
 """
 
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.rabbitry.stack.plugins.module_utils.accounts import AccountError
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, LedgerError
+from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.arguments import ARGUMENTS
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.place import Placement
 
 
 def main() -> None:
-    """Run as an Ansible module."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    params = module.params
-    changed: list[str] = []
-    try:
-        ledger = Ledger(params["owner"])
+    so_far: dict[str, list[str]] = {"paths": []}
+    with ansible_module(ARGUMENTS, so_far) as module:
+        ledger = Ledger(module.params["owner"])
         placement = Placement(ledger, module.check_mode)
-        changed = placement.changes.names
+        changed = so_far["paths"] = placement.changes.names
         try:
-            placement.all(params)
+            placement.all(module.params)
         finally:
             if not module.check_mode:
                 ledger.save()  # also what was created before a failure
-    except (Refused, AccountError, LedgerError, OSError) as failed:
-        module.fail_json(msg=str(failed), hint=getattr(failed, "hint", ""), paths=changed)
-    module.exit_json(changed=bool(changed), paths=changed, diff=placement.changes.diff)
+        module.exit_json(changed=bool(changed), paths=changed, diff=placement.changes.diff)
 
 
 if __name__ == "__main__":

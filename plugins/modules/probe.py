@@ -5,8 +5,9 @@ from __future__ import annotations
 
 import socket
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.probe import ARGUMENTS, collect
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 
 DOCUMENTATION = r"""
@@ -154,18 +155,16 @@ facts:
 
 
 def main() -> None:
-    """Return the facts; when a file of the host cannot be read, fail with its name."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    try:
-        facts = collect(module.params, module.check_mode)
-    except PackageError as failed:
-        module.fail_json(msg=f"{failed.message} on {socket.gethostname()}", hint=failed.hint, log=failed.log)
-    except OSError as error:
-        module.fail_json(
-            msg=f"cannot read {error.filename or 'the host'}: {error.strerror or error}",
-            hint=f"sudo ls -ld {error.filename}" if error.filename else "sudo dmesg | tail",
-        )
-    module.exit_json(changed=False, facts=facts)
+    with ansible_module(ARGUMENTS) as module:
+        try:
+            module.exit_json(changed=False, facts=collect(module.params, module.check_mode))
+        except PackageError as error:
+            raise HintedError(f"{error} on {socket.gethostname()}", error.hint, error.log) from error
+        except OSError as error:
+            raise HintedError(
+                f"cannot read {error.filename or 'the host'}: {error.strerror or error}",
+                f"sudo ls -ld {error.filename}" if error.filename else "sudo dmesg | tail",
+            ) from error
 
 
 if __name__ == "__main__":

@@ -6,17 +6,16 @@ from __future__ import annotations
 import grp
 import os
 import pwd
-import socket
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import failover
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.client import NotReady, Refused
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.replication import (
-    CannotReplicate,
     Group,
     at_port,
     port_in,
@@ -244,26 +243,21 @@ def write(path: Path, text: str, owner: Params) -> None:
 
 
 def main() -> None:
-    """Run as an Ansible module."""
     state = {"type": "str", "choices": [*STATES], "default": "asked"}
-    module = AnsibleModule(argument_spec={"state": state, **ARGUMENTS}, supports_check_mode=True)
-    params = module.params
-    group = Group(
-        name=params["name"],
-        nodes=params["nodes"],
-        port=params["port"],
-        sentinel_port=params["sentinel_port"],
-        passwords=[text for text in (params["password"], params["former_password"]) if text],
-        tls=params["tls"],
-    )
-    try:
-        module.exit_json(**STATES[params["state"]](group, params, module.check_mode))
-    except CannotReplicate as failed:
-        module.fail_json(msg=f"{failed} on {socket.gethostname()}", hint=failed.hint)
-    except (NotReady, Refused) as failed:
-        module.fail_json(msg=f"{failed} on {socket.gethostname()}", hint="./inv logs redis-sentinel")
-    except request.Failure as failed:
-        module.fail_json(msg=str(failed), **failed.facts)
+    with ansible_module({"state": state, **ARGUMENTS}, names_host=True) as module:
+        params = module.params
+        group = Group(
+            name=params["name"],
+            nodes=params["nodes"],
+            port=params["port"],
+            sentinel_port=params["sentinel_port"],
+            passwords=[text for text in (params["password"], params["former_password"]) if text],
+            tls=params["tls"],
+        )
+        try:
+            module.exit_json(**STATES[params["state"]](group, params, module.check_mode))
+        except (NotReady, Refused) as error:
+            raise HintedError(str(error), "./inv logs redis-sentinel") from error
 
 
 if __name__ == "__main__":

@@ -3,10 +3,8 @@
 
 from __future__ import annotations
 
-import socket
-
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, LedgerError
+from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import persistence
 
 DOCUMENTATION = r"""
@@ -46,21 +44,15 @@ ARGUMENTS = {
 
 
 def main() -> None:
-    """Run as an Ansible module."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    password, seconds = module.params["password"], module.params["timeout"]
-    saved = []
-    try:
+    with ansible_module(ARGUMENTS, names_host=True) as module:
+        password, seconds = module.params["password"], module.params["timeout"]
+        saved = []
         for server in persistence.servers(Ledger(module.params["owner"]).entries):
             if persistence.refuses_writes(server, password):
                 saved.append(server.address)
                 if not module.check_mode:
                     persistence.save_again(server, password, seconds)
-    except LedgerError as failed:
-        module.fail_json(msg=str(failed))
-    except persistence.CannotSave as failed:
-        module.fail_json(msg=f"{failed} on {socket.gethostname()}", hint="./inv logs redis-server")
-    module.exit_json(changed=bool(saved), saved=saved)
+        module.exit_json(changed=bool(saved), saved=saved)
 
 
 if __name__ == "__main__":

@@ -3,15 +3,16 @@
 
 from __future__ import annotations
 
-import socket
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import ROOT, Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import settings
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.client import NotReady, Refused
-from ansible_collections.rabbitry.stack.plugins.module_utils.redis.settings import Different, Outcome, Server
+from ansible_collections.rabbitry.stack.plugins.module_utils.redis.settings import Outcome, Server
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import request
 
 DOCUMENTATION = r"""
@@ -123,26 +124,21 @@ def run(module: AnsibleModule) -> Outcome:
 
 
 def main() -> None:
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    params = module.params
-    try:
-        outcome = run(module)
-    except (NotReady, Refused) as error:
-        hint = f"redis-cli -h {params['host']} -p {params['port']} ping"
-        module.fail_json(msg=f"{error} on {socket.gethostname()}", hint=hint)
-    except Different as error:
-        module.fail_json(msg=f"{error} on {socket.gethostname()}", hint=error.hint)
-    except request.Failure as failure:
-        module.fail_json(msg=str(failure), **failure.facts)
-    for user in outcome.undeclared:
-        module.warn(f"the {user} is not declared and can log in to Redis; it was not deleted")
-    module.exit_json(
-        changed=bool(outcome.changes),
-        changes=[str(change) for change in outcome.changes],
-        restarted=outcome.restarted,
-        undeclared=outcome.undeclared,
-        diff=settings.shown(outcome.changes),
-    )
+    with ansible_module(ARGUMENTS, names_host=True) as module:
+        try:
+            outcome = run(module)
+        except (NotReady, Refused) as error:
+            hint = f"redis-cli -h {module.params['host']} -p {module.params['port']} ping"
+            raise HintedError(str(error), hint) from error
+        for user in outcome.undeclared:
+            module.warn(f"the {user} is not declared and can log in to Redis; it was not deleted")
+        module.exit_json(
+            changed=bool(outcome.changes),
+            changes=[str(change) for change in outcome.changes],
+            restarted=outcome.restarted,
+            undeclared=outcome.undeclared,
+            diff=settings.shown(outcome.changes),
+        )
 
 
 if __name__ == "__main__":

@@ -140,53 +140,39 @@ notes:
   returned: changed
 """
 
-import os
 
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import LedgerError
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.install import converge
+
+ARGUMENTS = {
+    "owner": {"type": "str", "required": True},
+    "home": {"type": "path", "default": "/opt/rabbitry"},
+    "source": {"type": "str", "default": ""},
+    "exclude": {"type": "list", "elements": "str", "default": []},
+    "existing": {"type": "str", "default": ""},
+    "package": {"type": "str", "default": ""},
+    "venv": {"type": "str", "default": ""},
+    "module": {"type": "str", "default": ""},
+    "queues": {"type": "list", "elements": "str", "default": []},
+    "pools": {"type": "list", "elements": "str", "default": []},
+    "programs": {"type": "list", "elements": "raw", "default": []},
+    "user": {"type": "str", "default": ""},
+    "environment_file": {"type": "str", "default": ""},
+    "data": {"type": "str", "default": ""},
+    "commands": {"type": "list", "elements": "raw", "default": []},
+    "command_seconds": {"type": "int", "default": 1800},
+    "switch": {"type": "bool", "default": True},
+    "again": {"type": "bool", "default": False},
+    "keep": {"type": "int", "default": 3},
+    # Set only by the action plugin: the digest of the packed source, and its path on this host.
+    "digest": {"type": "str", "default": ""},
+    "archive": {"type": "path"},
+}
 
 
 def main() -> None:
-    os.umask(0o022)  # services must be able to read the new files, whatever umask the caller has
-    module = AnsibleModule(
-        argument_spec={
-            "owner": {"type": "str", "required": True},
-            "home": {"type": "path", "default": "/opt/rabbitry"},
-            "source": {"type": "str", "default": ""},
-            "exclude": {"type": "list", "elements": "str", "default": []},
-            "existing": {"type": "str", "default": ""},
-            "package": {"type": "str", "default": ""},
-            "venv": {"type": "str", "default": ""},
-            "module": {"type": "str", "default": ""},
-            "queues": {"type": "list", "elements": "str", "default": []},
-            "pools": {"type": "list", "elements": "str", "default": []},
-            "programs": {"type": "list", "elements": "raw", "default": []},
-            "user": {"type": "str", "default": ""},
-            "environment_file": {"type": "str", "default": ""},
-            "data": {"type": "str", "default": ""},
-            "commands": {"type": "list", "elements": "raw", "default": []},
-            "command_seconds": {"type": "int", "default": 1800},
-            "switch": {"type": "bool", "default": True},
-            "again": {"type": "bool", "default": False},
-            "keep": {"type": "int", "default": 3},
-            # Set only by the action plugin: the digest of the packed source, and its path on this host.
-            "digest": {"type": "str", "default": ""},
-            "archive": {"type": "path"},
-        },
-        supports_check_mode=True,
-    )
-    try:
+    with ansible_module(ARGUMENTS) as module:
         module.exit_json(**converge(module.params, module.check_mode))
-    except DeploymentError as error:
-        module.fail_json(msg=str(error), hint=error.hint, log=error.log)
-    except Refused as error:
-        module.fail_json(msg=error.message, hint=error.hint)
-    except (archive.BundleError, LedgerError, OSError, KeyError, ValueError) as error:
-        module.fail_json(msg=str(error))
 
 
 if __name__ == "__main__":

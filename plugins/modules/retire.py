@@ -87,14 +87,12 @@ log:
 from contextlib import suppress
 from pathlib import Path
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import LedgerError
 from ansible_collections.rabbitry.stack.plugins.module_utils.maintenance import uninstall
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import managers
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.transaction import STATE, Transactions
-from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import SupervisorError
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall_report import (
     UninstallReport,
 )
@@ -102,18 +100,16 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall_report im
 TIMEOUT = 900  # seconds to wait for a package transaction that still runs
 
 
+ARGUMENTS = {
+    "owners": {"type": "list", "elements": "str"},
+    "data": {"type": "list", "elements": "path"},
+}
+
+
 def main() -> None:
-    """Run as an Ansible module."""
-    module = AnsibleModule(
-        argument_spec={
-            "owners": {"type": "list", "elements": "str"},
-            "data": {"type": "list", "elements": "path"},
-        },
-        supports_check_mode=True,
-    )
     result = vars(UninstallReport())
-    owners = module.params["owners"]
-    try:
+    with ansible_module(ARGUMENTS, result) as module:
+        owners = module.params["owners"]
         manager = managers.for_host(Path(module.tmpdir) / "packages.log")
         if STATE.is_dir() and not module.check_mode and owners is None:
             transactions = Transactions()
@@ -123,20 +119,19 @@ def main() -> None:
         ledgers = uninstall.AllLedgers(owners=owners)
         data = (module.params["data"] or HERE.data) if owners is None else ()
         retirement = uninstall.Retirement(ledgers, manager, data, module.check_mode)
-        result = vars(retirement.verdict)
-        if owners is not None:
-            uninstall.depart(retirement)
-            if not module.check_mode:
-                uninstall.forget_removed(owners, retirement.verdict)
-        elif not ledgers.empty:
-            retirement.all()
-            retirement.traces()
-    except (LedgerError, SupervisorError, *uninstall.ERRORS) as failed:
-        log, hint = getattr(failed, "log", []), getattr(failed, "hint", "")
-        module.fail_json(msg=str(failed), hint=hint, log=log, **result)
-    changed = bool(result["removed"] or result["restored"])
-    lines = "".join(f"{entry['kind']} {entry['name']}\n" for entry in result["removed"])
-    module.exit_json(changed=changed, diff={"before": lines, "after": ""}, **result)
+        try:
+            if owners is not None:
+                uninstall.depart(retirement)
+                if not module.check_mode:
+                    uninstall.forget_removed(owners, retirement.verdict)
+            elif not ledgers.empty:
+                retirement.all()
+                retirement.traces()
+        finally:
+            result |= vars(retirement.verdict)
+        changed = bool(result["removed"] or result["restored"])
+        lines = "".join(f"{entry['kind']} {entry['name']}\n" for entry in result["removed"])
+        module.exit_json(changed=changed, diff={"before": lines, "after": ""}, **result)
 
 
 if __name__ == "__main__":

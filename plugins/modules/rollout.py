@@ -94,13 +94,11 @@ venv: {description: The environment of that release., type: str, returned: succe
 replaced: {description: Services that were restarted., type: list, elements: str, returned: success}
 """
 
-import os
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import LedgerError
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import Release
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.rollout import UP, Rolling, Rollout
@@ -112,7 +110,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.worker_che
     is_worker,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor
-from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import SupervisorError
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
@@ -133,18 +130,12 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
 
 
 def main() -> None:
-    """Run the module; it fails with the last log lines when the release does not work."""
-    os.umask(0o022)  # services must be able to read the new files, whatever umask the caller has
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    try:
-        module.exit_json(**execute(module.params, module.check_mode))
-    except DeploymentError as error:
-        fault = {"message": str(error), "hint": error.hint, "log": error.log}
-        module.fail_json(msg=str(error), faults=[fault, *not_restarted(module.params["later"])])
-    except (Refused, SupervisorError) as error:
-        module.fail_json(msg=str(error), hint=error.hint)
-    except (LedgerError, OSError, KeyError) as error:
-        module.fail_json(msg=str(error))
+    with ansible_module(ARGUMENTS) as module:
+        try:
+            module.exit_json(**execute(module.params, module.check_mode))
+        except DeploymentError as error:
+            fault = {"message": str(error), "hint": error.hint, "log": error.log}
+            raise HintedError(str(error), faults=[fault, *not_restarted(module.params["later"])]) from error
 
 
 def not_restarted(later: list[str]) -> list[dict[str, str]]:

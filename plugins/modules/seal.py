@@ -76,54 +76,54 @@ digest:
   returned: success
 """
 
-from ansible.module_utils.basic import AnsibleModule
+from typing import Any
+
 from ansible_collections.rabbitry.stack.plugins.module_utils import current_run, passwords, seal
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
+
+ARGUMENTS = {
+    "state": {"type": "str", "choices": ["present", "absent", "busy", "free"], "default": "present"},
+    "env": {"type": "str", "default": ""},
+    "digest": {"type": "str", "default": ""},
+    "verb": {"type": "str", "default": "up"},
+    "run": {"type": "dict", "default": {}},
+    "force": {"type": "bool", "default": False},
+    "passwords": {"type": "dict", "no_log": True},
+}
+
+
+def record(params: dict[str, Any]) -> None:
+    """Write down that a run begins or has ended. Raises HintedError with `busy` while another one works."""
+    who = {"verb": params["verb"], **params["run"]}
+    if params["state"] in ("absent", "busy"):
+        try:
+            current_run.begin(who, whole=params["state"] == "absent", force=params["force"])
+        except current_run.Busy as busy:
+            raise HintedError(str(busy), busy=busy.run) from busy
+    elif params["state"] == "free":
+        current_run.leave(who)
+    else:
+        seal.seal(params["env"], params["digest"])
+        current_run.done(who)
+    if params["passwords"]:
+        passwords.put(params["passwords"])
 
 
 def main() -> None:
-    """Run as an Ansible module."""
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "choices": ["present", "absent", "busy", "free"], "default": "present"},
-            "env": {"type": "str", "default": ""},
-            "digest": {"type": "str", "default": ""},
-            "verb": {"type": "str", "default": "up"},
-            "run": {"type": "dict", "default": {}},
-            "force": {"type": "bool", "default": False},
-            "passwords": {"type": "dict", "no_log": True},
-        },
-        supports_check_mode=True,
-    )
-    params = module.params
-    if params["state"] == "present" and not (params["env"] and params["digest"]):
-        module.fail_json(msg="`env` or `digest` is empty, and both are needed to seal this host")
-    try:
-        before = seal.last()
-        changed = params["state"] == "present" and before != {
-            "env": params["env"],
-            "digest": params["digest"],
-        }
+    with ansible_module(ARGUMENTS) as module:
+        params = module.params
+        if params["state"] == "present" and not (params["env"] and params["digest"]):
+            raise HintedError("`env` or `digest` is empty, and both are needed to seal this host")
+        before, now = seal.last(), {"env": params["env"], "digest": params["digest"]}
+        changed = params["state"] == "present" and before != now
         if not module.check_mode:
-            who = {"verb": params["verb"], **params["run"]}
-            if params["state"] in ("absent", "busy"):
-                current_run.begin(who, whole=params["state"] == "absent", force=params["force"])
-            elif params["state"] == "free":
-                current_run.leave(who)
-            else:
-                seal.seal(params["env"], params["digest"])
-                current_run.done(who)
-            if params["passwords"]:
-                passwords.put(params["passwords"])
-    except current_run.Busy as busy:
-        module.fail_json(msg=str(busy), busy=busy.run)
-    except (Refused, OSError) as failed:
-        module.fail_json(msg=str(failed), hint=getattr(failed, "hint", ""))
-    old_digest = before.get("digest", "")
-    result = {"changed": changed, "digest": old_digest}
-    if changed:
-        result["diff"] = {"before": f"{old_digest}\n" if old_digest else "", "after": f"{params['digest']}\n"}
-    module.exit_json(**result)
+            record(params)
+        old = before.get("digest", "")
+        result = {"changed": changed, "digest": old}
+        if changed:
+            result["diff"] = {"before": f"{old}\n" if old else "", "after": f"{params['digest']}\n"}
+        module.exit_json(**result)
 
 
 if __name__ == "__main__":

@@ -154,21 +154,14 @@ log:
   type: list
 """
 
-import os
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import request
 
 
 def main() -> None:
-    """Run the module; it fails with the last log lines of a service that does not become ready."""
-    os.umask(0o022)  # services must be able to read the new files, whatever umask the caller has
-    module = AnsibleModule(argument_spec=request.ARGUMENTS, supports_check_mode=True)
-    try:
-        result = request.execute(module.params, module.check_mode)
-    except request.Failure as failure:
-        module.fail_json(msg=str(failure), **failure.facts)
-    module.exit_json(**result)
+    with ansible_module(request.ARGUMENTS) as module:
+        module.exit_json(**request.execute(module.params, module.check_mode))
 
 
 if __name__ == "__main__":

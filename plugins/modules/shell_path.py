@@ -96,9 +96,9 @@ log:
   returned: failure
 """
 
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, LedgerError
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.shell_path.directories import ShellPath
 
 TEXTS = {"type": "list", "elements": "str", "default": []}
@@ -117,13 +117,11 @@ ARGUMENTS = {
 
 
 def main() -> None:
-    """Run as an Ansible module."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    changed: list[str] = []
-    try:
+    so_far: dict[str, list[str]] = {"paths": []}
+    with ansible_module(ARGUMENTS, so_far) as module:
         ledger = Ledger(module.params["owner"])
         shell_path = ShellPath(ledger, module.check_mode)
-        changed = shell_path.changes.names
+        changed = so_far["paths"] = shell_path.changes.names
         try:
             shell_path.all(module.params)
         finally:
@@ -131,13 +129,10 @@ def main() -> None:
                 ledger.save()  # also what was changed before a failure
         if refusals := shell_path.refusals:
             more = f" (and {len(refusals) - 1} more)" if len(refusals) > 1 else ""
-            log = [refusal.message for refusal in refusals]
-            module.fail_json(msg=f"{refusals[0]}{more}", hint=refusals[0].hint, log=log, paths=changed)
-    except (Refused, LedgerError, OSError) as failed:
-        module.fail_json(msg=str(failed), hint=getattr(failed, "hint", ""), paths=changed)
-    for note in shell_path.notes:
-        module.warn(note)
-    module.exit_json(changed=bool(changed), paths=changed, diff=shell_path.changes.diff)
+            raise HintedError(f"{refusals[0]}{more}", refusals[0].hint, [one.message for one in refusals])
+        for note in shell_path.notes:
+            module.warn(note)
+        module.exit_json(changed=bool(changed), paths=changed, diff=shell_path.changes.diff)
 
 
 if __name__ == "__main__":

@@ -116,13 +116,11 @@ removed:
   returned: always
 """
 
-import os
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, LedgerError
+from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.libraries import hint_for
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import side_by_side
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
@@ -130,42 +128,37 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history im
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import build
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.build import Recipe, is_built
 
+ARGUMENTS = {
+    "owner": {"type": "str", "required": True},
+    "home": {"type": "path", "default": "/opt/rabbitry"},
+    "lock": {"type": "str", "required": True},
+    "requirements": {"type": "str", "default": ""},
+    "leading": {"type": "str", "default": ""},
+    "own_lock": {"type": "str", "default": ""},
+    "package": {"type": "str", "default": ""},
+    "package_digest": {"type": "str", "default": ""},
+    "files": {"type": "dict", "default": {}},
+    "use": {"type": "str", "default": ""},
+    "python": {"type": "str", "default": ""},
+    "uv": {"type": "str", "default": ""},
+    "uv_lock": {"type": "str", "default": ""},
+    "ca_file": {"type": "str", "default": ""},
+    "index": {"type": "str", "default": "", "no_log": True},
+    # Set only by the action plugin: the archive with the package files, on this host.
+    "archive": {"type": "path"},
+    "switch": {"type": "bool", "default": True},
+    "keep": {"type": "int", "default": 3},
+}
+
 
 def main() -> None:
-    os.umask(0o022)  # services must be able to read the new files, whatever umask the caller has
-    module = AnsibleModule(
-        argument_spec={
-            "owner": {"type": "str", "required": True},
-            "home": {"type": "path", "default": "/opt/rabbitry"},
-            "lock": {"type": "str", "required": True},
-            "requirements": {"type": "str", "default": ""},
-            "leading": {"type": "str", "default": ""},
-            "own_lock": {"type": "str", "default": ""},
-            "package": {"type": "str", "default": ""},
-            "package_digest": {"type": "str", "default": ""},
-            "files": {"type": "dict", "default": {}},
-            "use": {"type": "str", "default": ""},
-            "python": {"type": "str", "default": ""},
-            "uv": {"type": "str", "default": ""},
-            "uv_lock": {"type": "str", "default": ""},
-            "ca_file": {"type": "str", "default": ""},
-            "index": {"type": "str", "default": "", "no_log": True},
-            # Set only by the action plugin: the archive with the package files, on this host.
-            "archive": {"type": "path"},
-            "switch": {"type": "bool", "default": True},
-            "keep": {"type": "int", "default": 3},
-        },
-        supports_check_mode=True,
-    )
-    try:
-        module.exit_json(**converge(module.params, module.check_mode))
-    except DeploymentError as error:
-        # A hint to install a missing system library helps more than the one for a failed build.
-        module.fail_json(msg=str(error), hint=hint_for("\n".join(error.log)) or error.hint, log=error.log)
-    except Refused as error:
-        module.fail_json(msg=error.message, hint=error.hint)
-    except (LedgerError, OSError) as error:
-        module.fail_json(msg=str(error))
+    with ansible_module(ARGUMENTS) as module:
+        try:
+            module.exit_json(**converge(module.params, module.check_mode))
+        except DeploymentError as error:
+            # A hint to install a missing system library helps more than the one for a failed build.
+            error.hint = hint_for("\n".join(error.log)) or error.hint
+            raise
 
 
 def converge(params: dict[str, Any], check: bool) -> dict[str, Any]:

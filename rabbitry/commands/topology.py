@@ -139,7 +139,7 @@ def look(environment: Environment, progress: Progress) -> list[Plan]:
 def read(host: str, text: str) -> Plan:
     """The plan of a host from the JSON document {"answers", "plan": [entries], "undeclared": [objects]}.
 
-    The first two come from the module `definitions_plan`. A host without changes since the last run only has
+    The first two come from the module `broker`. A host without changes since the last run only has
     undeclared objects.
     """
     data = json.loads(text)

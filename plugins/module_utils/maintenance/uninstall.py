@@ -18,7 +18,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import (
     restore,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.base_manager import Manager
-from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.managers import forget
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement import selinux
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor
@@ -94,7 +93,7 @@ class Retirement:
     def all(self) -> None:
         """Remove everything, services first, so that nothing is removed while it is in use.
 
-        Raises SupervisorError and ERRORS; the ledgers are then kept, so that it can be run again.
+        Raises HintedError and OSError; the ledgers are then kept, so that it can be run again.
         """
         self.services(self.ledgers.of("service"))
         for kind, undo in (("block", managed_block.retire), (selinux.KIND, selinux.retire)):
@@ -264,13 +263,10 @@ class Retirement:
             self.verdict.remove(entry)
 
 
-ERRORS = (PackageError, selinux.SelinuxError, accounts.AccountError, files.Refused, OSError)
-
-
 def depart(retirement: Retirement) -> None:
     """Remove services, files, programs and empty directories, but no packages, users or groups.
 
-    Raises SupervisorError and ERRORS.
+    Raises HintedError and OSError.
     """
     retirement.services(retirement.ledgers.of("service"))
     retirement.files_and_trees("file", "history", "link")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping
 from pathlib import PurePath
 from typing import Any
 from urllib.parse import quote
@@ -31,16 +31,7 @@ Run = Callable[[list[str]], tuple[int, str, str]]
 
 
 class BrokerError(HintedError):
-    """The broker cannot be read or changed; ``hint`` is a command to paste, ``log`` the last lines of output.
-
-    With several faults, ``faults`` has a ``{"message", "hint"}`` for each.
-    """
-
-    def __init__(
-        self, message: str, hint: str = "", log: Sequence[str] = (), faults: Sequence[Fields] = ()
-    ) -> None:
-        super().__init__(message, hint, log)
-        self.faults = list(faults)
+    """The broker cannot be read or changed."""
 
 
 class LoginRefused(BrokerError):

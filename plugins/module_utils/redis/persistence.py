@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import settings
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.client import (
     NotReady,
@@ -43,7 +44,7 @@ class Server:
         return Session(self.host, self.port, password, context_of(settings.parse(text), self.port))
 
 
-class CannotSave(Exception):
+class CannotSave(HintedError):
     """Redis tried to save its data and failed."""
 
 
@@ -98,7 +99,11 @@ def save_again(server: Server, password: str, seconds: float = SECONDS) -> bool:
             # `SCHEDULE`: while the append-only file is rewritten a plain BGSAVE is refused.
             session.call("BGSAVE", "SCHEDULE")
             if wait_while(lambda: _failed(session), seconds, POLL):
-                raise CannotSave(f"Redis at {server.address} still cannot save to `{server.data}`")
+                message = f"Redis at {server.address} still cannot save to `{server.data}`"
+                raise CannotSave(
+                    message,
+                    "./inv logs redis-server",
+                )
     except (NotReady, Refused):
         return False
     return True

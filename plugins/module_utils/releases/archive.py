@@ -11,6 +11,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+
 IGNORED_DIRECTORIES = {
     ".git", ".hg", ".svn", "__pycache__", ".venv", "venv", "node_modules", ".tox", ".nox", ".eggs",
     ".mypy_cache", ".ruff_cache", ".pytest_cache", ".idea", ".vscode", ".ansible", ".state",
@@ -21,7 +23,7 @@ LARGEST = 256 * 1024 * 1024
 EPOCH = 946684800  # the year 2000, for all files of a release: bytecode is valid only for one time stamp
 
 
-class BundleError(Exception):
+class BundleError(HintedError):
     """A source that cannot be packed, or an archive that must not be unpacked; the message names the path."""
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import accounts
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import LedgerError, load_all
+from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import load_all
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import request as packages
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement import arguments as placement
@@ -54,24 +54,18 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
 }
 
 
-class Failure(Exception):
-    """The module's failure, with further keys (hint, log, faults, paths) for its result."""
-
-    def __init__(self, message: str, **facts: Any) -> None:
-        super().__init__(message)
-        self.facts = facts
+class Failure(HintedError):
+    """The module's failure, whose message needs no host added."""
 
 
 def execute(arguments: Mapping[str, Any], check: bool) -> dict[str, Any]:
-    """Make the changes, or predict them in check mode; returns the module's result. Raises Failure."""
+    """Make the changes, or predict them in check mode; returns the module's result. Raises HintedError."""
     try:
         return _execute(arguments, check)
-    except PackageError as problem:
-        raise Failure(problem.message, hint=problem.hint, log=problem.log) from None
+    except (Failure, PackageError):
+        raise
     except (InvalidService, HintedError) as problem:
         raise Failure(f"{problem} on {socket.gethostname()}", hint=problem.hint) from None
-    except (accounts.AccountError, LedgerError) as problem:
-        raise Failure(f"{problem} on {socket.gethostname()}") from None
     except OSError as error:
         where = f"`{error.filename}`: " if error.filename else ""
         raise Failure(f"cannot change {where}{error.strerror or error} on {socket.gethostname()}") from None

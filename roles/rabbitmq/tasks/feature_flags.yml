@@ -1,6 +1,7 @@
 ---
 - name: Enable all stable feature flags of RabbitMQ
-  rabbitry.stack.broker_features:
+  rabbitry.stack.broker:
+    state: features_enabled
     url: "{{ __rabbitmq_api }}"
     username: "{{ rabbitmq_admin_user }}"
     definitions: "{{ __rabbitmq_definitions }}"

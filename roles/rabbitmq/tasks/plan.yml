@@ -4,7 +4,8 @@
   ansible.builtin.import_tasks: platform.yml
 
 - name: Compare the objects in RabbitMQ with the declared ones
-  rabbitry.stack.definitions_plan:
+  rabbitry.stack.broker:
+    state: compared
     url: "{{ __rabbitmq_api }}"
     username: "{{ rabbitmq_admin_user }}"
     definitions: "{{ __rabbitmq_definitions }}"

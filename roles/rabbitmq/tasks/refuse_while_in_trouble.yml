@@ -4,7 +4,8 @@
   ansible.builtin.import_tasks: platform.yml
 
 - name: Refuse while RabbitMQ must not be stopped
-  rabbitry.stack.broker_gate:
+  rabbitry.stack.broker:
+    state: safe_to_stop
     url: "{{ __rabbitmq_api }}"
     username: "{{ rabbitmq_admin_user }}"
     definitions: "{{ __rabbitmq_definitions }}"

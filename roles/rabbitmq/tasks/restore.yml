@@ -3,7 +3,8 @@
   ansible.builtin.import_tasks: platform.yml
 
 - name: Restore exported objects that are not declared
-  rabbitry.stack.definitions_restore:
+  rabbitry.stack.broker:
+    state: restored
     url: "{{ __rabbitmq_api }}"
     username: "{{ rabbitmq_admin_user }}"
     definitions: "{{ __rabbitmq_definitions }}"

@@ -3,7 +3,8 @@
   ansible.builtin.import_tasks: platform.yml
 
 - name: Wait until the queues of RabbitMQ are empty
-  rabbitry.stack.broker_gate:
+  rabbitry.stack.broker:
+    state: safe_to_stop
     url: "{{ __rabbitmq_api }}"
     username: "{{ rabbitmq_admin_user }}"
     definitions: "{{ __rabbitmq_definitions }}"

@@ -259,7 +259,7 @@ def test_data_in_another_directory_is_refused_before_a_file_changes(machine, app
     (machine.folder / "data/results.db").write_text("results")
     with pytest.raises(request.Failure, match="would start empty") as refusal:
         apply_role(data=machine.folder / "new", content="another directory")
-    assert refusal.value.facts["hint"].startswith("stop a && ")
+    assert refusal.value.hint.startswith("stop a && ")
     assert machine.config.read_text() == "ours"
 
 

@@ -1,0 +1,33 @@
+"""How every module of the collection begins, and how it ends after an error."""
+
+from __future__ import annotations
+
+import os
+import socket
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from typing import Any
+
+from ansible.module_utils import basic
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+
+
+@contextmanager
+def ansible_module(
+    arguments: Mapping[str, Any], so_far: Mapping[str, Any] | None = None, *, names_host: bool = False
+) -> Iterator[basic.AnsibleModule]:
+    """The module with its checked arguments; an error in the block fails it with message, hint and log.
+
+    `so_far` has the keys that a failure returns too; the block may still fill it. With `names_host` the
+    message ends with the name of this host.
+    """
+    os.umask(0o022)  # services must be able to read new files, whatever umask the caller has
+    # Looked up now: ansible-lint replaces the class to check a task's arguments without running the module.
+    module = basic.AnsibleModule(argument_spec=arguments, supports_check_mode=True)
+    try:
+        yield module
+    except (HintedError, OSError, KeyError, ValueError) as caught:
+        error = caught if isinstance(caught, HintedError) else HintedError(str(caught))
+        place = f" on {socket.gethostname()}"
+        message = error.message + place if names_host and place not in error.message else error.message
+        module.fail_json(msg=message, hint=error.hint, log=error.log, **{**(so_far or {}), **error.result})

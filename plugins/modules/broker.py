@@ -1,0 +1,209 @@
+#!/usr/bin/python
+"""Module broker: what a running RabbitMQ is asked or told before and after its objects are declared."""
+
+from __future__ import annotations
+
+import json
+import socket
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import ROOT, Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import (
+    definitions,
+    feature_flags,
+    restore,
+    safe_to_stop,
+)
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.argument_spec import COMPARED
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import (
+    Broker,
+    BrokerError,
+    LoginRefused,
+)
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import ApiError
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.prune import Pruning
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.renewal import Renewal
+
+DOCUMENTATION = r"""
+module: broker
+short_description: Plan or restore the objects of a RabbitMQ, enable its feature flags, or check it for a stop
+description:
+  - V(compared) changes nothing, and returns the changes that M(rabbitry.stack.definitions) would make. A
+    change that the broker cannot make is an entry of the list too, and does not fail this module.
+  - V(restored) sends the users with their password hashes, virtual hosts, queues and other objects of
+    O(export) that are neither declared nor on the broker. Those that this RabbitMQ refuses become notes.
+  - V(features_enabled) enables all stable feature flags, since a RabbitMQ of a later series refuses the data
+    of a node without them. Deprecated features in use become notes.
+  - V(safe_to_stop) changes nothing. It fails with all reasons while a node of the cluster raises an alarm, is
+    cut off from another node or is not running, and while queues would lose their quorum without this node.
+    With O(drain) it also waits until the durable queues are empty.
+options:
+  state:
+    description: What to do, as described above.
+    type: str
+    choices: [compared, restored, features_enabled, safe_to_stop]
+    required: true
+  url: {description: URL of the management API on this host., type: str, default: "http://127.0.0.1:15672"}
+  username: {description: Declared administrator as whom the module logs in., type: str, required: true}
+  definitions: {description: The declared objects with the user's password., type: dict, required: true}
+  prune:
+    description: Whether undeclared objects are to be deleted; V(restored) then restores nothing.
+    type: bool
+    default: false
+  rabbitmqctl: {description: Path of C(rabbitmqctl)., type: path, default: /usr/sbin/rabbitmqctl}
+  ledgers:
+    description: Directory of the ledgers; a broker in a container has another one than the host.
+    type: path
+    default: /var/lib/rabbitry/ledger
+  export: {description: For V(restored) the definitions of the earlier broker as JSON., type: str}
+  timeout: {description: For V(restored) seconds until the API must answer., type: int, default: 60}
+  quorum:
+    description: Whether V(safe_to_stop) fails for queues that would lose their quorum without this node.
+    type: bool
+    default: true
+  patience:
+    description: Seconds that V(safe_to_stop) waits for its reasons to disappear, as while a node starts.
+    type: int
+    default: 0
+  drain:
+    description: Seconds until the durable queues must be empty; with V(-1) they are not checked.
+    type: int
+    default: -1
+author: [Rabbitry (@rabbitry)]
+"""
+
+EXAMPLES = r"""
+- name: Wait until all durable queues are empty
+  rabbitry.stack.broker:
+    state: safe_to_stop
+    username: admin
+    definitions: "{{ declared }}"
+    drain: 300
+"""
+
+RETURN = r"""
+answers:
+  description: Whether the broker answered; if not all objects are to be added.
+  type: bool
+  returned: with the state compared
+plan:
+  description: An entry for each object, with action (add, change, renew, remove, keep, leave, refuse), what,
+    before, after, message and hint.
+  type: list
+  returned: with the state compared
+restored: {description: Objects that were restored., type: list, returned: with the state restored}
+enabled: {description: Feature flags that were enabled., type: list, returned: with features_enabled}
+notes: {description: A C(message) with a C(hint) each., type: list, returned: success}
+faults: {description: The reasons not to stop the node., type: list, returned: failure}
+"""
+
+Params = dict[str, Any]
+Result = dict[str, Any]
+
+
+def compare(broker: Broker, params: Params, check: bool) -> Result:
+    """Return ``{"answers", "plan"}``. Raises BrokerError when the login is refused."""
+    declared = params["definitions"]
+    try:
+        exported, answers = broker.read(0), True
+    except LoginRefused:
+        raise
+    except BrokerError:
+        exported, answers = {}, False
+    undeclared = definitions.surplus(declared, exported)
+    pruning = Pruning(broker, undeclared if params["prune"] else (), exported)
+    changes = definitions.compare(declared, exported)
+    recorded = Ledger("rabbitmq", Path(params["ledgers"])).find("definitions", "rabbitmq")
+    renewal = Renewal(broker, changes, recorded, exported)
+    entries = definitions.plan(
+        changes,
+        pruning.changes,
+        pruning.kept,
+        [] if params["prune"] else [str(change) for change in undeclared],
+        (params["url"], params["username"], str(exported.get("rabbitmq_version", ""))),
+        renewal.changes,
+        renewal.stay,
+    )
+    return {"changed": False, "answers": answers, "plan": entries}
+
+
+def restore_undeclared(broker: Broker, params: Params, check: bool) -> Result:
+    """Send the objects of the export that are missing."""
+    actual = broker.read_after_start(params["timeout"])
+    export = json.loads(params["export"])
+    missing = {} if params["prune"] else restore.lost(export, params["definitions"], actual)
+    refusals = [] if check else restore.restore(broker.load, missing)
+    hint = "ls .state/*/backup   # the export still has this object"
+    notes = [about_broker(text, hint) for text in refusals]
+    names = restore.names(missing)
+    diff = {"before": "", "after": "".join(f"{name}\n" for name in names)}
+    return {"changed": bool(names), "restored": names, "notes": notes, "diff": diff}
+
+
+def enable_features(broker: Broker, params: Params, check: bool) -> Result:
+    """Enable the stable feature flags, and list the deprecated features in use."""
+    try:
+        broker.read(0)
+    except BrokerError:
+        if check:
+            return {"changed": False, "enabled": [], "notes": []}
+        raise
+    command = "rabbitmqctl list_deprecated_features --used"
+    try:
+        enabled = feature_flags.enable(broker, check)
+        deprecated = feature_flags.deprecated(broker)
+    except ApiError as error:
+        message = f"cannot read the deprecated features of RabbitMQ on {socket.gethostname()}: {error}"
+        raise HintedError(message, command) from error
+    notes = [about_broker(text, f"{command}   # {feature_flags.PAGE}") for text in deprecated]
+    after = "".join(f"feature flag {flag}: enabled\n" for flag in enabled)
+    diff = {"before": after.replace(": enabled", ": disabled"), "after": after}
+    return {"changed": bool(enabled), "enabled": enabled, "notes": notes, "diff": diff}
+
+
+def refuse_unsafe_stop(broker: Broker, params: Params, check: bool) -> Result:
+    """Raise HintedError with all reasons not to stop the node."""
+    broker.read(0)
+    reasons = safe_to_stop.obstacles_after(broker, stops=params["quorum"], seconds=params["patience"])
+    if not reasons and params["drain"] >= 0:
+        messages = safe_to_stop.wait_until_empty(broker, 0 if check else params["drain"])
+        reasons = safe_to_stop.faults_for_messages(messages, "./inv rebuild --leave")
+    if faults := [{**reason, **about_broker(reason["message"], reason["hint"])} for reason in reasons]:
+        raise HintedError(faults[0]["message"], faults[0]["hint"], faults=faults)
+    return {"changed": False}
+
+
+def about_broker(text: str, hint: str) -> dict[str, str]:
+    return {"message": f"RabbitMQ on {socket.gethostname()}: {text}", "hint": hint}
+
+
+STATES = {
+    "compared": compare,
+    "restored": restore_undeclared,
+    "features_enabled": enable_features,
+    "safe_to_stop": refuse_unsafe_stop,
+}
+ARGUMENTS = {
+    "state": {"type": "str", "choices": [*STATES], "required": True},
+    **COMPARED,
+    "ledgers": {"type": "path", "default": str(ROOT)},
+    # A string, since Ansible would mask each single value of a dictionary in all of its output.
+    "export": {"type": "str", "no_log": True},
+    "timeout": {"type": "int", "default": 60},
+    "quorum": {"type": "bool", "default": True},
+    "patience": {"type": "int", "default": 0},
+    "drain": {"type": "int", "default": -1},
+}
+
+
+def main() -> None:
+    with ansible_module(ARGUMENTS, names_host=True) as module:
+        broker = Broker.of(module.params, module.run_command)
+        module.exit_json(**STATES[module.params["state"]](broker, module.params, module.check_mode))
+
+
+if __name__ == "__main__":
+    main()
