@@ -1,0 +1,130 @@
+"""Joins the checks of one host: its faults and notes, and what a run has to do there."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import fingerprint
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import checksum
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import (
+    application,
+    between_hosts,
+    broker,
+    broker_change,
+    deploy,
+    encryption,
+    managed_logins,
+    no_longer_declared,
+    questions,
+)
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import Wanted
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.system import judge_valkey
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application import Application
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import brokers, cluster_nodes
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versions import python_fault
+
+CODE = ("roles", "plugins", "playbooks")
+
+Vars = dict[str, Any]
+
+
+@dataclass(frozen=True, kw_only=True)
+class ProbedHost:
+    """What the inventory wants of a host, and what the probe has found there.
+
+    `sources` are those of `apps` by label, `role_variables` has the roles' variables for each application,
+    and `engine` the facts of Docker, if the stack runs in containers.
+    """
+
+    target: questions.TargetHost
+    stack: Vars
+    apps: list[Vars]
+    sources: Mapping[str, Application]
+    role_variables: list[Vars]
+    wanted: Wanted
+    facts: Vars
+    engine: Vars | None
+
+    def faults(self) -> list[Fault]:
+        """Why the host cannot work with the stack's other servers, or cannot run its applications."""
+        facts, stack, host, groups = self.facts, self.stack, self.target.host, self.target.own_groups
+        faults = list(between_hosts.judge_peers(facts["peers"], host))
+        faults += encryption.judge_plain(facts, stack, host)
+        faults += encryption.judge_nodes(facts, stack, host, self.target.groups.get("brokers", []))
+        faults += broker_change.judge_tasks_left(facts, stack, host)
+        faults += managed_logins.judge(facts["managed"], host)
+        if not self.engine:
+            faults += judge_valkey(facts, host, groups, str(stack.get("stack_redis_package") or ""))
+        for app in self.apps:
+            existing = {} if self.engine else facts["applications"].get(app["label"], {})
+            faults += application.judge_application(existing, app, groups, host)
+            if not self.engine and set(groups) & set(application.GROUPS):
+                python = (existing.get("python") or facts["python"])["version"]
+                used = self.sources[app["label"]].packages
+                faults += filter(None, [python_fault(used.pins, python, used.origin)])
+        return faults
+
+    def warnings(self) -> list[str]:
+        """What is unwise about the stack's hosts."""
+        host, groups = self.target.host, self.target.groups
+        return [
+            *between_hosts.judge_brokers(groups.get("brokers", []), host),
+            *encryption.unencrypted(self.stack, groups, host),
+        ]
+
+    def digest(self) -> str:
+        """The digest of everything that decides what the roles do on this host."""
+        checksums = [source.checksums for source in self.sources.values()]
+        return fingerprint.compose(
+            {
+                "variables": [*map(questions.deciding, [self.stack, *self.role_variables])],
+                "code": [checksum(part) for part in CODE],
+                **deploy.parts(self.apps, checksums, self.role_variables),
+                "system": [self.facts["os"], self.facts["supervisor"]],
+                "inventory": questions.places(self.target),
+            }
+        )
+
+    def work(self, digest: str, *, selected: bool, full: bool) -> Vars:
+        """The facts by which playbooks choose their work; one that is not `selected` only gets upgrades."""
+        facts, target, wanted = self.facts, self.target, self.wanted
+        moves = wanted.upgrades or wanted.rebuilds
+        upgrades = broker.newer_packages(facts, wanted.vendor_version) if moves else []
+        reasons = questions.reasons(facts, digest, full) if selected else []
+        reasons += [f"{package['pin']} will be installed" for package in upgrades]
+        unused = unused_roles(target)
+        new_release = wanted.vendor_version or broker.release(upgrades)
+        return {
+            "stale": bool(reasons),
+            "why": reasons,
+            "digest": digest,
+            "drifting": sorted({str(entry["owner"]) for entry in facts["drift"]}),
+            "without_work": [*questions.roles_without_work(reasons, facts["drift"]), *unused],
+            "departed": self._departed(),
+            "undeclared": facts["undeclared"],
+            "in_turn": no_longer_declared.in_turn(facts["running"], target.groups.get("workers", [])),
+            "member": cluster_nodes.runs(facts["listeners"], target.host, target.groups.get("brokers", [])),
+            "newer": upgrades,
+            "hop": broker.broker_upgrade(facts, new_release) if selected and not unused else "",
+        }
+
+    def _departed(self) -> list[str]:
+        stack, groups = self.stack, self.target.own_groups
+        is_rabbitmq = brokers.kind_of(stack) == brokers.RABBITMQ
+        return no_longer_declared.ledgers_to_remove(
+            self.facts["ours"],
+            self.apps,
+            groups,
+            rabbitmq=is_rabbitmq and "brokers" not in brokers.managed_groups(stack),
+            watch=bool(stack.get("stack_watch")),
+            backup=bool(self.role_variables[0].get("backup_enabled")),
+            monitoring="monitoring" in groups and bool(stack.get("stack_metrics")),
+        )
+
+
+def unused_roles(target: questions.TargetHost) -> list[str]:
+    """The roles that this stack does not use on the host, although the inventory may have their group."""
+    return [] if "brokers" in target.own_groups else ["rabbitmq"]
