@@ -1,4 +1,4 @@
-# Writes when beat last sent each entry of its schedule, for a backup. With `rabbitry_history` it restores these times.
+# Reads when beat last sent each entry of its schedule, for a backup. With `rabbitry_history` it restores these times.
 - name: History of beat
   hosts: scheduler
   gather_facts: false

@@ -17,9 +17,7 @@
             | combine(evidence_apps if 'app' in evidence_accounts else {}) }}
         host: "{{ inventory_hostname }}"
       register: __evidence_found
-    - name: Write the evidence of the host
-      rabbitry.stack.document:
-        directory: "{{ stack_state_dir }}/evidence"
-        documents: "{{ {inventory_hostname ~ '.json': __evidence_found.evidence} }}"
-      become: false
-      changed_when: false
+    - name: Give the evidence to the verb
+      ansible.builtin.set_stats:
+        data:
+          rabbitry_answers: "{{ {inventory_hostname: __evidence_found.evidence} }}"

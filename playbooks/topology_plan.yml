@@ -12,12 +12,11 @@
         managed_plans: true
       when: "'brokers' in wiring_managed"
 
-    - name: Write the plan
-      rabbitry.stack.document:
-        directory: "{{ stack_state_dir }}/plan"
-        documents: "{{ {wiring_managed_broker.hosts[0] ~ '.json': {'answers': true, 'plan': managed_objects.plan, 'undeclared': [], 'recorded': false}} }}"
+    - name: Give the plan to the verb
+      ansible.builtin.set_stats:
+        data:
+          rabbitry_answers: "{{ {wiring_managed_broker.hosts[0]: {'answers': true, 'plan': managed_objects.plan, 'undeclared': [], 'recorded': false}} }}"
       run_once: true
-      changed_when: false
       when: "'brokers' in wiring_managed"
 
 - name: Plan
@@ -32,10 +31,10 @@
         tasks_from: plan
       when: ansible_facts.rabbitry.stale or (stack_prune and ansible_facts.rabbitry.undeclared | length > 0)
 
-    - name: Write the plan of the host
-      rabbitry.stack.document:
-        directory: "{{ stack_state_dir }}/plan"
-        documents: "{{ {inventory_hostname ~ '.json': __plan} }}"
+    - name: Give the plan of the host to the verb
+      ansible.builtin.set_stats:
+        data:
+          rabbitry_answers: "{{ {inventory_hostname: __plan} }}"
       vars:
         __compared: "{{ rabbitmq_plan | default({'answers': true, 'plan': []}) }}"
         __plan:
@@ -43,5 +42,3 @@
           plan: "{{ __compared.plan }}"
           recorded: "{{ not ansible_facts.rabbitry.stale }}"
           undeclared: "{{ [] if rabbitmq_plan is defined else ansible_facts.rabbitry.undeclared }}"
-      become: false
-      changed_when: false

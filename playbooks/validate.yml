@@ -23,13 +23,11 @@
       run_once: true
       when: ansible_play_hosts | length > 1
 
-    - name: Write which packages will be upgraded
-      rabbitry.stack.document:
-        directory: "{{ stack_state_dir }}"
-        documents:
-          upgrade.json: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['ansible_facts', 'rabbitry', 'newer']))) }}"
+    - name: Tell the verb which packages will be upgraded
+      ansible.builtin.set_stats:
+        data:
+          rabbitry_answers: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['ansible_facts', 'rabbitry', 'newer']))) }}"
       run_once: true
-      changed_when: false
       when: rabbitry_upgrade | default(false)
 
     # Ansible evaluates these templates at each use, which takes most of the time of a run. As facts they are evaluated once.

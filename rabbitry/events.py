@@ -58,11 +58,18 @@ class Result:
         return (Fault(f"`{self.task}` failed on {self.host}: {self.msg.strip()}", "", self.log),)
 
 
-Event = Play | Task | Result
+@dataclass(frozen=True)
+class Answers:
+    """The end of a playbook, also of a failed one, with what its tasks found out by host or application."""
+
+    by_name: Mapping[str, Any]
+
+
+Event = Play | Task | Result | Answers
 
 
 def parse(line: str) -> Event | None:
-    """The event in a line of JSON; None for one that nobody needs, such as the numbers at the end."""
+    """The event in a line of JSON; None for an unknown one."""
     data: dict[str, Any] = json.loads(line)
     match data.pop("event"):
         case "play":
@@ -72,6 +79,8 @@ def parse(line: str) -> Event | None:
         case "result":
             lists = {name: tuple(map(_fault, data.get(name, ()))) for name in ("faults", "notes")}
             return Result(**data | {"log": tuple(data["log"])} | lists)
+        case "stats":
+            return Answers(data["answers"])
     return None
 
 

@@ -1,5 +1,5 @@
 # Reads or restores the history of beat for one application, `wiring_app`.
-- name: Read the history and write it to a file
+- name: Read the history for a backup
   when: rabbitry_history is not defined
   block:
     - name: Read the history
@@ -7,12 +7,10 @@
         name: rabbitry.stack.celery_beat
         tasks_from: read_history
 
-    - name: Write the history
-      rabbitry.stack.document:
-        directory: "{{ stack_state_dir }}/beat_history"
-        documents: "{{ {wiring_app.label ~ '.json': celery_beat_history} }}"
-      become: false
-      changed_when: false
+    - name: Give the history to the verb
+      ansible.builtin.set_stats:
+        data:
+          rabbitry_answers: "{{ {wiring_app.label: celery_beat_history} }}"
 
 - name: Restore the history
   ansible.builtin.include_role:

@@ -22,7 +22,8 @@ short_description: Writes the events of a playbook as JSON lines
 description:
   - Writes a JSON object for each event to the file in E(RABBITRY_EVENTS), or nothing without that variable.
   - "Events: C(play) with name, and in_turn for plays with C(serial); C(task) with name and role; C(result)
-    with host, task, status, seconds, msg, hint, log, faults and notes; C(stats) with counts for each host."
+    with host, task, status, seconds, msg, hint, log, faults and notes; C(stats) with counts for each host,
+    and with the answers that tasks have given to C(set_stats) as C(rabbitry_answers)."
 requirements:
   - enable in configuration
 """
@@ -119,7 +120,8 @@ class CallbackModule(CallbackBase):
         }
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        self._write("stats", hosts={host: stats.summarize(host) for host in sorted(stats.processed)})
+        hosts = {host: stats.summarize(host) for host in sorted(stats.processed)}
+        self._write("stats", hosts=hosts, answers=stats.custom.get("_run", {}).get("rabbitry_answers", {}))
 
 
 def inventory_names(text: str, variables: Mapping[str, Any], application: str) -> str:

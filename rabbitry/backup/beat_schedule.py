@@ -6,7 +6,6 @@ times in Redis.
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping
 from typing import Any
 
@@ -23,9 +22,8 @@ def read(environment: Environment, stack: Stack) -> History:
     names = [app.name for app in stack.apps if app.beat and not app.beat.others]
     if not names:
         return {}
-    ansible.run(PLAYBOOK, environment)
-    paths = {name: environment.state / PLAYBOOK / f"{name}.json" for name in names}
-    return {name: json.loads(path.read_text(encoding="utf-8")) for name, path in paths.items()}
+    answers = ansible.run(PLAYBOOK, environment).answers
+    return {name: answers[name] for name in names}
 
 
 def resume(environment: Environment, stack: Stack, history: History) -> int:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import time
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby
 from operator import attrgetter
@@ -19,7 +19,6 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.health import BROKER
 from rabbitry.stack.model import Stack
 
-PLAN = "plan"
 SIGNS = {"add": "+", "change": "~", "renew": "!", "remove": "-", "refuse": "x", "keep": "=", "leave": "?"}
 WORDS = {
     "add": "to add",
@@ -120,29 +119,25 @@ def topology(environment: Environment, *, plan: bool = False, as_json: bool = Fa
 
 def look(environment: Environment, progress: Progress) -> list[Plan]:
     """Compare every broker with the inventory by the playbook `topology_plan`, which changes no host."""
-    folder = environment.state / PLAN
     stack = Stack.load(environment.stack) if environment.stack.exists() else None
     broker = unchanged.BROKER
     # No host has a record of somebody else's broker.
     if stack and BROKER not in stack.managed and unchanged.is_unchanged(environment, progress, broker):
         return [Plan(stack.hosts[0].name, True, ())]
-    for path in folder.glob("*.json"):
-        path.unlink()
     began = time.time()
-    ansible.run("topology_plan", environment, listen=progress.hear)
-    plans = [read(path.stem, path.read_text(encoding="utf-8")) for path in sorted(folder.glob("*.json"))]
+    answers = ansible.run("topology_plan", environment, listen=progress.hear).answers
+    plans = [read(host, answers[host]) for host in sorted(answers)]
     if all(one.is_recorded for one in plans):
         unchanged.remember(environment, began, unchanged.BROKER)
     return plans
 
 
-def read(host: str, text: str) -> Plan:
-    """The plan of a host from the JSON document {"answers", "plan": [entries], "undeclared": [objects]}.
+def read(host: str, data: Mapping[str, Any]) -> Plan:
+    """The plan of a host from its answer {"answers", "plan": [entries], "undeclared": [objects]}.
 
     The first two come from the module `broker`. A host without changes since the last run only has
     undeclared objects.
     """
-    data = json.loads(text)
     left = (Entry("leave", one) for one in data["undeclared"])
     entries = (*(Entry(**one) for one in data["plan"]), *left)
     return Plan(host, data["answers"], entries, data["recorded"])

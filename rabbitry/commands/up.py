@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import shlex
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
 from rabbitry import report
@@ -21,20 +21,15 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import COMPOSE, Account, App, Endpoint, Stack
 
 
-def package_moves(environment: Environment) -> list[tuple[str, str, str, str]]:
-    """(host, package, old version, new version) of each package that is upgraded."""
-    moves_by_host = json.loads((environment.state / "upgrade.json").read_text(encoding="utf-8"))
-    return [
+def show_package_moves(by_host: Mapping[str, Sequence[Mapping[str, str]]]) -> None:
+    """Print a table of the upgraded packages, or that there are none."""
+    moves = [
         (host, name, one["before"], after)
-        for host, moves in moves_by_host.items()
-        for one in moves
+        for host, packages in by_host.items()
+        for one in packages
         for name, _, after in [one["pin"].partition("=")]
     ]
-
-
-def show_package_moves(environment: Environment) -> None:
-    """Print a table of the upgraded packages, or that there are none."""
-    if moves := package_moves(environment):
+    if moves:
         report.table(moves, ("host", "package", "from", "to"))
     else:
         report.line("no installed package has a newer version in the sources of its host")
@@ -201,7 +196,7 @@ def up(
             report.line(f"{len(run.changed)} changes would be made; the differences: {run.log}")
             report.changes(run.changed)
             if upgrade:
-                show_package_moves(environment)
+                show_package_moves(run.answers)
             report.warnings(run.notes)
             return
         environment.mark_described()
@@ -215,7 +210,7 @@ def up(
             raise
     show(environment, stack, run.log)
     if upgrade:
-        show_package_moves(environment)
+        show_package_moves(run.answers)
     report.warnings(run.notes)
     if watch:
         restart_on_change(environment)

@@ -8,12 +8,12 @@ import shlex
 import subprocess
 import time
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import IO
+from typing import IO, Any
 
 from rabbitry.errors import Fault, StackError
-from rabbitry.events import Event, Result, faults, notes, parse
+from rabbitry.events import Answers, Event, Result, faults, notes, parse
 from rabbitry.hosts import programs, run_log, ssh_access, sudo
 from rabbitry.hosts.inventory import (
     GROUPS,
@@ -40,6 +40,7 @@ class Run:
     """A successful run of a playbook.
 
     `changed` are the results of tasks that changed something, or would in check mode. `notes` are warnings.
+    `answers` are what the playbook has found out for its verb.
     """
 
     playbook: str
@@ -47,6 +48,7 @@ class Run:
     changed: tuple[Result, ...]
     log: Path
     notes: tuple[Fault, ...] = ()
+    answers: Mapping[str, Any] = field(default_factory=dict)
 
 
 def run(
@@ -113,6 +115,7 @@ def _play(
     folder = release if "/" in playbook else release / "playbooks"
     argv.append(str(folder / f"{playbook}.yml"))
     results: list[Result] = []
+    answers: dict[str, Any] = {}
     began = time.monotonic()
     name = playbook.replace("/", "-")
     with run_log.new(environment, name) as (log, lock), log.open("w", encoding="utf-8") as stream:
@@ -124,6 +127,7 @@ def _play(
                 for line in events:
                     if event := parse(line):
                         results += [event] if isinstance(event, Result) else []
+                        answers |= event.by_name if isinstance(event, Answers) else {}
                         listen(event)
             code = process.wait()
         except BaseException as error:
@@ -151,7 +155,7 @@ def _play(
         )
     changed = tuple(result for result in results if result.status == "changed")
     noted = tuple(replace(note, hint=environment.with_option(note.hint)) for note in notes(results))
-    return Run(playbook, time.monotonic() - began, changed, log, noted)
+    return Run(playbook, time.monotonic() - began, changed, log, noted, answers)
 
 
 def ask(environment: Environment, host: str, argv: Sequence[str]) -> str:

@@ -7,7 +7,7 @@ import sys
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from rabbitry import report
+from rabbitry import events, report
 from rabbitry.containers import docker
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import ansible, programs, ssh_access
@@ -28,29 +28,28 @@ def all_hosts(
     """({host: its answer}, the faults of hosts without an answer).
 
     On this machine `module` of module_utils reads {"stack", "secrets", "host"} and writes its answer, both as
-    JSON. For remote hosts the playbook `evidence` does the same and writes the answers to the environment's
-    state. `roles` are the accounts whose passwords are needed, `app` means all applications.
+    JSON. For remote hosts the playbook `evidence` does the same. `roles` are the accounts whose passwords
+    are needed, `app` means all applications.
     """
     if stack.runs_on == COMPOSE:
         containers = docker.tell(environment, stack, logs=module == "evidence.collect")
         return {each.name: _here(environment, each, module, roles, containers) for each in stack.hosts}, ()
     if stack.is_local:
         return {each.name: _here(environment, each, module, roles) for each in stack.hosts}, ()
-    folder = environment.state / "evidence"
-    for each in stack.hosts:
-        (folder / f"{each.name}.json").unlink(missing_ok=True)
+    answers: Answers = {}
+
+    def keep(event: events.Event) -> None:
+        answers.update(event.by_name if isinstance(event, events.Answers) else {})
+
     try:
         extra = {"rabbitry_collector": module, "rabbitry_accounts": [*roles]}
-        ansible.run("evidence", environment, all_or_none=False, extra=extra)
+        ansible.run("evidence", environment, all_or_none=False, extra=extra, listen=keep)
         faults: Sequence[Fault] = ssh_access.refusals(environment)
     except StackError as error:
-        if not any(folder.glob("*.json")):
+        if not answers:
             raise
         faults = error.faults
-    paths = {each.name: folder / f"{each.name}.json" for each in stack.hosts}
-    return {
-        name: json.loads(path.read_text(encoding="utf-8")) for name, path in paths.items() if path.exists()
-    }, faults
+    return {each.name: answers[each.name] for each in stack.hosts if each.name in answers}, faults
 
 
 def _here(

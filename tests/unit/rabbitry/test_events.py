@@ -18,7 +18,7 @@ import yaml
 from ansible_collections.rabbitry.stack.plugins.callback.events import explanation
 
 from rabbitry.errors import Fault, StackError
-from rabbitry.events import Event, Play, Result, Task, faults, notes, parse
+from rabbitry.events import Answers, Event, Play, Result, Task, faults, notes, parse
 from rabbitry.hosts import ansible, inventory, run_log
 from rabbitry.stack.environment import ROOT, Environment
 from tests.support.wait import wait_until
@@ -66,7 +66,7 @@ def no_password(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_a_run_tells_what_happens(environment: Environment) -> None:
     seen: list[Event] = []
     run = ansible.run("site", environment, listen=seen.append)
-    assert [type(event) for event in seen] == [Play, Task, Result, Task, Result]
+    assert [type(event) for event in seen] == [Play, Task, Result, Task, Result, Answers]
     said = seen[2]
     assert isinstance(said, Result)
     assert (said.host, said.task, said.status, said.log) == ("here", "Say it", "changed", ("nothing",))
@@ -92,6 +92,35 @@ def test_a_failed_task_is_an_error_with_its_words(environment: Environment) -> N
         ansible.run("site", environment, extra={"word": "$HOME 'x'"})
     log = run_log.logs(environment)[-1]
     assert caught.value.faults == (Fault("`Refuse` failed on here: no such luck", f"less {log}"),)
+
+
+ANSWERING = """
+- hosts: all
+  gather_facts: false
+  tasks:
+    - ansible.builtin.fail:
+      when: inventory_hostname == broken
+    - ansible.builtin.command: printf '%s' '{% raw %}{{ 1 + 1 }}{% endraw %}'
+      register: said
+    - ansible.builtin.set_stats:
+        data:
+          rabbitry_answers: "{{ {inventory_hostname: {'log': said.stdout}} }}"
+"""
+
+
+@pytest.mark.parametrize("broken", ["", "two"])
+def test_each_host_answers_unchanged_also_when_another_fails(environment: Environment, broken: str) -> None:
+    hosts = yaml.safe_load(environment.inventory.read_text())["all"]["hosts"]
+    hosts = {name: dict(hosts["here"]) for name in ("one", "two", "three", "four")}
+    environment.inventory.write_text(yaml.safe_dump({"all": {"hosts": hosts}}))
+    (environment.root / "playbooks/site.yml").write_text(ANSWERING)
+    wanted = {name: {"log": "{{ 1 + 1 }}"} for name in hosts if name != broken}
+    seen: list[Event] = []
+    with pytest.raises(StackError) if broken else nullcontext():
+        assert (
+            ansible.run("site", environment, extra={"broken": broken}, listen=seen.append).answers == wanted
+        )
+    assert seen[-1] == Answers(wanted)
 
 
 BEGINS = f"""

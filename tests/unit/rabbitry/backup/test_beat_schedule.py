@@ -1,4 +1,4 @@
-"""The schedule's history is read from where the playbook writes it."""
+"""The schedule's history is what the playbook answers for each application with a single beat."""
 
 from __future__ import annotations
 
@@ -16,19 +16,14 @@ from tests.support.repository import load
 ENTRIES = {"often": [1.5, 7]}
 
 
-def test_it_is_read_from_where_the_playbook_writes_it(
-    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
-) -> None:
-    environment = Environment("local", tmp_path / "inventory.yml", tmp_path)
-
-    def run(playbook: str, *_: Any) -> None:
+def test_it_is_the_answer_of_the_playbook(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    def run(playbook: str, *_: Any) -> ansible.Run:
         (block, _) = load(f"playbooks/tasks/{playbook}.yml")
-        (task,) = (one for one in block["block"] if "rabbitry.stack.document" in one)
-        place = task["rabbitry.stack.document"]["directory"]
-        folder = Path(place.replace("{{ stack_state_dir }}", str(environment.state)))
-        folder.mkdir(parents=True)
-        (folder / "shop.json").write_text('{"often": [1.5, 7]}')
+        assert "rabbitry_answers" in block["block"][-1]["ansible.builtin.set_stats"]["data"]
+        return ansible.Run(playbook, 1.0, (), tmp_path, answers={"shop": ENTRIES, "blog": None})
 
     monkeypatch.setattr(ansible, "run", run)
-    stack: Any = SimpleNamespace(apps=[SimpleNamespace(name="shop", beat=SimpleNamespace(others=()))])
-    assert beat_schedule.read(environment, stack) == {"shop": ENTRIES}
+    beats = {"shop": (), "blog": ("web2",)}
+    apps = [SimpleNamespace(name=name, beat=SimpleNamespace(others=one)) for name, one in beats.items()]
+    environment = Environment("local", tmp_path / "inventory.yml", tmp_path)
+    assert beat_schedule.read(environment, SimpleNamespace(apps=apps)) == {"shop": ENTRIES}

@@ -10,6 +10,7 @@ import pytest
 
 from rabbitry.commands import topology
 from rabbitry.errors import StackError
+from rabbitry.hosts.ansible import Run
 from rabbitry.stack.environment import Environment
 from tests.unit.stack_document import document
 
@@ -30,21 +31,17 @@ PASSWORD = {"action": "change", "before": {"password": "another"}, "after": {"pa
 
 
 class Site:
-    """Plays the playbooks: `plan` leaves the given comparison, every one is written down."""
+    """Plays the playbooks: each answers with the given comparison, every one is written down."""
 
     def __init__(self, environment: Environment, *entries: dict[str, Any], answers: bool = True) -> None:
         self.environment = environment
         self.ran: list[str] = []
         plain = [{"message": "", "hint": "", **one} for one in entries]
-        self.text = json.dumps({"answers": answers, "plan": plain, "recorded": True, "undeclared": []})
+        self.answer = {"answers": answers, "plan": plain, "recorded": True, "undeclared": []}
 
-    def run(self, playbook: str, environment: Environment, **_: Any) -> None:
+    def run(self, playbook: str, environment: Environment, **_: Any) -> Run:
         self.ran.append(playbook)
-        if playbook == "topology_plan":
-            folder = environment.state / "plan"
-            folder.mkdir(exist_ok=True)
-            assert list(folder.iterdir()) == []
-            (folder / "web1.json").write_text(self.text, encoding="utf-8")
+        return Run(playbook, 1.0, (), Path("log"), answers={"web1": self.answer})
 
 
 @pytest.fixture
@@ -52,8 +49,6 @@ def environment(tmp_path: Path) -> Environment:
     found = Environment("local", tmp_path / "inventory" / "local.yml", tmp_path)
     found.prepare()
     found.stack.write_text(json.dumps(document()), encoding="utf-8")
-    (found.state / "plan").mkdir()
-    (found.state / "plan" / "gone.json").write_text("of an earlier run", encoding="utf-8")
     return found
 
 

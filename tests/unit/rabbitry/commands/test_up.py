@@ -25,12 +25,9 @@ MOVE = {"role": "redis", "pin": "redis-server=5:8.0.2-4", "before": "5:8.0.2-3"}
     ],
 )
 def test_it_is_told_host_by_host(
-    found: dict[str, Any], says: list[str], tmp_path: Path, capsys: pytest.CaptureFixture[str]
+    found: dict[str, Any], says: list[str], capsys: pytest.CaptureFixture[str]
 ) -> None:
-    environment = Environment("trio", tmp_path / "trio.yml", tmp_path)
-    environment.state.mkdir(parents=True)
-    (environment.state / "upgrade.json").write_text(json.dumps(found))
-    up.show_package_moves(environment)
+    up.show_package_moves(found)
     assert capsys.readouterr().out.splitlines() == says
 
 
