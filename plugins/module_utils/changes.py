@@ -8,6 +8,8 @@ from dataclasses import dataclass, field
 
 # Somebody may have written a password into a file that holds none when it is as declared.
 SECRET_LINE = re.compile(r"^(\s*(?:user\s+\S+|\S*auth|\S*pass(?:word)?)[ \t=:]).*$", re.I | re.M)
+# Characters of the longest text in a diff, about as many as Ansible's own modules show.
+LONGEST = 100_000
 
 
 @dataclass(kw_only=True)
@@ -22,12 +24,14 @@ class Changes:
         """Note that `name` goes from `before` to `after`, and call `act` for it."""
         if name not in self.names:
             self.names.append(name)
-        texts = {"before": without_secrets(before), "after": without_secrets(after)}
+        texts = {"before": shown(before), "after": shown(after)}
         self.diff.append({"before_header": name, "after_header": name, **texts})
         if not self.check:
             act()
 
 
-def without_secrets(text: str) -> str:
-    """The text without the values on lines that look like a password's."""
+def shown(text: str) -> str:
+    """The text without the values on lines that look like a password's; of a very long one only its size."""
+    if len(text) > LONGEST:
+        return f"({len(text)} characters, not shown)\n"
     return SECRET_LINE.sub(r"\1(secret, not shown)", text)
