@@ -5,7 +5,7 @@ from __future__ import annotations
 from tests.support.remote import Remote
 
 SOURCE = """
-import ipaddress, json, pathlib, subprocess, sys
+import contextlib, ipaddress, json, pathlib, subprocess, sys
 def listening():
     for table, size in (("tcp", 4), ("tcp6", 16)):
         path = pathlib.Path("/proc/net") / table
@@ -19,6 +19,8 @@ def meanwhile(*command):
     found, running = set(), subprocess.Popen(command, stdout=subprocess.DEVNULL)
     while running.poll() is None:
         found.update(listening())
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            running.wait(0.005)  # without a pause this loop takes the processor from the command
     return found if running.returncode == 0 else exit(f"{command} ended with {running.returncode}")
 """
 SSH = 22

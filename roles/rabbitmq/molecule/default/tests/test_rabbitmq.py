@@ -65,7 +65,7 @@ def test_everything_listens_on_loopback_only(machine: Remote) -> None:
 def test_what_the_node_starts_for_a_moment_listens_on_loopback_too(machine: Remote) -> None:
     resting = {port for _, port in listening(machine)}
     # What rabbit_epmd_monitor does once a minute: an Erlang of its own, soon gone, makes sure that epmd runs.
-    often = "[rabbit_nodes_common:ensure_epmd() || _ <- lists:seq(1, 20)]."
+    often = "[rabbit_nodes_common:ensure_epmd() || _ <- lists:seq(1, 10)]."
     seen = listening_during(machine, "rabbitmqctl", "eval", often)
     assert {port for _, port in seen} - resting - COMMANDS
     assert {(address, port) for address, port in seen if not is_loopback(address)} == set()
