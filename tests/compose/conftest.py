@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 
 import pytest
 
 from tests.support import contained
 from tests.support.contained import Contained
+from tests.support.docker import docker
 
 
 @pytest.fixture(scope="session")
@@ -29,3 +30,15 @@ def stack(images: None, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Co
         yield found
     finally:
         found.forget()
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    """Add the containers' last log lines to a failure, since the containers are removed afterwards."""
+    report = yield
+    for value in getattr(item, "funcargs", {}).values() if report.failed else ():
+        if isinstance(found := getattr(value, "checkout", value), Contained):
+            for service, container in found.containers().items():
+                log = docker("logs", "--timestamps", "--tail", "40", container["Id"], check=False)
+                report.sections.append((f"log of {service}", log.text))
+    return report
