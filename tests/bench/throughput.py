@@ -142,7 +142,8 @@ def main(arguments: Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="./inv bench throughput", description=__doc__)
     parser.add_argument("--suite", choices=SUITES, default="trixie")
     parser.add_argument("--broker", choices=("rabbitmq", "redis"), default="rabbitmq")
-    parser.add_argument("--repeat", type=int, default=3)
+    # Single turns differ by a factor of two, so the median of three says little.
+    parser.add_argument("--repeat", type=int, default=7)
     parser.add_argument("--tasks", type=int, default=2500)
     options = parser.parse_args(arguments)
     if reason := why_not_built():
