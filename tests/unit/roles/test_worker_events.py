@@ -44,13 +44,13 @@ worker = app.events.Dispatcher(
 )
 sent = []
 worker.producer.publish = lambda events, **options: sent.append([one["type"] for one in events])
-for name in ("received", "started", "succeeded"):
-    worker.send(f"task-{name}")
+for name in ("received", "started", "succeeded") * {tasks}:
+    worker.send("task-" + name)
 before = list(sent)
-while not sent:
-    consumer.hub.run_once()
+{then}
 print(json.dumps([before, sent]))
 """
+OF_A_TASK = ["task-received", "task-started", "task-succeeded"]
 
 
 def run(program: str) -> object:
@@ -64,7 +64,13 @@ def run(program: str) -> object:
 
 def test_events_of_tasks_are_sent_together() -> None:
     pytest.importorskip("celery")
-    assert run(GATHERED) == [[], [["task-received", "task-started", "task-succeeded"]]]
+    program = GATHERED.format(tasks=100, then="while not sent: consumer.hub.run_once()")
+    assert run(program) == [[], [OF_A_TASK * 100]]
+
+
+def test_a_worker_that_stops_sends_the_events_that_have_gathered() -> None:
+    pytest.importorskip("celery")
+    assert run(GATHERED.format(tasks=1, then="consumer.hub.close()")) == [[], [OF_A_TASK]]
 
 
 def test_only_the_channel_of_a_worker_s_events_asks_for_no_confirm() -> None:

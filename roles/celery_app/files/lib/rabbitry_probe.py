@@ -203,8 +203,8 @@ worker_shutting_down.connect(withdraw)
 heartbeat_sent.connect(refresh)
 
 
-# Seconds for which events of tasks gather.
-GATHERING = 0.2
+# Seconds for which events of tasks gather, and how many at most: Celery's 24 are those of eight tasks.
+GATHERING, GATHERED = 0.2, 600
 
 
 class UnconfirmedEvents(EventDispatcher):
@@ -218,12 +218,14 @@ class UnconfirmedEvents(EventDispatcher):
 
     def __init__(self, *args: Any, **options: Any) -> None:
         super().__init__(*args, **options)
-        self.is_due = False
+        self.is_due, self.buffer_limit = False, GATHERED
         if self.on_send_buffered:
             # The worker's own: `get_event_loop` has none any more once a connection was lost.
             self.hub = self.on_send_buffered.__self__.hub
             # Celery itself sends them in the next turn of that loop, which is after one or two tasks.
             self.on_send_buffered = self.flush_soon
+            # A loop that ends runs no timer: Flower would show the worker's last tasks as running for ever.
+            self.hub.on_close.add(self.flush_due)
 
     def flush_soon(self) -> None:
         """Have the worker's loop send what has gathered, in a moment."""
@@ -231,7 +233,7 @@ class UnconfirmedEvents(EventDispatcher):
             self.is_due = True
             self.hub.call_later(GATHERING, self.flush_due)
 
-    def flush_due(self) -> None:
+    def flush_due(self, *_: object) -> None:
         self.is_due = False
         self.flush()
 
