@@ -111,6 +111,7 @@ HEALTHY: dict[str, Any] = {
         {"name": "web", "command": "gunicorn shop.wsgi", "port": 8000, "health": "/healthz", "replicas": 2}
     ],
     "stack_prefetch": 4,
+    "stack_task_records": ["flower", "log"],
     "stack_longest_task": 300,
     "stack_longest_countdown": 3600,
     "stack_beat_enabled": True,

@@ -161,6 +161,9 @@ stack_workers:
 # `{name: web, command: gunicorn shop.wsgi, port: 8000, health: /healthz, replicas: 2}`. Further keys are hosts and environment.
 stack_programs: []
 stack_prefetch: 4
+# Where workers record each task, which slows very short ones. Without `flower`, Flower shows workers and queues but no tasks.
+# Without `log`, no line says that a task was received, has succeeded or is retried; failures and your own lines stay.
+stack_task_records: [flower, log]
 # Seconds that the longest task may run: time limits, stop timeouts, the broker's
 # consumer timeout and the backend's visibility timeout are derived from it.
 stack_longest_task: 300

@@ -153,6 +153,7 @@ wiring_one:
   queue_type: "{{ stack_queue_type }}"
   exchange: "{{ stack_exchange }}"
   prefetch: "{{ stack_prefetch | int }}"
+  task_records: "{{ stack_task_records }}"
   longest_task: "{{ stack_longest_task | int }}"
   longest_countdown: "{{ stack_longest_countdown | int }}"
   beat: "{{ stack_beat_enabled | bool }}"
@@ -277,10 +278,11 @@ celery_app_settings: >-
   {{ (['default'] if wiring_app.own_queues else wiring_app.queues)
     | rabbitry.stack.celery_settings(exchange=wiring_app.exchange, queue_type=wiring_app.queue_type,
     longest_task=wiring_app.longest_task | int, prefetch=wiring_app.prefetch | int, celery_set=wiring_app.celery_set,
-    events=wiring_app.flower | bool, brokers=wiring_broker_hosts | length, ca_file=wiring_trusted_file,
+    events=wiring_app.flower | bool and flower_task_events, brokers=wiring_broker_hosts | length, ca_file=wiring_trusted_file,
     broker_tls=wiring_amqp_tls, backend_tls=wiring_redis_tls,
     master=wiring_replicated | ternary(redis_master_name | default('stack'), ''), master_port=wiring_redis_port | int,
     broker=wiring_broker.kind, longest_countdown=wiring_app.longest_countdown | int) }}
+celery_app_task_log: "{{ 'log' in wiring_app.task_records }}"
 celery_app_own_queues: "{{ wiring_app.own_queues }}"
 # `up` lets workers consume what the application uses; a deployment leaves them what they have.
 celery_app_consumed: "{{ [] if wiring_app.own_queues and not rabbitry_app | default('') else wiring_app.queues }}"
@@ -338,6 +340,7 @@ flower_bind: "{{ wiring_bind }}"
 flower_port: "{{ wiring_app.flower_port }}"
 flower_reach: "{{ wiring_reach if wiring_tls_only else '' }}"
 flower_url_prefix: "{{ wiring_app.flower_url_prefix }}"
+flower_task_events: "{{ 'flower' in wiring_app.task_records }}"
 flower_user_name: "{{ stack_flower_user }}"
 flower_password: "{{ stack_flower_password }}"
 flower_certificate: "{{ wiring_certificate if wiring_tls_only else {} }}"

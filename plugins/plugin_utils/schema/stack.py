@@ -242,6 +242,10 @@ STACK = (
             ),
         ),
         "stack_prefetch": number("tasks that a worker process reserves", 4, minimum=0, maximum=65535),
+        "stack_task_records": list_of(
+            "where workers record each task: `flower`, `log`, both or neither",
+            Option("where workers record each task", choices=("flower", "log"), example="flower"),
+        ),
         "stack_longest_task": number("seconds that the longest task may run", 300, maximum=WEEK),
         "stack_longest_countdown": number(
             "seconds of the longest countdown, which Redis as the broker must know",

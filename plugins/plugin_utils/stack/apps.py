@@ -45,6 +45,7 @@ DECISIONS = {
     "queue_type": "stack_queue_type",
     "exchange": "stack_exchange",
     "prefetch": "stack_prefetch",
+    "task_records": "stack_task_records",
     "longest_task": "stack_longest_task",
     "longest_countdown": "stack_longest_countdown",
     "beat": "stack_beat_enabled",
@@ -55,7 +56,7 @@ DECISIONS = {
 # Keys whose default in each entry is the stack's own variable.
 SHARED = (
     *("celery_set", "queue_type", "exchange", "prefetch", "longest_task", "beat", "flower"),
-    *("longest_countdown", "python", "index", "keep_releases", "deploy_deadline"),
+    *("longest_countdown", "python", "index", "keep_releases", "deploy_deadline", "task_records"),
 )
 CONCURRENCY = 2
 # The Celery set of an application that pins no Celery version.

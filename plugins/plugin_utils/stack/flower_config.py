@@ -38,12 +38,14 @@ def flower_config(
     url_prefix: str = "",
     certificate: str = "",
     ca_file: str = "",
+    task_events: bool = True,
 ) -> str:
     """Return the text of flowerconfig.py.
 
     `database` is the file in which Flower saves its tasks, "" for none; `url_prefix` is the path of its pages
     behind a reverse proxy, "" for /. `certificate` is the path of the pages' certificate and key without
     their endings, "" for plain HTTP; `ca_file` has the CAs that the broker's API is trusted by.
+    With `task_events` Flower tells all workers every five seconds to send events of tasks.
 
     Raises ValueError for a name or password that is empty or not ASCII, and for a colon in the name.
     """
@@ -61,6 +63,7 @@ def flower_config(
         "basic_auth": [f"{user_name}:{password}"],
         "broker_api": with_login(broker_api, broker_api_user, broker_api_password) or None,
         "max_tasks": 10000,
+        "enable_events": None if task_events else False,
         # Always set: FLOWER_URL_PREFIX in the application's environment would override a missing option.
         "url_prefix": url_prefix.strip("/"),
     }

@@ -89,6 +89,10 @@ argument_specs:
         description: Whether workers consume all queues that the application declares; it then gives them the type of the stack's.
         type: bool
         default: false
+      celery_app_task_log:
+        description: Whether workers log that a task was received, has succeeded or is retried. They always log failures.
+        type: bool
+        default: true
       celery_app_consumed:
         description: Queues that workers consume; when the application sends tasks to another one, a note says so. Empty for no notes.
         type: list

@@ -59,6 +59,7 @@ __celery_app_environment:
   RABBITRY_QUEUE_TYPE: "{{ celery_app_settings.queue_type }}"
   RABBITRY_EXCHANGE: "{{ celery_app_settings.exchange }}"
   RABBITRY_OWN_QUEUES: "{{ 'yes' if celery_app_own_queues else '' }}"
+  RABBITRY_TASK_LOG: "{{ 'yes' if celery_app_task_log | bool else 'no' }}"
   # Releases are read-only; this is the application's own directory, on each host another.
   RABBITRY_DATA: "{{ __celery_app_data }}"
   # What root runs by hand leaves nothing behind among our files; releases come with their bytecode.

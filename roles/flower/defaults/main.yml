@@ -9,6 +9,7 @@ flower_bind: 127.0.0.1
 flower_port: 5555
 flower_reach: ""
 flower_url_prefix: ""
+flower_task_events: true
 flower_certificate: {}
 flower_user_name: flower
 flower_password: ""

@@ -46,6 +46,10 @@ argument_specs:
         description: Path that Flower is found at behind a proxy, as `/flower`; empty is the top.
         type: str
         default: ""
+      flower_task_events:
+        description: Whether Flower tells all workers to send events of tasks, without which it shows no task.
+        type: bool
+        default: true
       flower_certificate:
         type: dict
         default: {}

@@ -4,6 +4,7 @@ Whatever the application's own settings say wins. An application that reads no s
 stack_settings, by CELERY_CONFIG_MODULE.
 """
 
+import logging
 import os
 from collections.abc import Iterable, Mapping
 from typing import Any
@@ -33,8 +34,12 @@ class Loader(AppLoader):
         return found
 
     def on_worker_init(self) -> None:
-        """Limit how often a task is given back; a task with a request class of its own keeps that."""
+        """Limit how often a task is given back, and what is logged of each."""
+        # A task with a request class of its own keeps that.
         Task.Request = "rabbitry_request:LimitedRequest"
+        if os.environ.get("RABBITRY_TASK_LOG") == "no":
+            for name in ("celery.worker.strategy", "celery.app.trace"):
+                logging.getLogger(name).setLevel(logging.WARNING)
 
 
 def defaults(conf: Settings) -> dict[str, Any]:
