@@ -181,11 +181,14 @@ def refuse(name: str, value: Any, option: Option, reason: str) -> Fault:
         shown = "has a value that is not shown and "
     about = f": {option.description}" if option.description else ""
     hint = f"correct `{name.split('[')[0].split('.')[0]}`"
+    # An entry of a list has no key that could be written.
+    is_entry = key.endswith("]")
+    before, after = ("write `", "` in its place") if is_entry else (f"write `{key}: ", "`")
     if option.example:
-        hint = f"write `{key}: {option.example}` in {MODEL}"
+        hint = f"{before}{option.example}{after} in {MODEL}"
     if reason.endswith(QUOTED):
-        hint = f'write `{key}: "{given if given and not option.secret else "…"}"`, in quotes'
-    if value is None:
+        hint = f'{before}"{given if given and not option.secret else "…"}"{after}, in quotes'
+    if value is None and not is_entry:
         # What stands in an inventory counts, also when it is nothing.
         hint = f"remove the line `{key}:`, and its default counts" + (
             f"; or write `{key}: {option.example}`" if option.example else ""
