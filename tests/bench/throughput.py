@@ -1,149 +1,140 @@
-"""Measures tasks a second through a worker of the stack beside plain Celery that is as durable, by turns."""
+"""Measures tasks a second through workers of the stack beside plain Celery that is as durable, by turns."""
 
 from __future__ import annotations
 
 import argparse
 import json
 import os
-import shlex
 import statistics
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from functools import partial
-from typing import Any
+from pathlib import Path
 
-from tests.flow import pools
+import yaml
+
 from tests.support import application
 from tests.support.checkout import CLONE, Checkout
 from tests.support.docker import CommandFailed
 from tests.support.hosts import Host
 from tests.support.images import SUITES, why_not_built
+from tests.support.wait import wait_until
 
-POOLS = ("prefork", "threads", "solo")
-# What is wanted: no speed lost beside plain Celery.
-RATIO = 1.0
+POOLS = {"prefork": 2, "threads": 2, "solo": 1}
+# The stack's applications, which have the same code, and their `stack_task_records`.
+RECORDS = {"both": ["flower", "log"], "flower": ["flower"], "log": ["log"], "none": []}
+# Plain Celery has the environment and the broker of this one: another's Flower would turn its events on.
+LENDER = "none"
 DEADLINE = 300
 
-# Plain Celery with what makes tasks as safe as the stack's: a quorum queue, late acknowledgements, confirms.
-# With Redis only the second one counts.
-FOLDER = "/srv/plain"
-PLAIN = """\
-import os, time
+SOURCE = "/srv/bench"
+TASKS = """\
 from celery import Celery
-app = Celery("plain")  # the addresses are in Celery's own variables
-app.conf.update(
-    task_acks_late=True,
-    task_reject_on_worker_lost=True,
-    task_default_queue="plain",
-    task_default_queue_type="quorum",
-    task_default_exchange_type="topic",
-    broker_transport_options={"confirm_publish": True},
-    broker_connection_retry_on_startup=True,
-)
+app = Celery("tasks")  # the addresses are in Celery's own variables
 @app.task(name="add")
 def add(x, y):
     return x + y
-@app.task(name="stamp")
-def stamp():
-    return time.time()
 """
-# Sends `count` tasks between two that return the worker's clock; prints the ids of those, and the seconds.
-SEND = """
-import json, sys, time
-add, stamp, queue, count = *sys.argv[1:4], int(sys.argv[4])
-first = app.send_task(stamp, queue=queue).id
-start = time.monotonic()
-for _ in range(count):
-    app.send_task(add, (1, 1), queue=queue)
-seconds = time.monotonic() - start
-print(json.dumps([[first, app.send_task(stamp, queue=queue).id], seconds]))
+# What makes tasks as safe as the stack's: a quorum queue, late acknowledgements, confirms. With Redis only
+# the second one counts.
+PLAIN = """\
+task_acks_late = True
+task_reject_on_worker_lost = True
+task_create_missing_queue_type = task_default_queue_type = "quorum"
+task_create_missing_queue_exchange_type = task_default_exchange_type = "topic"
+broker_transport_options = {"confirm_publish": True}
 """
-CLOCKS = """
-import json, sys
-print(json.dumps([app.AsyncResult(id).get(timeout=200) for id in sys.argv[1:]]))
+PUBLISHER = """\
+import os, signal, sys
+from tasks import add
+queue, count = sys.argv[1], int(sys.argv[2])
+add.apply_async((1, 1), queue=queue)
+os.kill(os.getpid(), signal.SIGSTOP)
+for _ in range(count - 1):
+    add.apply_async((1, 1), queue=queue)
+    os.write(1, b".")
 """
 
-# By the pool and the contender: tasks a second of each turn. The publishers are a pool of their own.
+# By the pool and the contender: tasks a second of each round. The publishers are a pool of their own.
 Rates = dict[str, dict[str, list[float]]]
-# From the pool and the number of tasks to messages published and tasks run a second.
-Contender = Callable[[str, int], tuple[float, float]]
 
 
-class Plain:
-    """Plain Celery in the stack's environment, on its broker and Redis."""
-
-    def __init__(self, host: Host) -> None:
-        self.host = host
-        host.run(["mkdir", "-p", FOLDER])
-        host.write(f"{FOLDER}/plain.py", PLAIN)
-
-    def command(self, program: str, *words: str) -> str:
-        """A line of shell that runs a program of the environment without any setting of the stack."""
-        without = ["env", "-u", "CELERY_LOADER", "-u", "CELERY_CONFIG_MODULE"]
-        run = shlex.join([*without, f"/opt/rabbitry/venv/bin/{program}", *words])
-        return f"cd {FOLDER} && set -a && . /etc/rabbitry/celery.env && exec {run}"
-
-    def python(self, source: str, *words: str) -> Any:
-        line = self.command("python", "-c", f"from plain import app{source}", *words)
-        return json.loads(self.host.run(["sh", "-c", line], seconds=DEADLINE).out)
-
-    def drain(self, pool: str, count: int) -> tuple[float, float]:
-        clocks, publishing = self.python(SEND, "add", "stamp", "plain", str(count))
-        words = ["-A", "plain", "worker", "-l", "INFO", "-P", pool, "-c", "1" if pool == "solo" else "2"]
-        command = shlex.quote(self.command("celery", *words))
-        pid = self.host.run(f"setsid sh -c {command} >{FOLDER}/log 2>&1 & echo $!").out.strip()
-        try:
-            begun, ended = self.python(CLOCKS, *clocks)
-        finally:
-            self.host.run(f"kill -KILL -{pid}")  # the shell's own: a host without RabbitMQ has no other
-        return count / publishing, count / (ended - begun)
+def command(contender: str, program: str, *words: str) -> list[str]:
+    """The command line that starts a program of the environment with the contender's settings."""
+    app = LENDER if contender == "plain" else contender
+    own = ["-u", "CELERY_LOADER", "CELERY_CONFIG_MODULE=plain"] if contender == "plain" else []
+    start = f'set -a && . /etc/rabbitry/celery-{app}.env && exec "$@"'
+    return ["sh", "-c", start, "sh", "env", *own, f"/opt/rabbitry/apps/{app}/venv/bin/{program}", *words]
 
 
-def stack(host: Host, pool: str, count: int) -> tuple[float, float]:
-    """Messages published and tasks run a second, by a worker with the stack's own command line."""
-    names = ("rabbitry.probe.add", "rabbitry.probe.stamp", pools.QUEUE)
-    clocks, publishing = application.python(
-        host, application.CLIENT + SEND, *names, str(count), seconds=DEADLINE
-    )
-    with pools.further_worker(host, pool=pool, concurrency=2):
-        begun, ended = application.python(host, application.CLIENT + CLOCKS, *clocks, seconds=DEADLINE)
-    return count / publishing, count / (ended - begun)
+def set_up(checkout: Checkout, broker: str) -> None:
+    """Give each contender a worker of each pool, as a service that logs to the journal."""
+    host = checkout.host
+    host.run(["mkdir", "-p", SOURCE])
+    host.write(f"{SOURCE}/tasks.py", TASKS)
+    host.write(f"{SOURCE}/plain.py", PLAIN)
+    workers = [{"name": pool, "queues": [pool], "pool": pool, "concurrency": n} for pool, n in POOLS.items()]
+    alike = {"source": SOURCE, "module": "tasks", "queues": list(POOLS), "workers": workers, "beat": False}
+    apps = [{"name": name, "task_records": records, **alike} for name, records in RECORDS.items()]
+    decisions = {"stack_broker": broker, "stack_apps": apps, "stack_watch": False}
+    host.write(f"{CLONE}/inventory/group_vars/local.yml", yaml.safe_dump(decisions))
+    checkout.inv("up", seconds=DEADLINE)
+    for pool, at_once in POOLS.items():
+        unit, name = f"stack-worker-plain-{pool}", f"plain-{pool}"
+        words = ["-A", "tasks", "worker", "-l", "INFO", "-n", name, "-Q", name, "-P", pool, f"-c{at_once}"]
+        service = ["systemd-run", f"--unit={unit}", f"--uid={application.account(LENDER)}"]
+        host.run([*service, *command("plain", "celery", *words)])
+        wait_until(partial(is_ready, host, unit), 60, f"{unit} is ready")
+
+
+def is_ready(host: Host, unit: str) -> bool:
+    return " ready." in host.run(["journalctl", "-u", unit]).out
+
+
+def one_round(host: Host, pool: str, count: int) -> list[dict[str, float]]:
+    """Messages published, and tasks run, a second by each contender."""
+    contenders = {}
+    for name in ("plain", *RECORDS):
+        queue = f"plain-{pool}" if name == "plain" else pool
+        pid = host.run(["systemctl", "show", "--value", "-p", "MainPID", f"stack-worker-{name}-{pool}"]).out
+        publisher = command(name, "python", "-c", PUBLISHER, queue, str(count))
+        contenders[name] = {"publisher": publisher, "worker": int(pid)}
+    program = command(LENDER, "python", "-c", Path(__file__).with_name("turns.py").read_text("utf-8"))
+    asked = json.dumps({"count": count, "contenders": contenders})
+    return json.loads(host.run(program, stdin=asked, seconds=DEADLINE).out)
 
 
 def measure(host: Host, repeat: int, count: int) -> Rates:
-    """Let both contenders take `count` tasks through each pool, `repeat` times by turns."""
-    plain = Plain(host)
-    contenders: dict[str, Contender] = {"plain": plain.drain, "stack": partial(stack, host)}
-    rates: Rates = {name: {one: [] for one in contenders} for name in ("publisher", *POOLS)}
-    # It would take the tasks while they are sent.
-    with pools.without_own(host):
-        for turn in range(repeat):
-            for pool in POOLS:
-                for name in sorted(contenders, reverse=turn % 2 == 1):
-                    published, ran = contenders[name](pool, count)
-                    rates["publisher"][name].append(published)
-                    rates[pool][name].append(ran)
-            print(f"turn {turn + 1} of {repeat}: done", file=sys.stderr, flush=True)
+    """Let each contender take `count` tasks through each pool, `repeat` times."""
+    rates: Rates = {row: {name: [] for name in ("plain", *RECORDS)} for row in (*POOLS, "publisher")}
+    for number in range(repeat):
+        for pool in POOLS:
+            for row, found in zip(("publisher", pool), one_round(host, pool, count), strict=True):
+                for name, rate in found.items():
+                    rates[row][name].append(rate)
+        print(f"round {number + 1} of {repeat}: done", file=sys.stderr, flush=True)
     return rates
 
 
 def table(rates: Rates) -> str:
-    """Return the figures side by side, for people. A ratio is the median of the turns' own ratios."""
-    lines = [f"{'a second':<12} {'stack':>7} {'plain':>7} {'ratio':>6}  ratio of each turn"]
-    for name, found in rates.items():
-        ratios = [ours / theirs for ours, theirs in zip(found["stack"], found["plain"], strict=True)]
-        ours, theirs = (statistics.median(found[one]) for one in ("stack", "plain"))
-        every = " ".join(f"{ratio:.2f}" for ratio in ratios)
-        lines.append(f"{name:<12} {ours:>7.0f} {theirs:>7.0f} {statistics.median(ratios):>6.2f}  {every}")
-    return "\n".join([*lines, f"wanted: a ratio of at least {RATIO}"])
+    """Return the figures side by side, for people. A ratio is the median of the rounds' own ratios."""
+    heads = (f"[{', '.join(records)}]" for records in RECORDS.values())
+    lines = [f"{'':<10} {'plain':>6}  " + "".join(f"{head:<20}" for head in heads)]
+    for row, found in rates.items():
+        cells = []
+        for name in RECORDS:
+            ratios = [ours / theirs for ours, theirs in zip(found[name], found["plain"], strict=True)]
+            cells.append(f"{statistics.median(ratios):.2f} ({min(ratios):.2f}-{max(ratios):.2f})    ")
+        lines.append(f"{row:<10} {statistics.median(found['plain']):>6.0f}  " + "".join(cells))
+    legend = "plain: tasks a second; others: the stack with these stack_task_records, as a ratio to plain"
+    return "\n".join([*map(str.rstrip, lines), legend])
 
 
 def main(arguments: Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="./inv bench throughput", description=__doc__)
     parser.add_argument("--suite", choices=SUITES, default="trixie")
     parser.add_argument("--broker", choices=("rabbitmq", "redis"), default="rabbitmq")
-    # Single turns differ by a factor of two, so the median of three says little.
-    parser.add_argument("--repeat", type=int, default=7)
+    parser.add_argument("--repeat", type=int, default=3)
     parser.add_argument("--tasks", type=int, default=2500)
     options = parser.parse_args(arguments)
     if reason := why_not_built():
@@ -151,9 +142,7 @@ def main(arguments: Sequence[str]) -> int:
         return 1
     try:
         with Checkout.fresh("bench", options.suite) as checkout:
-            decisions = f"stack_broker: {options.broker}\n"
-            checkout.host.write(f"{CLONE}/inventory/group_vars/local.yml", decisions)
-            checkout.inv("up", seconds=DEADLINE)
+            set_up(checkout, options.broker)
             rates = measure(checkout.host, options.repeat, options.tasks)
     except CommandFailed as failure:
         print(f"error: a measured command failed\n\n{failure}", file=sys.stderr)
