@@ -96,12 +96,14 @@ def processes() -> Facts:
 def ports() -> Facts:
     """Map "tcp address:port" of the sockets that listen to the number of the user who holds them."""
     found = {}
+    # A UDP socket at a port that the kernel chose is a client's, which is there for a moment.
+    lowest, highest = map(int, Path("/proc/sys/net/ipv4/ip_local_port_range").read_text().split())
     for kind, state in BOUND.items():
         table = Path(f"/proc/net/{kind}")
         for line in table.read_text().splitlines()[1:] if table.exists() else ():
             words = line.split()
             address, _, port = words[1].partition(":")
-            if words[3] == state:
+            if words[3] == state and not (kind.startswith("udp") and lowest <= int(port, 16) <= highest):
                 found[f"{kind} {readable(address)}:{int(port, 16)}"] = f"user {words[7]}"
     return found
 
