@@ -96,14 +96,12 @@ def processes() -> Facts:
 def ports() -> Facts:
     """Map "tcp address:port" of the sockets that listen to the number of the user who holds them."""
     found = {}
-    # A UDP socket at a port that the kernel chose is a client's, which is there for a moment.
-    lowest, highest = map(int, Path("/proc/sys/net/ipv4/ip_local_port_range").read_text().split())
     for kind, state in BOUND.items():
         table = Path(f"/proc/net/{kind}")
         for line in table.read_text().splitlines()[1:] if table.exists() else ():
             words = line.split()
             address, _, port = words[1].partition(":")
-            if words[3] == state and not (kind.startswith("udp") and lowest <= int(port, 16) <= highest):
+            if words[3] == state:
                 found[f"{kind} {readable(address)}:{int(port, 16)}"] = f"user {words[7]}"
     return found
 
@@ -125,6 +123,7 @@ RUNNING = ("active", "failed", "activating")
 LIST_UNITS = ("list-units", "--all", "--plain", "--no-legend")
 
 if __name__ == "__main__":
+    ports_before = ports()
     seen = {
         "packages": packages(),
         "users": names("/etc/passwd"),
@@ -132,6 +131,7 @@ if __name__ == "__main__":
         "files": files(re.compile(sys.argv[1])),
         "units": units(),
         "processes": processes(),
-        "ports": ports(),
+        # A client's UDP socket looks like a server's, but is there for a moment only.
+        "ports": {name: user for name, user in ports().items() if "udp" not in name or name in ports_before},
     }
     print(json.dumps(seen))

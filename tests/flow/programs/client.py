@@ -1,9 +1,9 @@
 """Asks two ports as a reverse proxy does, the other one when the first fails; prints how often both did."""
 
-import http.client
 import itertools
 import signal
 import sys
+import urllib.error
 import urllib.request
 
 PORTS = (8000, 8001)
@@ -15,7 +15,7 @@ for first in itertools.cycle(range(2)):
         try:
             urllib.request.urlopen(f"http://127.0.0.1:{port}/sample/health.txt", timeout=10).read()
             break
-        except (OSError, http.client.HTTPException):  # the latter: a server ended within its answer
+        except (OSError, urllib.error.HTTPError):
             continue
     else:
         lost += 1
