@@ -162,7 +162,7 @@ stack_workers:
 stack_programs: []
 stack_prefetch: 4
 # Where workers record each task, which slows very short ones. Without `flower`, Flower shows workers and queues but no tasks.
-# Without `log`, no line says that a task was received, has succeeded or is retried; failures and your own lines stay.
+# Without `log`, no line says that a task was received, has succeeded or is retried; unexpected failures and your own lines stay.
 stack_task_records: [flower, log]
 # Seconds that the longest task may run: time limits, stop timeouts, the broker's
 # consumer timeout and the backend's visibility timeout are derived from it.

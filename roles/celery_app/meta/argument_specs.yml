@@ -90,7 +90,7 @@ argument_specs:
         type: bool
         default: false
       celery_app_task_log:
-        description: Whether workers log that a task was received, has succeeded or is retried. They always log failures.
+        description: Whether workers log that a task was received, has succeeded or is retried. They always log unexpected exceptions.
         type: bool
         default: true
       celery_app_consumed:
