@@ -18,13 +18,14 @@ from tests.support.checkout import CLONE, Checkout
 from tests.support.docker import CommandFailed
 from tests.support.hosts import Host
 from tests.support.images import SUITES, why_not_built
+from tests.support.service import HostService
 from tests.support.wait import wait_until
 
 POOLS = {"prefork": 2, "threads": 2, "solo": 1}
 # The stack's applications, which have the same code, and their `stack_task_records`.
 RECORDS = {"both": ["flower", "log"], "flower": ["flower"], "log": ["log"], "none": []}
-# Plain Celery has the environment and the broker of this one: another's Flower would turn its events on.
-LENDER = "none"
+# Plain Celery uses this application's environment and vhost: the Flower of others would turn its events on.
+APP_OF_PLAIN = "none"
 DEADLINE = 300
 
 SOURCE = "/srv/bench"
@@ -55,13 +56,13 @@ for _ in range(count - 1):
     os.write(1, b".")
 """
 
-# By the pool and the contender: tasks a second of each round. The publishers are a pool of their own.
+# By the pool and the contender: tasks a second of each round. The publishers have a row like a pool's.
 Rates = dict[str, dict[str, list[float]]]
 
 
 def command(contender: str, program: str, *words: str) -> list[str]:
     """The command line that starts a program of the environment with the contender's settings."""
-    app = LENDER if contender == "plain" else contender
+    app = APP_OF_PLAIN if contender == "plain" else contender
     own = ["-u", "CELERY_LOADER", "CELERY_CONFIG_MODULE=plain"] if contender == "plain" else []
     start = f'set -a && . /etc/rabbitry/celery-{app}.env && exec "$@"'
     return ["sh", "-c", start, "sh", "env", *own, f"/opt/rabbitry/apps/{app}/venv/bin/{program}", *words]
@@ -82,7 +83,7 @@ def set_up(checkout: Checkout, broker: str) -> None:
     for pool, at_once in POOLS.items():
         unit, name = f"stack-worker-plain-{pool}", f"plain-{pool}"
         words = ["-A", "tasks", "worker", "-l", "INFO", "-n", name, "-Q", name, "-P", pool, f"-c{at_once}"]
-        service = ["systemd-run", f"--unit={unit}", f"--uid={application.account(LENDER)}"]
+        service = ["systemd-run", f"--unit={unit}", f"--uid={application.account(APP_OF_PLAIN)}"]
         host.run([*service, *command("plain", "celery", *words)])
         wait_until(partial(is_ready, host, unit), 60, f"{unit} is ready")
 
@@ -96,10 +97,10 @@ def one_round(host: Host, pool: str, count: int) -> list[dict[str, float]]:
     contenders = {}
     for name in ("plain", *RECORDS):
         queue = f"plain-{pool}" if name == "plain" else pool
-        pid = host.run(["systemctl", "show", "--value", "-p", "MainPID", f"stack-worker-{name}-{pool}"]).out
+        worker = HostService(host, f"stack-worker-{name}-{pool}")
         publisher = command(name, "python", "-c", PUBLISHER, queue, str(count))
-        contenders[name] = {"publisher": publisher, "worker": int(pid)}
-    program = command(LENDER, "python", "-c", Path(__file__).with_name("turns.py").read_text("utf-8"))
+        contenders[name] = {"publisher": publisher, "worker": worker.pid()}
+    program = command(APP_OF_PLAIN, "python", "-c", Path(__file__).with_name("turns.py").read_text("utf-8"))
     asked = json.dumps({"count": count, "contenders": contenders})
     return json.loads(host.run(program, stdin=asked, seconds=DEADLINE).out)
 

@@ -22,7 +22,7 @@ TURN = 0.2
 PAUSE = 0.03
 
 
-def tell(groups: Iterable[int], what: signal.Signals) -> None:
+def send_signal(groups: Iterable[int], what: signal.Signals) -> None:
     for group in groups:
         os.killpg(group, what)
 
@@ -36,14 +36,14 @@ def by_turns(groups: Mapping[str, int], done: Callable[[], int], count: int) -> 
     while max(tasks.values()) < 0.85 * count:
         for name in order:
             before, start = done(), time.monotonic()
-            tell([groups[name]], signal.SIGCONT)
+            send_signal([groups[name]], signal.SIGCONT)
             time.sleep(TURN)
-            tell([groups[name]], signal.SIGSTOP)
+            send_signal([groups[name]], signal.SIGSTOP)
             seconds[name] += time.monotonic() - start
             time.sleep(PAUSE)
             tasks[name] += done() - before
         order.append(order.pop(0))
-    tell(groups.values(), signal.SIGCONT)
+    send_signal(groups.values(), signal.SIGCONT)
     return {name: tasks[name] / seconds[name] for name in groups}
 
 
@@ -68,11 +68,11 @@ def main() -> None:
     client = redis.Redis.from_url(os.environ["CELERY_RESULT_BACKEND"])
 
     def results() -> int:
-        # Unlike the keys of a broker, they expire.
+        # Results expire; the keys of Redis as a broker do not.
         return sum(database["expires"] for database in client.info("keyspace").values())
 
     workers = {name: one["worker"] for name, one in contenders.items()}
-    tell(workers.values(), signal.SIGSTOP)
+    send_signal(workers.values(), signal.SIGSTOP)
     wanted = results() + count * len(workers)
     published = publish({name: one["publisher"] for name, one in contenders.items()}, count)
     ran = by_turns(workers, results, count)

@@ -33,31 +33,15 @@ print(len(left))
 
 
 @contextmanager
-def without_own(host: Host) -> Iterator[None]:
-    """Stop the stack's own worker, which is back afterwards."""
-    own = HostService(host, "stack-worker-default")
-    own.stop()
-    try:
-        yield
-    finally:
-        own.start()
-
-
-@contextmanager
 def worker(host: Host, **options: Any) -> Iterator[None]:
     """Run a worker with these keys of `stack_workers` in the place of the stack's own."""
-    with without_own(host), further_worker(host, **options):
-        yield
-
-
-@contextmanager
-def further_worker(host: Host, **options: Any) -> Iterator[None]:
-    """Run a worker with these keys of `stack_workers` beside the stack's own."""
     words = arguments({"name": "pool", "queues": [QUEUE], **options}, longest_task=300)
     command = shlex.join(application.command("celery", "-A", "sample", "worker", *map(str, words)))
     user, ready = application.account(), f"{FOLDER}/ready"
     host.run(["install", "-d", "-o", user, FOLDER])
     start = f"RABBITRY_READY_FILE={ready} setsid {command} >{LOG} 2>&1 & echo $!"
+    own = HostService(host, "stack-worker-default")
+    own.stop()
     pid = host.run(start, user=user, cwd=application.home()).out.strip()
     try:
         wait_until(lambda: host.run(["test", "-e", ready], check=False).rc == 0, 60, f"{options} is ready")
@@ -66,6 +50,7 @@ def further_worker(host: Host, **options: Any) -> Iterator[None]:
         # Without the dashes, procps on Debian 12 reads -1234 as -1: every process there is.
         host.run(["kill", "-KILL", "--", f"-{pid}"], check=False)
         host.run(["rm", "-rf", FOLDER])
+        own.start()
 
 
 def missing(host: Host, count: int, patience: int = 30) -> int:

@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from tests.flow import flower
 from tests.projects import flask_project
 from tests.support.checkout import CLONE, Checkout
 from tests.support.wait import wait_until
@@ -68,18 +69,11 @@ DECLARED: dict[str, Any] = {
         },
     ],
 }
-HEARD = """
-import base64, json, sys, urllib.request
-login = base64.b64encode(b"flower:" + sys.stdin.read().encode()).decode()
-asked = urllib.request.Request("http://127.0.0.1:5555/api/tasks", headers={"Authorization": "Basic " + login})
-print(len(json.load(urllib.request.urlopen(asked, timeout=20))))
-"""
 
 
 def heard(checkout: Checkout) -> int:
     """How many tasks Flower has heard of by the events of workers."""
-    password = checkout.inv("secrets", "flower").out.strip()
-    return int(checkout.host.run(["python3", "-c", HEARD], stdin=password).out)
+    return len(flower.task_states(checkout))
 
 
 def plan(checkout: Checkout) -> list[tuple[str, str]]:

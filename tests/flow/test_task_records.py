@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from tests.flow import pools
+from tests.flow import flower, pools
 from tests.support import application
 from tests.support.checkout import CLONE, Checkout
 from tests.support.service import HostService
@@ -15,21 +15,13 @@ from tests.support.wait import wait_until
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
 LOCAL = f"{CLONE}/inventory/group_vars/local.yml"
-STATES = """
-import base64, json, sys, urllib.request
-login = base64.b64encode(b"flower:" + sys.stdin.read().encode()).decode()
-asked = urllib.request.Request("http://127.0.0.1:5555/api/tasks", headers={"Authorization": "Basic " + login})
-tasks = json.load(urllib.request.urlopen(asked, timeout=20))
-print(json.dumps({name: task["state"] for name, task in tasks.items()}))
-"""
-# Flower tells workers every five seconds to send events, unless it is told not to.
-REMINDER = 6
+# Seconds, more than the five after which a Flower with `enable_events` turns the workers' events on.
+ENABLE_EVENTS_INTERVAL = 6
 
 
 def in_flower(checkout: Checkout, task: str) -> str | None:
     """The state in which Flower shows a task."""
-    password = checkout.inv("secrets", "flower").out.strip()
-    return json.loads(checkout.host.run(["python3", "-c", STATES], stdin=password).out).get(task)
+    return flower.task_states(checkout).get(task)
 
 
 def run(checkout: Checkout, name: str, *arguments: object) -> str:
@@ -52,7 +44,7 @@ def test_a_task_is_recorded_where_the_inventory_says(running: Checkout, records:
     host, worker = running.host, HostService(running.host, "stack-worker-default")
     host.write(LOCAL, json.dumps({"stack_task_records": records}))
     running.inv("up", seconds=180)
-    run(running, "sleep", REMINDER)
+    run(running, "sleep", ENABLE_EVENTS_INTERVAL)
     task = run(running, "add", 1, 2)
 
     failed = application.send(host, "rabbitry.probe.add", 1, "two")

@@ -203,8 +203,10 @@ worker_shutting_down.connect(withdraw)
 heartbeat_sent.connect(refresh)
 
 
-# Seconds for which events of tasks gather, and how many at most: Celery's 24 are those of eight tasks.
-GATHERING, GATHERED = 0.2, 600
+# Seconds for which events of tasks gather.
+GATHERING = 0.2
+# Celery's own limit is 24, the events of eight tasks.
+EVENTS_PER_MESSAGE = 600
 
 
 class UnconfirmedEvents(EventDispatcher):
@@ -218,7 +220,7 @@ class UnconfirmedEvents(EventDispatcher):
 
     def __init__(self, *args: Any, **options: Any) -> None:
         super().__init__(*args, **options)
-        self.is_due, self.buffer_limit = False, GATHERED
+        self.is_due, self.buffer_limit = False, EVENTS_PER_MESSAGE
         if self.on_send_buffered:
             # The worker's own: `get_event_loop` has none any more once a connection was lost.
             self.hub = self.on_send_buffered.__self__.hub
