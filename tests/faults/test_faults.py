@@ -15,6 +15,7 @@ from tests.faults.cases import CASES
 from tests.faults.cluster import BOOK, QUEUE, STREAM, Cluster
 from tests.faults.figures import figures
 from tests.faults.page import REPORT, page
+from tests.support.program import start
 from tests.support.ssh import CLONE, Site, site
 from tests.support.wait import wait_until
 
@@ -65,14 +66,9 @@ def stream(built: Site, client: str = CLIENT) -> Iterator[None]:
     """Send tasks from the client, as its application's account, until the end."""
     host = built.targets[client]
     host.write("/srv/stream.py", (Path(__file__).parent / "stream.py").read_text(encoding="utf-8"))
-    properties = {
-        "StandardOutput": f"truncate:{STREAM}",
-        "EnvironmentFile": "/etc/rabbitry/celery.env",
-        "WorkingDirectory": "/opt/rabbitry/current",
-    }
-    options = [f"--property={name}={value}" for name, value in properties.items()]
+    properties = {"EnvironmentFile": "/etc/rabbitry/celery.env", "WorkingDirectory": "/opt/rabbitry/current"}
     command = ["/opt/rabbitry/venv/bin/python", "/srv/stream.py"]
-    host.run(["systemd-run", "--unit=stream", "--uid=celery", "--collect", *options, *command])
+    start(host, "stream", "celery", STREAM, command, **properties)
     try:
         yield
         # One that ended by itself said nothing of what came later.

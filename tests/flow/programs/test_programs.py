@@ -9,6 +9,7 @@ import pytest
 import yaml
 
 from tests.support.checkout import CLONE, Checkout
+from tests.support.program import start
 from tests.support.service import HostService
 
 pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
@@ -23,7 +24,7 @@ SECRET = "a secret of the program"
 PROGRAMS: list[dict[str, Any]] = [
     {
         "name": "web",
-        "command": "python -m http.server --bind $BIND $PORT",
+        "command": "python server.py $BIND $PORT",
         "port": 8000,
         "health": "/sample/health.txt",
         "replicas": 2,
@@ -33,6 +34,7 @@ PROGRAMS: list[dict[str, Any]] = [
 ]
 GET = "import sys, urllib.request as web; print(web.urlopen(sys.argv[1], timeout=10).read().decode(), end='')"
 CLIENT = f"{CLONE}/tests/flow/programs/client.py"
+SERVER = f"{CLONE}/tests/flow/programs/server.py"
 
 
 def decide(checkout: Checkout, programs: list[dict[str, Any]]) -> None:
@@ -53,6 +55,7 @@ def page(checkout: Checkout, port: int = 8000) -> str:
 def served(bare: Checkout) -> Checkout:
     """A stack with a web server of two replicas and a consumer, from a copy of the sample application."""
     bare.host.run(f"cp -r {CLONE}/roles/celery_app/files/sample {SOURCE} && echo one >{HEALTH}")
+    bare.host.run(["cp", SERVER, SOURCE])
     decide(bare, PROGRAMS)
     bare.inv("up", seconds=300)
     return bare
@@ -61,8 +64,7 @@ def served(bare: Checkout) -> Checkout:
 @pytest.fixture
 def asked(served: Checkout) -> Iterator[list[int]]:
     """Requests all the time; when the test is over they are counted: [all, lost]."""
-    options = ["--unit=client", "--collect", "--property=StandardOutput=truncate:/tmp/asked"]
-    served.host.run(["systemd-run", *options, "python3", CLIENT])
+    start(served.host, "client", "root", "/tmp/asked", ["python3", CLIENT])
     counted: list[int] = []
     yield counted
     served.host.run(["systemctl", "stop", "client"])

@@ -12,7 +12,7 @@ import yaml
 
 from tests.support.checkout import CLONE, Checkout
 from tests.support.hosts import Host
-from tests.support.program import entries
+from tests.support.program import entries, start
 
 PORT = 8099
 OUTPUT = "/srv/receiver.out"
@@ -38,8 +38,7 @@ NOTIFY = {"stack_watch_notify": [f"http://127.0.0.1:{PORT}/hook"]}
 def receive(host: Host) -> None:
     """Take what the watcher of this host sends to the address in NOTIFY."""
     host.write("/srv/receiver.py", RECEIVER)
-    options = ["--unit=receiver", "--uid=nobody", f"--property=StandardOutput=truncate:{OUTPUT}"]
-    host.run(["systemd-run", *options, "python3", "/srv/receiver.py", str(PORT)])
+    start(host, "receiver", "nobody", OUTPUT, ["python3", "/srv/receiver.py", str(PORT)])
 
 
 def findings(host: Host, state: str = "") -> list[dict[str, Any]]:
