@@ -1,4 +1,4 @@
-"""Three hosts that carry everything, with TLS between them: from the first `up`, or brought to them later."""
+"""Three hosts that carry everything, with TLS between them: from the first `up`, and changed later."""
 
 from __future__ import annotations
 
@@ -63,8 +63,8 @@ def figures(record_property: Record, what: str, told: dict[str, Any]) -> None:
     record_property("failover", (what, str(told["sent"]), str(len(told["lost"])), str(told["gap"]), "-"))
 
 
-class TestFromTheFirstUp:
-    """A stack that never spoke without TLS."""
+class TestTls:
+    """One class, since the changes need the stack of the first test and a parallel run separates classes."""
 
     def test_up_smoke_doctor_and_nothing_left_to_do(self, three: Three) -> None:
         three.tls = True
@@ -102,16 +102,13 @@ class TestFromTheFirstUp:
         figures(record_property, "TLS: master of Redis lost", told)
         assert told["lost"] == [] and told["refused"] == 0, told
 
-
-class TestChangeOver:
-    """The stack speaks without TLS too, then with it alone, and then without, under a stream of tasks."""
-
     @pytest.mark.parametrize(
         ("tls", "ports"), [("both", {*PLAIN, *ENCRYPTED}), ("only", {*ENCRYPTED}), ("off", {*PLAIN})]
     )
     def test_a_change_loses_no_task(
         self, three: Three, tls: str, ports: set[int], record_property: Record
     ) -> None:
+        """The stack speaks without TLS too, then with it alone, then without, under a stream of tasks."""
         host = three.site.targets[NAMES[0]]
 
         def goes_on() -> None:
