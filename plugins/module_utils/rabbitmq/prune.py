@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import time
 from collections.abc import Iterable
 from typing import Any
 from urllib.parse import quote
@@ -14,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects im
     Fields,
     Identity,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.queue_totals import queues
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.queue_totals import COUNT_AGE, queues
 
 CONSUMERS = "/api/consumers"
 CONNECTIONS = "/api/connections"
@@ -34,7 +35,8 @@ class Pruning:
         visible_vhosts = {
             one["vhost"] for one in exported.get("permissions", []) if one["user"] == broker.username
         }
-        busy = self._busy() if any(one.kind in ("queues", "vhosts") for one in spare) else {}
+        holders = {one.identity for one in spare if one.kind in ("queues", "vhosts")}
+        busy = self._busy(holders) if holders else {}
         reasons = [
             (
                 one,
@@ -59,13 +61,23 @@ class Pruning:
                 remaining = [one for one in permissions if (one["vhost"], one["user"]) == (vhost, user)]
                 self._broker.load({"topic_permissions": remaining} if remaining else {})
 
-    def _busy(self) -> dict[tuple[str, Identity], str]:
+    def _counted_queues(self, holders: set[Identity]) -> list[Fields]:
+        """Return all queues; the counts of ``holders``, queues or vhosts, have all that was sent so far."""
+        found = queues(self._broker.get)
+        affected = [one for one in found if {(one["vhost"],), (one["vhost"], one["name"])} & holders]
+        if all(one.get("type", "classic") == "classic" for one in affected):
+            return found
+        time.sleep(COUNT_AGE)
+        return queues(self._broker.get)
+
+    def _busy(self, holders: set[Identity]) -> dict[tuple[str, Identity], str]:
         """Return why queues and virtual hosts cannot be deleted: ``{(kind, identity): reason}``."""
+        counted = self._counted_queues(holders)
         reasons: dict[tuple[str, Identity], str] = {}
         for one in self._broker.get(CONNECTIONS):
             reasons["vhosts", (one.get("vhost", ""),)] = "has clients"
         used = {(one["queue"]["vhost"], one["queue"]["name"]) for one in self._broker.get(CONSUMERS)}
-        for queue in queues(self._broker.get):
+        for queue in counted:
             name = (queue["vhost"], queue["name"])
             if why := _reason_to_keep(queue, name in used):
                 reasons["queues", name] = why

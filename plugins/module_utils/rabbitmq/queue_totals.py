@@ -7,9 +7,11 @@ from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import Fields
 
-# Exact counts, not the statistics of some seconds ago; streams have none.
+# Exact counts for classic queues, and none for streams.
 TOTALS = "/api/queues?disable_stats=true&enable_queue_totals=true"
 STATISTICS = "/api/queues?columns=vhost,name,messages"
+# Seconds that the count of a quorum queue or a stream is old at most: RabbitMQ renews it every 5.
+COUNT_AGE = 6.0
 
 
 def queues(get: Callable[[str], Any]) -> list[Fields]:

@@ -21,15 +21,14 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.prune impo
     CONSUMERS,
     binding_paths,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.queue_totals import TOTALS
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.queue_totals import COUNT_AGE, TOTALS
 
 # The product name that the client library of Celery's workers sends to the broker.
 CELERY = "py-amqp"
 # Prefix of the exchanges and queues that hold messages while the queues of an exchange are replaced.
 ASIDE = "rabbitry.aside."
-# Seconds: the age of the broker's message counts at most, the limit for workers to empty a queue, and the
-# pause between two checks.
-COUNT_AGE, EMPTY_LIMIT, PAUSE = 6.0, 30.0, 0.5
+# Seconds: the limit for workers to empty a queue, and the pause between two checks.
+EMPTY_LIMIT, PAUSE = 30.0, 0.5
 # The priority of our temporary policies, above users' own.
 PRIORITY = 1000
 

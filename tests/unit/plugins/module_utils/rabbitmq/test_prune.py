@@ -6,7 +6,7 @@ import copy
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import definitions
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import definitions, prune
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.definitions import (
     plan,
     surplus,
@@ -224,3 +224,33 @@ def test_the_plan_has_everything_once_and_no_secret(exported: dict[str, Any]) ->
     assert found[1]["before"] == {"tags": ["monitoring"], "password": "another"}
     assert found[1]["after"] == {"tags": [], "password": "as declared"}
     assert found[5]["before"] == {"value": {"u": "amqp://a:***@h"}}
+
+
+@pytest.mark.parametrize(
+    ("vhost", "name", "kept"), [("app", "a b", "queue `a b`"), ("old", "q", "vhost `old`")]
+)
+def test_a_message_that_a_quorum_queue_has_not_counted_yet_is_kept(
+    exported: dict[str, Any], monkeypatch: pytest.MonkeyPatch, vhost: str, name: str, kept: str
+) -> None:
+    exported["permissions"].append({"user": "admin", "vhost": "old", **ALL})
+    queue = {"vhost": vhost, "name": name, "type": "quorum"}
+    api = Api(totals=[{**queue, "messages": 0}])
+
+    def count_again(seconds: float) -> None:
+        if seconds > 5:
+            api.answers[TOTALS] = [{**queue, "messages": 1}]
+
+    monkeypatch.setattr(prune.time, "sleep", count_again)
+    (said,) = Pruning(api, surplus(DECLARED, exported), exported).kept
+    assert said.startswith(kept) and said.endswith("has 1 message")
+
+
+def test_nothing_waits_for_a_declared_or_a_classic_queue(
+    exported: dict[str, Any], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    types = {"jobs": "quorum", "a b": "classic"}
+    api = Api(totals=[{"vhost": "app", "name": name, "type": types[name], "messages": 0} for name in types])
+    waits: list[float] = []
+    monkeypatch.setattr(prune.time, "sleep", waits.append)
+    Pruning(api, surplus(DECLARED, exported), exported)
+    assert waits == []
