@@ -67,6 +67,7 @@ class Pruning:
         affected = [one for one in found if {(one["vhost"],), (one["vhost"], one["name"])} & holders]
         if all(one.get("type", "classic") == "classic" for one in affected):
             return found
+        self._broker.api.close()
         time.sleep(COUNT_AGE)
         return queues(self._broker.get)
 

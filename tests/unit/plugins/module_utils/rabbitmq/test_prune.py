@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import definitions, prune
@@ -96,6 +97,7 @@ class Api:
             for k, v in answers.items()
         }
         self.did: list[Any] = []
+        self.api = Mock(spec=["close"])
 
     def get(self, path: str) -> list[dict[str, Any]]:
         if path.startswith("/api/bindings/"):
@@ -237,6 +239,8 @@ def test_a_message_that_a_quorum_queue_has_not_counted_yet_is_kept(
     api = Api(totals=[{**queue, "messages": 0}])
 
     def count_again(seconds: float) -> None:
+        # The broker closes a connection that is idle for so long.
+        api.api.close.assert_called_once()
         if seconds > 5:
             api.answers[TOTALS] = [{**queue, "messages": 1}]
 
