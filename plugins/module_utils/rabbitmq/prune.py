@@ -35,8 +35,8 @@ class Pruning:
         visible_vhosts = {
             one["vhost"] for one in exported.get("permissions", []) if one["user"] == broker.username
         }
-        holders = {one.identity for one in spare if one.kind in ("queues", "vhosts")}
-        busy = self._busy(holders) if holders else {}
+        undeclared = {one.identity for one in spare if one.kind in ("queues", "vhosts")}
+        busy = self._busy(undeclared) if undeclared else {}
         reasons = [
             (
                 one,
@@ -61,19 +61,19 @@ class Pruning:
                 remaining = [one for one in permissions if (one["vhost"], one["user"]) == (vhost, user)]
                 self._broker.load({"topic_permissions": remaining} if remaining else {})
 
-    def _counted_queues(self, holders: set[Identity]) -> list[Fields]:
-        """Return all queues; the counts of ``holders``, queues or vhosts, have all that was sent so far."""
+    def _counted_queues(self, undeclared: set[Identity]) -> list[Fields]:
+        """Return all queues, after waiting for new counts if a queue or vhost in ``undeclared`` needs it."""
         found = queues(self._broker.get)
-        affected = [one for one in found if {(one["vhost"],), (one["vhost"], one["name"])} & holders]
+        affected = [one for one in found if {(one["vhost"],), (one["vhost"], one["name"])} & undeclared]
         if all(one.get("type", "classic") == "classic" for one in affected):
             return found
         self._broker.api.close()
         time.sleep(COUNT_AGE)
         return queues(self._broker.get)
 
-    def _busy(self, holders: set[Identity]) -> dict[tuple[str, Identity], str]:
+    def _busy(self, undeclared: set[Identity]) -> dict[tuple[str, Identity], str]:
         """Return why queues and virtual hosts cannot be deleted: ``{(kind, identity): reason}``."""
-        counted = self._counted_queues(holders)
+        counted = self._counted_queues(undeclared)
         reasons: dict[tuple[str, Identity], str] = {}
         for one in self._broker.get(CONNECTIONS):
             reasons["vhosts", (one.get("vhost", ""),)] = "has clients"

@@ -10,7 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects im
 # Exact counts for classic queues, and none for streams.
 TOTALS = "/api/queues?disable_stats=true&enable_queue_totals=true"
 STATISTICS = "/api/queues?columns=vhost,name,messages"
-# Seconds that the count of a quorum queue or a stream is old at most: RabbitMQ renews it every 5.
+# The greatest age, in seconds, of the message count of a quorum queue or stream: it is renewed every 5.
 COUNT_AGE = 6.0
 
 
