@@ -8,13 +8,13 @@ from collections.abc import Iterable
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import Broker, BrokerError
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import ManagementError
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import Fields, describe
-from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.queue_totals import queues
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.queue_totals import COUNT_AGE, queues
 from ansible_collections.rabbitry.stack.plugins.module_utils.waiting import wait_while
 
 ALARMS = {"mem_alarm": "memory", "disk_free_alarm": "disk"}
 CRITICAL = "/api/health/checks/node-is-quorum-critical"
-# Seconds for which queues must be empty: the API's counts of messages are up to five seconds old.
-QUIET = 11.0
+# Seconds for which queues must be empty: long enough for their counts of messages to be renewed twice.
+QUIET = 2 * COUNT_AGE
 PAUSE = 1.0
 STATUS = "rabbitmq-diagnostics cluster_status"
 
