@@ -132,8 +132,7 @@ class Cluster:
 
     def close_books(self) -> Ledger:
         """Return the ledger with what tasks left in Redis, once everything that was confirmed has ended."""
-        until = time.monotonic()
-        wait_until(lambda: not self.lost_before(until), ENDED, "what was confirmed has ended", every=1)
+        self.wait_ended(time.monotonic())
         ledger = self.books()
         ledger.effects = Counter(self.redis(self.redis_master(), "lrange", EFFECTS, "0", "-1").split())
         return ledger
@@ -160,7 +159,7 @@ class Cluster:
             wait_until(self.flows, FLOWS, "the stream flows again", every=1)
             pause(AFTER, "the stream was watched")
             until = time.monotonic()
-            wait_until(lambda: not self.lost_before(until), ENDED, "what was confirmed has ended", every=1)
+            self.wait_ended(until)
         except AssertionError as error:
             trouble = str(error).partition("\n")[0]
             raise
@@ -172,6 +171,16 @@ class Cluster:
         """Return the last fault that had begun when a task first did."""
         at = min(self.ledger.started[task])
         return max((fault.began, fault.name) for fault in self.faults if fault.began <= at)[1]
+
+    def wait_ended(self, until: float) -> None:
+        """Wait until every task that was confirmed before has ended."""
+
+        def ended() -> bool:
+            lost = self.lost_before(until)
+            assert not lost, f"{len(lost)} tasks have not, the first is {lost[0]}"
+            return True
+
+        wait_until(ended, ENDED, "what was confirmed has ended", every=1)
 
     def lost_before(self, until: float) -> list[str]:
         """Return the tasks that were confirmed before and have not ended yet."""

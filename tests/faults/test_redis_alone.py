@@ -1,44 +1,121 @@
-"""Redis as the only server under a steady stream of tasks: no confirmed one is lost, whatever is killed."""
+"""Redis as the only server under a steady stream of tasks: every confirmed one ends, whatever is killed.
+
+The one exception is the manual's: Celery takes a task from the queue before it notes that it holds it, so the
+task that a worker is just receiving is dropped when the worker or Redis goes away in between.
+"""
 
 from __future__ import annotations
 
 import json
 import time
 from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+from typing import NamedTuple
 
 import pytest
 
-from tests.faults.cluster import Cluster
+from tests.faults.cluster import ENDED, QUEUE, Cluster
 from tests.faults.figures import figures
 from tests.faults.test_faults import DECISIONS, stream
 from tests.support.docker import docker
 from tests.support.service import HostService
 from tests.support.ssh import site
+from tests.support.wait import wait_until
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
 ENV, NODE, CLIENT = "faults", "node1", "client"
 # After so many seconds another worker gets what a killed one held. The stack's own are for its longest task.
 VISIBILITY, SILENT = 20, 3
+# Seconds between two of a worker's searches for tasks that were held longer than that; it is kombu's number.
+SEARCH = 100
+# With more tasks than this in the queue, the worker has stopped asking for them.
+BACKLOG = 50
 WORKER, REDIS = "stack-worker-default", "redis-server"
+DATABASE, HELD, NOWHERE = "15", "unacked", "nowhere"
+# The key that has a task: its queue, or the hash of the tasks that workers hold.
+FIND = f"""
+for _, key in ipairs(redis.call('KEYS', '*')) do
+  local kind, messages = redis.call('TYPE', key).ok, {{}}
+  if kind == 'list' then messages = redis.call('LRANGE', key, 0, -1) end
+  if kind == 'hash' then messages = redis.call('HVALS', key) end
+  for _, message in ipairs(messages) do
+    if string.find(message, ARGV[1], 1, true) then return key end
+  end
+end
+return '{NOWHERE}'
+"""
 
 
+@dataclass
 class Alone(Cluster):
-    """One host with everything but the client."""
+    """One host with everything but the client.
+
+    `may_drop` is how many tasks the present fault may cost, `dropped` has those that earlier ones did.
+    """
+
+    may_drop: int = 0
+    dropped: set[str] = field(default_factory=set)
+
+    def broker(self, *words: str) -> str:
+        return self.redis(NODE, "-n", DATABASE, *words).strip()
 
     def check_whole(self) -> bool:
         assert "PONG" in self.redis(NODE, "ping")
         assert time.monotonic() - max(self.books().ticks)[0] < SILENT
         return True
 
+    def wait_ended(self, until: float) -> None:
+        """Wait until every task that was confirmed before has ended, or was dropped as the fault may."""
+
+        def ended() -> bool:
+            lost = [task for task in self.lost_before(until) if task not in self.dropped]
+            places = {task: self.broker("eval", FIND, "0", task) for task in lost[:3]}
+            # The books are read again: a task that left Redis meanwhile has begun.
+            begun = [task for task in places if self.books().started.get(task)]
+            said = f"{len(lost)} tasks have not, {self.may_drop} may be dropped; in Redis: {places}"
+            assert len(lost) <= self.may_drop and set(places.values()) <= {NOWHERE}, said
+            assert not begun, f"a worker had begun {begun}, and Redis has it no more"
+            self.dropped.update(lost)
+            return True
+
+        try:
+            wait_until(ended, VISIBILITY + SEARCH + ENDED, "what was confirmed has ended", every=1)
+        finally:
+            self.may_drop = 0
+
+
+class Case(NamedTuple):
+    """What is done, and how many tasks it may cost: one where it can come between taking and noting."""
+
+    strike: Callable[[Alone], object]
+    may_drop: int
+
 
 def signal(name: str, service: str) -> Callable[[Alone], object]:
     return lambda alone: HostService(alone.host(NODE), service).signal(name)
 
 
-def kill_child(alone: Alone) -> None:
+def signal_children(alone: Alone, name: str) -> None:
     host = alone.host(NODE)
-    host.run(f"pkill -KILL -P {HostService(host, WORKER).pid()}")
+    host.run(f"pkill -{name} -P {HostService(host, WORKER).pid()}")
+
+
+def wait_for_backlog(alone: Alone) -> None:
+    wait_until(lambda: int(alone.broker("llen", QUEUE)) > BACKLOG, 60, "the worker takes no more tasks")
+
+
+def kill_holding_worker(alone: Alone) -> None:
+    signal_children(alone, "STOP")
+    wait_for_backlog(alone)
+    assert int(alone.broker("hlen", HELD)) > 0
+    signal("KILL", WORKER)(alone)
+
+
+def kill_receiving_worker(alone: Alone) -> None:
+    signal("STOP", WORKER)(alone)
+    wait_for_backlog(alone)
+    signal("KILL", WORKER)(alone)
 
 
 def lose_power(alone: Alone) -> None:
@@ -48,13 +125,18 @@ def lose_power(alone: Alone) -> None:
     host.wait_booted()
 
 
-CASES: dict[str, Callable[[Alone], object]] = {
-    "kill -9 of Redis": signal("KILL", REDIS),
-    "kill -9 of a worker's children": kill_child,
-    "kill -9 of a worker": signal("KILL", WORKER),
-    "a worker is restarted": lambda alone: HostService(alone.host(NODE), WORKER).restart(),
-    "Redis is restarted": lambda alone: HostService(alone.host(NODE), REDIS).restart(),
-    "the host loses its power": lose_power,
+def restart(service: str) -> Callable[[Alone], object]:
+    return lambda alone: HostService(alone.host(NODE), service).restart()
+
+
+CASES = {
+    "kill -9 of Redis": Case(signal("KILL", REDIS), may_drop=1),
+    "kill -9 of a worker's children": Case(lambda alone: signal_children(alone, "KILL"), may_drop=0),
+    "kill -9 of a worker that holds tasks": Case(kill_holding_worker, may_drop=0),
+    "kill -9 of a worker that receives a task": Case(kill_receiving_worker, may_drop=1),
+    "a worker is restarted": Case(restart(WORKER), may_drop=0),
+    "Redis is restarted": Case(restart(REDIS), may_drop=1),
+    "the host loses its power": Case(lose_power, may_drop=1),
 }
 
 
@@ -78,8 +160,9 @@ def alone() -> Iterator[Alone]:
 def test_what_redis_took_ends(
     alone: Alone, name: str, record_property: Callable[[str, object], None]
 ) -> None:
+    alone.may_drop = CASES[name].may_drop
     with alone.fault(name):
-        CASES[name](alone)
+        CASES[name].strike(alone)
     record_property("fault", (name, *figures(alone.ledger, alone.faults[-1]).cells()))
 
 
