@@ -22,6 +22,8 @@ Boot = Literal["systemd", "noinit"]
 CACHE_VOLUME = "rabbitry-test-cache"
 OWNER_LABEL = "rabbitry.owner"
 SYSTEMD_STATES = ("running", "degraded")
+# Seconds for a boot. It ends when RabbitMQ is ready, which waits for its cluster and is slow under load.
+BOOT = 240
 
 
 @dataclass(frozen=True)
@@ -134,10 +136,14 @@ class Host:
         if self.boot == "noinit":
             wait_until(lambda: self.run(["true"], check=False).rc == 0, 20, f"{self.name} takes commands")
             return
-        state = ["systemctl", "is-system-running"]
-        wait_until(
-            lambda: self.run(state, check=False).out.strip() in SYSTEMD_STATES, 60, f"{self.name} has booted"
-        )
+
+        def booted() -> bool:
+            state = self.run(["systemctl", "is-system-running"], check=False).out.strip()
+            jobs = ["systemctl", "list-jobs", "--no-legend", "--state=running"]
+            assert state in SYSTEMD_STATES, f"{state}: {' '.join(self.run(jobs, check=False).out.split())}"
+            return True
+
+        wait_until(booted, BOOT, f"{self.name} has booted")
 
     def remove(self) -> None:
         """Remove the host and all that it held."""
