@@ -9,6 +9,7 @@ from itertools import pairwise
 import pytest
 
 from tests.support import ssh
+from tests.support.failover.sentinel import change_master
 from tests.support.service import HostService
 from tests.support.wait import wait_until
 
@@ -97,7 +98,7 @@ class TestBackends:
             30,
             "the sentinel knows who is to be master",
         )
-        redis(site, "r1", "SENTINEL", "FAILOVER", "stack", port=26379)
+        change_master(lambda *words: redis(site, "r1", *words, port=26379))
         wait_until(lambda: "role:master" in redis(site, "r5", "INFO", "replication"), 30)
         # Both ways of docs/hosts.md: one host leaves the stack, and the master's stays in another group.
         write_inventory(site, "gone", workers=("r4",))

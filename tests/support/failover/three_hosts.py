@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from tests.support import ssh
+from tests.support.failover.sentinel import change_master
 from tests.support.hosts import Host
 from tests.support.wait import wait_until
 
@@ -93,8 +94,7 @@ class Three:
         """See to it that the master is on a host without the broker; return which one."""
         wait_until(self.whole, 60, "all replicas follow")
         if self.master() == NAMES[0]:
-            self.redis("SENTINEL", "FAILOVER", "stack", port=26379)
-            wait_until(lambda: self.master() != NAMES[0], 30, "another one is master")
+            change_master(lambda *words: self.redis(*words, port=26379).splitlines())
             wait_until(self.whole, 60, "all replicas follow")
         return self.master()
 

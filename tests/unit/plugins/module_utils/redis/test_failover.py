@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.redis import failover
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.client import Refused
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.failover import (
     catch_up,
@@ -23,7 +24,7 @@ class Pair(Group):
     def __init__(self, **facts: Any) -> None:
         super().__init__(name="stack", nodes=["here"], port=6379, sentinel_port=26379, passwords=["x"])
         state = {"role": "master", "replicas": 1, "state": "online", "behind": 0, "master": "here"}
-        object.__setattr__(self, "state", state | {"refusals": [], "watched": True} | facts)
+        object.__setattr__(self, "state", state | {"refusals": [], "given_up": 0, "watched": True} | facts)
         object.__setattr__(self, "said", [])
 
     state: dict[str, Any]
@@ -53,7 +54,7 @@ class Pair(Group):
             assert not self.state["behind"], "a replica that lacks something would drop it"
             if self.state["refusals"]:
                 raise Refused("not now", self.state["refusals"].pop())
-            self.state["master"] = "there"
+            self.state["master"] = "here" if self.said.count(FAILOVER) <= self.state["given_up"] else "there"
         return "OK"
 
 
@@ -75,6 +76,13 @@ def test_writes_go_on_while_sentinel_cannot_yet() -> None:
     pair = Pair(refusals=["NOGOODSLAVE"])
     assert hand_over(pair, "here", 5) == "there"
     assert pair.said[:4] == [HELD, FAILOVER, "CLIENT UNPAUSE", HELD]
+
+
+def test_a_failover_that_sentinel_gives_up_is_asked_for_again(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(failover, "MOST_PAUSE", 0)
+    pair = Pair(given_up=1)
+    assert hand_over(pair, "here", 5) == "there"
+    assert pair.said[1:6] == [FAILOVER, "CLIENT UNPAUSE", pair.said[0], FAILOVER, "REPLICAOF there 6379"]
 
 
 def test_what_sentinel_refuses_for_good_is_said() -> None:
