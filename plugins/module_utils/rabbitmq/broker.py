@@ -26,6 +26,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects im
 
 LOG_LINES = 30
 NODES = "/api/nodes?columns=name,running"
+# A tool gives up on a busy node after some seconds, and then says this of it in its own diagnosis.
+BUSY, TOOL_ATTEMPTS = "up, 'rabbit' application running", 3
 
 Run = Callable[[list[str]], tuple[int, str, str]]
 
@@ -168,7 +170,10 @@ class Broker:
         """Run a tool from the directory of ``rabbitmqctl`` and return its output. Raises BrokerError."""
         control = PurePath(self._rabbitmqctl)
         path = control if name == "rabbitmqctl" else control.with_name(name)
-        status, output, errors = self._run([str(path), *words])
+        for _ in range(TOOL_ATTEMPTS):
+            status, output, errors = self._run([str(path), *words])
+            if not status or BUSY not in output + errors:
+                break
         self.api.close()
         if status:
             log = [line for line in (output + errors).splitlines() if line.strip()][-LOG_LINES:]

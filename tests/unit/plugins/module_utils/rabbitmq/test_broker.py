@@ -221,3 +221,27 @@ def test_a_cluster_that_lacks_a_node_gets_queues_one_by_one(api: Api) -> None:
     api.requests, api.answers = [], [(204, None), (200, [{"name": "a", "running": True}])]
     broker(api.url).load(parts)
     assert len(api.requests) == 2
+
+
+UNREACHED = (
+    "Error: unable to perform an operation on node 'rabbit@a'.\n  * connected to epmd (port 4369) on a\n"
+)
+BUSY = (69, "", f"{UNREACHED}  * node rabbit@a up, 'rabbit' application running\n")
+DOWN = (69, "", f"{UNREACHED}  * epmd reports: node 'rabbit' not running at all\n")
+
+
+def with_tool_answers(answers: list[tuple[int, str, str]]) -> Broker:
+    api = Management("http://127.0.0.1:1", "admin", "x")
+    return Broker(api, "admin", lambda command: answers.pop(0), "/usr/sbin/rabbitmqctl")
+
+
+def test_a_tool_runs_again_when_a_running_node_was_too_busy_for_its_connection() -> None:
+    assert with_tool_answers([BUSY, BUSY, (0, "ok", "")]).tool("rabbitmqctl", "status") == "ok"
+
+
+@pytest.mark.parametrize("failures", [[DOWN], [BUSY] * 3])
+def test_a_node_that_is_down_or_stays_busy_is_an_error(failures: list[tuple[int, str, str]]) -> None:
+    answers = [*failures, (0, "ok", "")]
+    with pytest.raises(BrokerError, match="`rabbitmqctl status` ended with status 69"):
+        with_tool_answers(answers).tool("rabbitmqctl", "status")
+    assert len(answers) == 1
