@@ -173,11 +173,11 @@ class Cluster:
         return max((fault.began, fault.name) for fault in self.faults if fault.began <= at)[1]
 
     def wait_ended(self, until: float) -> None:
-        """Wait until every task that was confirmed before has ended."""
+        """Wait until every task that was confirmed before `until` has ended."""
 
         def ended() -> bool:
             lost = self.lost_before(until)
-            assert not lost, f"{len(lost)} tasks have not, the first is {lost[0]}"
+            assert not lost, f"{len(lost)} tasks have not ended, the first is {lost[0]}"
             return True
 
         wait_until(ended, ENDED, "what was confirmed has ended", every=1)

@@ -27,13 +27,13 @@ pytestmark = [pytest.mark.hosts, pytest.mark.long]
 ENV, NODE, CLIENT = "faults", "node1", "client"
 # After so many seconds another worker gets what a killed one held. The stack's own are for its longest task.
 VISIBILITY, SILENT = 20, 3
-# Seconds between two of a worker's searches for tasks that were held longer than that; it is kombu's number.
+# Seconds between two of kombu's searches for unacknowledged tasks whose visibility timeout is over.
 SEARCH = 100
 # With more tasks than this in the queue, the worker has stopped asking for them.
 BACKLOG = 50
 WORKER, REDIS = "stack-worker-default", "redis-server"
 DATABASE, HELD, NOWHERE = "15", "unacked", "nowhere"
-# The key that has a task: its queue, or the hash of the tasks that workers hold.
+# Lua that returns the key that has a task: its queue, or the hash of the tasks that workers hold.
 FIND = f"""
 for _, key in ipairs(redis.call('KEYS', '*')) do
   local kind, messages = redis.call('TYPE', key).ok, {{}}
@@ -66,14 +66,15 @@ class Alone(Cluster):
         return True
 
     def wait_ended(self, until: float) -> None:
-        """Wait until every task that was confirmed before has ended, or was dropped as the fault may."""
+        """Wait until every task that was confirmed before `until` has ended, but for `may_drop` of them."""
 
         def ended() -> bool:
             lost = [task for task in self.lost_before(until) if task not in self.dropped]
             places = {task: self.broker("eval", FIND, "0", task) for task in lost[:3]}
             # The books are read again: a task that left Redis meanwhile has begun.
-            begun = [task for task in places if self.books().started.get(task)]
-            said = f"{len(lost)} tasks have not, {self.may_drop} may be dropped; in Redis: {places}"
+            started = self.books().started
+            begun = [task for task in places if started.get(task)]
+            said = f"{len(lost)} tasks have not ended, {self.may_drop} may be dropped; in Redis: {places}"
             assert len(lost) <= self.may_drop and set(places.values()) <= {NOWHERE}, said
             assert not begun, f"a worker had begun {begun}, and Redis has it no more"
             self.dropped.update(lost)
@@ -86,7 +87,7 @@ class Alone(Cluster):
 
 
 class Case(NamedTuple):
-    """What is done, and how many tasks it may cost: one where it can come between taking and noting."""
+    """A fault, and how many tasks it may cost: one if it can interrupt a worker that receives a task."""
 
     strike: Callable[[Alone], object]
     may_drop: int

@@ -26,7 +26,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects im
 
 LOG_LINES = 30
 NODES = "/api/nodes?columns=name,running"
-# A tool gives up on a busy node after some seconds, and then says this of it in its own diagnosis.
+# What a tool prints when its connection timed out although the node runs, and how often it is then started.
 BUSY, TOOL_ATTEMPTS = "up, 'rabbit' application running", 3
 
 Run = Callable[[list[str]], tuple[int, str, str]]

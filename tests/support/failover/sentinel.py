@@ -10,8 +10,8 @@ from tests.support.wait import wait_until
 def change_master(ask: Callable[..., Sequence[str]]) -> None:
     """Ask for a failover until one has ended with another master; `ask` returns a sentinel's lines.
 
-    Sentinel gives a failover up when it does not see the chosen replica as master in time, and tries a
-    requested one no second time.
+    Sentinel gives a failover up when it does not see the chosen replica as master in time, and does not
+    retry a failover that was requested by hand.
     """
 
     def master() -> dict[str, str]:
