@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from rabbitry.errors import StackError
-from rabbitry.hosts import programs, run_log, sudo
+from rabbitry.hosts import programs, run_log
 from rabbitry.hosts.inventory import runs_on
 from rabbitry.installation import COLLECTIONS, PRODUCT
 from rabbitry.report import Progress
@@ -57,8 +57,7 @@ def is_unchanged(environment: Environment, progress: Progress, part: Part) -> bo
     """Whether there is nothing to do for this part, as far as that can be told without Ansible."""
     if not environment.stack.exists() or runs_on(environment) == COMPOSE:
         return False
-    # With a password for sudo, Ansible would ask for it once more.
-    if not are_inputs_unchanged(environment, part) or not sudo.is_free():
+    if not are_inputs_unchanged(environment, part):
         return False
     with progress.step(part.phase) as phase, run_log.new(environment, "unchanged"):
         unchanged = _is_as_recorded(environment, part)

@@ -120,7 +120,6 @@ def test_ansible_is_left_out_where_the_host_has_not_changed(
 ) -> None:
     environment.stack.touch()
     monkeypatch.setattr(unchanged, "runs_on", lambda _: runs_on)
-    monkeypatch.setattr(unchanged.sudo, "is_free", lambda: True)
     asked = []
 
     def run(argv: list[str], **_: object) -> programs.Answer:
