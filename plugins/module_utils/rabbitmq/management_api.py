@@ -48,18 +48,25 @@ class Untrusted(Unreachable):
 class Management:
     """A client of the API at ``url`` (``http://host:port``), logged in as one user.
 
-    With ``https`` the PEM text ``trusted`` has the CAs, or this host's own servers say which.
+    With ``https`` the PEM text ``trusted`` has the CAs, or this host's own servers say which; ``context``
+    replaces that check.
     """
 
     def __init__(
-        self, url: str, username: str, password: str, timeout: float = 30, trusted: str = ""
+        self,
+        url: str,
+        username: str,
+        password: str,
+        timeout: float = 30,
+        trusted: str = "",
+        context: ssl.SSLContext | None = None,
     ) -> None:
         parts = urlsplit(url)
         if parts.scheme not in ("http", "https") or not parts.hostname:
             raise ValueError(f"management URL `{url}` is not of the form http://host:port")
         self.url = url
         self.username = username
-        context = tls.context(trusted) if parts.scheme == "https" else None
+        context = (context or tls.context(trusted)) if parts.scheme == "https" else None
         self._connection = tls.http(parts.hostname, parts.port or 15672, timeout, context)
         login = base64.b64encode(f"{username}:{password}".encode()).decode()
         self._headers = {"Authorization": f"Basic {login}", "Content-Type": "application/json"}
