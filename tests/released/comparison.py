@@ -13,6 +13,9 @@ NAMES = {
     "playbooks": "the playbook `{}`",
     "environment": "the environment variable `{}` of an application",
     "imports": "`{}`, which applications import,",
+    "metrics": "the metric `{}`",
+    "alerts": "the alert rule `{}`",
+    "web_hook": "the web hook's key `{}`",
 }
 OPTIONS = {
     "verbs": "`./inv {}`",
@@ -49,7 +52,7 @@ def faults(was: Part, now: Part) -> list[str]:
     """What worked with the interface `was` and does not with `now`."""
     found: list[str] = []
     for part, thing in NAMES.items():
-        found += [f"{thing.format(name)} {GONE}" for name in was[part] if name not in now[part]]
+        found += [f"{thing.format(name)} {GONE}" for name in was.get(part, ()) if name not in now[part]]
     for parts, compare in ((OPTIONS, options), (FUNCTIONS, parameters)):
         for part, thing in parts.items():
             for name, content in was[part].items():

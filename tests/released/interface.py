@@ -18,8 +18,7 @@ from unittest.mock import patch
 
 import yaml
 
-# What somebody else's playbook may use; the other modules and playbooks are parts of these.
-MODULES = ("place", "packages", "services", "definitions", "venv", "release", "shell_path")
+# What somebody else's playbook may import; the other playbooks are parts of these, or of a verb.
 PLAYBOOKS = (
     *("site", "validate", "broker", "backend", "workers", "scheduler", "dashboard", "shells"),
     *("down", "destroy"),
@@ -64,12 +63,11 @@ def interface(root: Path) -> dict[str, Any]:
         "host_variables": host_variables(root),
         "inventory": {"group_vars": variables(root, schema.STACK)},
         "roles": entry_points(root),
-        "modules": {
-            name: module(name) for name in MODULES if (root / f"plugins/modules/{name}.py").is_file()
-        },
+        "modules": {path.stem: module(path.stem) for path in root.glob("plugins/modules/[!_]*.py")},
         "filters": filters(root),
         "playbooks": [name for name in PLAYBOOKS if (root / f"playbooks/{name}.yml").is_file()],
         **application(root / "roles/celery_app"),
+        **(watcher() if (root / "roles/watch").is_dir() else {}),
     }
 
 
@@ -174,12 +172,14 @@ def module(name: str) -> Options:
     from ansible.module_utils.basic import AnsibleModule
 
     code = importlib.import_module(f"{PLUGINS}.modules.{name}")
+    documented = yaml.safe_load(code.DOCUMENTATION).get("options") or {}
+    if not hasattr(code, "main"):  # only the page of an action plugin
+        return specified(documented)
     with patch.object(AnsibleModule, "__init__", side_effect=Asked) as asked:
         try:
             code.main()
         except Asked:
             taken = asked.call_args.kwargs["argument_spec"]
-    documented = yaml.safe_load(code.DOCUMENTATION)["options"]
     return specified({name: option for name, option in taken.items() if name in documented})
 
 
@@ -242,6 +242,23 @@ def application(role: Path) -> dict[str, Any]:
         "environment": sorted(environment),
         "imports": [f"{name}.{one}" for name, code in modules.items() for one in sorted(code.__all__)],
         "functions": {"stack_settings.stack_queue": parameters(modules["stack_settings"].stack_queue)},
+    }
+
+
+def watcher() -> dict[str, list[str]]:
+    """What other programs read of the watcher: names of metrics and alert rules, keys of the web hook."""
+    metrics, findings, message = (
+        importlib.import_module(f"{PLUGINS}.module_utils.watch.{name}")
+        for name in ("metrics", "findings", "message")
+    )
+    prometheus = importlib.import_module(f"{PLUGINS}.plugin_utils.stack.prometheus")
+    finding = findings.Finding("celery/worker_down", "stack-worker", "it is down", "./inv up", 1.0, 2.0)
+    sent = message.message(findings.News(new=(finding,)), "local", "web1", {}).document
+    (group,) = prometheus.rules({"env": "local"})["groups"]
+    return {
+        "metrics": sorted(metrics.HELP),
+        "alerts": sorted(rule["alert"] for rule in group["rules"]),
+        "web_hook": sorted([*sent, *(f"findings[].{key}" for key in sent["findings"][0])]),
     }
 
 

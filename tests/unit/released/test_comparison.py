@@ -90,3 +90,10 @@ def test_a_newer_release_of_a_package_is_no_fault() -> None:
 def test_a_function_can_be_called_as_before(now: list[dict[str, Any]], said: str) -> None:
     found = list(comparison.parameters("it", [{"name": "host"}, {"name": "port", "default": 1}], now))
     assert said in found[0] if said else found == []
+
+
+@pytest.mark.parametrize("part", ["metrics", "alerts", "web_hook"])
+def test_a_name_that_other_programs_read_stays(part: str) -> None:
+    empty = {name: {} for name in (*comparison.NAMES, *comparison.OPTIONS, *comparison.FUNCTIONS)}
+    (sentence,) = comparison.faults({**empty, part: ["old", "kept"]}, {**empty, part: ["kept", "new"]})
+    assert "`old` is gone" in sentence
