@@ -1,12 +1,35 @@
-"""The verbs of `./inv`: those of rabbitry/tasks.py, and those for work on Rabbitry itself."""
+"""The verbs of `invoke VERB` and `./inv VERB`. Each is a function of its name in rabbitry/commands/."""
 
+# ruff: noqa: E402, F401, I001 - the imports are the list of verbs, and they need the packages of .venv
 from __future__ import annotations
 
 import sys
 
-from rabbitry.cli import Command, start
-from rabbitry.tasks import *  # noqa: F403 - plain `invoke` finds them here
+from rabbitry.plain_invoke import hand_over
 
+hand_over()
+
+from rabbitry.cli import Command, start
+
+# Set a stack up, prove it by real tasks, stop it, remove it.
+from rabbitry.tasks import up, smoke, down, destroy
+
+# Your own project.
+from rabbitry.tasks import init, new, deploy, rollback, run, restart
+
+# See what the stack does.
+from rabbitry.tasks import status, logs, tasks, dead_letters, watch, describe
+
+# Find and fix problems.
+from rabbitry.tasks import doctor, explain, fix
+
+# Passwords, certificates and backups.
+from rabbitry.tasks import secrets, certificates, backup, restore
+
+# RabbitMQ's objects and nodes; images for containers.
+from rabbitry.tasks import topology, reset, nodes, rebuild, images
+
+# Work on Rabbitry itself.
 PACKAGE = "rabbitry.development"
 
 test = Command("test", "Run the tests of Rabbitry itself, without those that take long.", PACKAGE)
