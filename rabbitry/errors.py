@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
-from dataclasses import dataclass, replace
+from collections.abc import Iterable
+from dataclasses import dataclass
 
 
 def listed(names: Iterable[str]) -> str:
@@ -50,7 +50,3 @@ class StackError(Exception):
     def faults(self) -> tuple[Fault, ...]:
         """All faults, the error's own message first."""
         return (Fault(self.message, self.hint, self.detail), *self.more)
-
-    def with_hints(self, change: Callable[[str], str]) -> StackError:
-        """The same error with each hint as `change` returns it."""
-        return self.of([replace(fault, hint=change(fault.hint)) for fault in self.faults], self.exit_code)

@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 import codecs
+import getpass
 import io
 import json
 import os
-import re
 import sys
 import time
 import unicodedata
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TextIO
 
+from rabbitry import terminal_text
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Event, Play, Result, Task
 from rabbitry.installation import spoken
@@ -64,9 +66,13 @@ class Phase:
         return f"{self.mark} {self.title:<24} {self.seconds:6.1f} s  {self.verdict}"
 
 
-COLOURS = {"red": "31", "green": "32", "yellow": "33", "bold": "1", "dim": "2"}
-COLOURED = re.compile(r"\x1b\[[0-9;]*m")
 MARKS = {"x": "red", "+": "green", "=": "dim", "-": "dim"}
+# The keys of JSON documents whose values may have a command of ours; other values may be users' data.
+WITH_COMMANDS = ("hint", "command", "message")
+
+# What completes the commands in a text, and what takes a moving display off the screen.
+_complete: Callable[[str], str] | None = None
+_displays: list[Callable[[], None]] = []
 
 
 def is_terminal(stream: TextIO) -> bool:
@@ -75,12 +81,24 @@ def is_terminal(stream: TextIO) -> bool:
 
 
 def paint(text: str, colour: str, stream: TextIO | None = None) -> str:
-    return f"\033[{COLOURS[colour]}m{text}\033[0m" if is_terminal(stream or sys.stdout) else text
+    """`text` in a colour, for the functions of this module that print."""
+    return terminal_text.coloured(text, colour) if is_terminal(stream or sys.stdout) else text
 
 
 def plain(text: str) -> str:
-    """`text` without colours."""
-    return COLOURED.sub("", text)
+    """`text` without colours and other escape sequences."""
+    return terminal_text.cleaned(text)
+
+
+def complete_commands(complete: Callable[[str], str] | None) -> None:
+    """From now on let `complete` add options to each `./inv VERB` that is printed; None ends that."""
+    global _complete
+    _complete = complete
+
+
+def _completed(text: str) -> str:
+    """`text` with commands that can be pasted: for this environment and this installation."""
+    return spoken(_complete(text) if _complete else text)
 
 
 def spare_terminal() -> None:
@@ -102,17 +120,30 @@ def _ascii_replacement(error: UnicodeError) -> tuple[str, int]:
 
 def line(text: str = "") -> None:
     """Print one line of a verb's answer to standard output."""
-    print(spoken(text), flush=True)
+    foreign(_completed(text))
+
+
+def foreign(text: str) -> None:
+    """Print a text that is not ours, such as a log, to standard output; commands in it stay as they are."""
+    print(terminal_text.printable(text), flush=True)
 
 
 def document(**content: object) -> None:
     """Print a verb's answer as a JSON document."""
-    line(json.dumps({"schema": 1, **content}, indent=2))
+    foreign(json.dumps(_with_completed_commands({"schema": 1, **content}), indent=2))
 
 
-def note(text: str) -> None:
+def _with_completed_commands(value: object, key: object = None) -> object:
+    if isinstance(value, dict):
+        return {name: _with_completed_commands(inner, name) for name, inner in value.items()}
+    if isinstance(value, list | tuple):
+        return [_with_completed_commands(inner, key) for inner in value]
+    return _completed(value) if isinstance(value, str) and key in WITH_COMMANDS else value
+
+
+def note(text: str, end: str = "\n") -> None:
     """Print a text to standard error, so that standard output has only the answer and can be piped."""
-    print(spoken(text), file=sys.stderr, flush=True)
+    print(terminal_text.printable(_completed(text)), end=end, file=sys.stderr, flush=True)
 
 
 def failure(error: StackError) -> None:
@@ -148,6 +179,7 @@ def table(rows: Sequence[Sequence[str]], head: Sequence[str] = ()) -> None:
 
 def aligned(rows: Sequence[Sequence[str]]) -> list[str]:
     """Rows of cells as lines with aligned columns."""
+    rows = [[terminal_text.one_line(_completed(cell)) for cell in row] for row in rows]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return ["  ".join(c.ljust(w) for c, w in zip(row, widths, strict=True)).rstrip() for row in rows]
 
@@ -156,8 +188,33 @@ def confirm(question: str) -> bool:
     """Ask a yes-or-no question on the terminal; without a terminal the answer is no."""
     if not sys.stdin.isatty():
         return False
-    print(f"{question} [y/N] ", end="", file=sys.stderr, flush=True)
+    _clear_display()
+    note(f"{question} [y/N] ", end="")
     return sys.stdin.readline().strip().lower() in ("y", "yes")
+
+
+def has_keyboard() -> bool:
+    """Whether a password can be asked: this process has a terminal, even if standard input is a pipe."""
+    try:
+        Path("/dev/tty").open("rb").close()
+    except OSError:
+        return False
+    return True
+
+
+def ask_secret(question: str) -> str:
+    """Ask for a password on the terminal, without echo; Ctrl-D gives up as Ctrl-C does."""
+    _clear_display()
+    try:
+        return getpass.getpass(question)
+    except EOFError:
+        raise KeyboardInterrupt from None
+
+
+def _clear_display() -> None:
+    """Stop the animation, which would overwrite a question; the next event starts it again."""
+    for stop in _displays:
+        stop()
 
 
 def changes(results: Iterable[Result]) -> None:
@@ -193,6 +250,10 @@ class Progress:
             note(f"    {event.status:<11} {event.seconds:5.1f} s  {event.host}: {event.task}")
         if phase:
             self._draw(f"{phase.title}: {phase.task}" if phase.task else phase.title)
+
+    def tell(self, text: str) -> None:
+        """Show how far the current work is; only a terminal shows it."""
+        self._draw(text)
 
     @contextmanager
     def step(self, name: str) -> Iterator[Phase]:
@@ -241,13 +302,13 @@ def progress(verbose: bool = False) -> Iterator[Progress]:
     running = bar.add_task("")
 
     def draw(text: str) -> None:
-        # Start the animation with the first event, because a password may be asked before that.
         bar.start()
-        bar.update(running, description=escape(text))
+        bar.update(running, description=escape(terminal_text.one_line(text)))
 
     shown = Progress(verbose, draw)
+    _displays.append(bar.stop)
     try:
         yield shown
     finally:
         shown.end()
-        bar.stop()
+        _displays.pop()()

@@ -20,7 +20,8 @@ if not LINK.exists():  # `inv` makes it too; a bare pytest has not asked `inv`
     importlib.invalidate_caches()  # Python remembers that the folder was missing
 sys.path[:0] = [str(REPOSITORY), str(COLLECTIONS)]
 
-from tests.support import evidence, images  # noqa: E402 - it is importable only from here on
+from rabbitry.report import complete_commands  # noqa: E402 - it is importable only from here on
+from tests.support import evidence, images  # noqa: E402 - the same
 from tests.support.hosts import Host  # noqa: E402 - the same
 
 FAILED_STEP = pytest.StashKey[dict[str, str]]()
@@ -67,6 +68,13 @@ def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> Any:
     from tests.support.scheduling import Scheduling  # a run without workers needs no xdist
 
     return Scheduling(config, log)
+
+
+@pytest.fixture(autouse=True)
+def no_environment_selected() -> Generator[None]:
+    """A verb selects its environment for its whole process, which the tests share."""
+    yield
+    complete_commands(None)
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:

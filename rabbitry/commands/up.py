@@ -171,6 +171,7 @@ def up(
     with last_up.recorded(environment, check) as begin, report.progress(verbose) as progress:
         import_meanwhile()
         if plain and unchanged.is_unchanged(environment, progress, unchanged.HOST):
+            begin()
             stack = Stack.load(environment.stack)
             prove(environment, stack, progress)
             show(environment, stack)

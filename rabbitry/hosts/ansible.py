@@ -144,18 +144,14 @@ def _play(
                 _release_hosts(environment, results, secret)
     if code:
         found = faults(results) or [_unexplained(playbook, code, log)]
-        raise StackError.of(
-            replace(one, hint=environment.with_option(one.hint) or f"less {shlex.quote(str(log))}")
-            for one in found
-        )
+        raise StackError.of(replace(one, hint=one.hint or f"less {shlex.quote(str(log))}") for one in found)
     if not results:
         raise StackError(
             f"`{environment.inventory}` has no host in the groups of a stack: {', '.join(GROUPS)}",
             f"{program('ansible-inventory')} -i {shlex.quote(str(environment.inventory))} --graph",
         )
     changed = tuple(result for result in results if result.status == "changed")
-    noted = tuple(replace(note, hint=environment.with_option(note.hint)) for note in notes(results))
-    return Run(playbook, time.monotonic() - began, changed, log, noted, answers)
+    return Run(playbook, time.monotonic() - began, changed, log, tuple(notes(results)), answers)
 
 
 def ask(environment: Environment, host: str, argv: Sequence[str]) -> str:

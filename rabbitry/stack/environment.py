@@ -10,16 +10,21 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from rabbitry import report
 from rabbitry.errors import StackError, listed
 from rabbitry.installation import IS_INSTALLED, MARK, installed_at
 from rabbitry.installation import ROOT as ROOT
+from rabbitry.stack import state_access
 
 DEFAULT = "local"
 RUNS_ON = ("hosts", "compose")
 SUFFIXES = (".yml", ".yaml", ".ini", "")
 NOT_INVENTORIES = {"group_vars", "host_vars"}
-# A verb in a command that has no option for the environment yet.
-VERB = re.compile(r"\./inv [a-z-]+(?![a-z-]|[^&#]* (?:--env|-e|--inventory|-i)[ =])")
+# Verbs that work on no stack, and so take no environment.
+WITHOUT_STACK = ("bench", "explain", "init", "lint", "molecule", "new", "render", "test")
+# A command of ours in a text: its verb, then its words up to what ends a command in a shell or in a sentence.
+COMMAND = re.compile(r"\./inv (?P<verb>[a-z][a-z-]*)(?=(?P<words>(?:(?!\./inv | -- )[^\n`&|;#])*))")
+CHOOSES_ENVIRONMENT = re.compile(r" (?:--env|-e|--inventory|-i)[ =]")
 
 
 @dataclass(frozen=True)
@@ -94,27 +99,47 @@ class Environment:
             return f" -i {shown}"
         return "" if self.name == DEFAULT else f" --env {self.name}"
 
-    def with_option(self, hint: str) -> str:
-        """A hint with this environment's options added to each verb that has none."""
-        return VERB.sub(lambda match: match[0] + self.option, hint)
+    def with_option(self, text: str) -> str:
+        """`text` with this environment's options in each command that names no environment itself."""
+
+        def completed(command: re.Match[str]) -> str:
+            if command["verb"] in WITHOUT_STACK:
+                return command[0]
+            option = "" if CHOOSES_ENVIRONMENT.search(command["words"]) else self.option
+            # Until the model says where the stack runs, a command without `--on` means the hosts.
+            if self.on and " --on" not in command["words"] and not self.stack.exists():
+                option += f" --on {self.on}"
+            return command[0] + option
+
+        return COMMAND.sub(completed, text)
+
+    def select(self) -> Environment:
+        """Make this the environment of the running verb: each command that is printed gets its options.
+
+        StackError when its state belongs to another user.
+        """
+        report.complete_commands(self.with_option)
+        state_access.check(self.root, self.state)
+        return self
 
     @contextmanager
     def errors(self) -> Iterator[None]:
-        """Add this environment's options to the hints of errors in the block."""
-        try:
-            yield
-        except StackError as error:
-            raise error.with_hints(self.with_option) from error
+        """Select this environment for the block and its errors."""
+        self.select()
+        yield
 
     def prepare(self) -> None:
-        """Create the state directories, to which other users have no access."""
+        """Create the state directories, to which other users have no access, and which git ignores."""
+        top = self.root / ".state"
         try:
-            for path in (self.root / ".state", self.state, self.log):
+            for path in (top, self.state, self.log):
                 path.mkdir(mode=0o700, exist_ok=True)
+            if not (top / ".gitignore").exists():
+                (top / ".gitignore").write_text("*\n", encoding="utf-8")
         except OSError as error:
             raise StackError(
-                f"`{self.root / '.state'}` cannot be written: {error.strerror}",
-                f"sudo chown -R $(id -un) {shlex.quote(str(self.root / '.state'))}",
+                f"`{top}` cannot be written: {error.strerror}",
+                f"sudo chown -R $(id -un) {shlex.quote(str(top))}",
             ) from error
 
 

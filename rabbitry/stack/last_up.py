@@ -21,22 +21,21 @@ def recorded(environment: Environment, check: bool = False) -> Iterator[Callable
     """Record why the block fails; delete the record when it succeeds. With `check` neither is done.
 
     The block gets a function and calls it when `up` begins its work. This records that `up` has not ended,
-    because a process that is killed cannot do it.
+    because a process that is killed cannot do it. A refusal before that, as by sudo, is no failed `up`.
     """
     begun = False
 
     def begin() -> None:
         nonlocal begun
         if not begun and not check:
-            _write(environment, [Fault("it has not ended", f"./inv up{environment.option}")], ended=False)
+            _write(environment, [Fault("it has not ended", "./inv up")], ended=False)
         begun = True
 
     try:
         yield begin
     except StackError as error:
-        # A BlockingIOError means that another run has the lock, so this one never began.
-        if not check and not isinstance(error.__cause__, BlockingIOError):
-            _write(environment, error.with_hints(environment.with_option).faults)
+        if begun and not check:
+            _write(environment, error.faults)
         raise
     if not check:
         (environment.state / NAME).unlink(missing_ok=True)

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import io
+import json
 from dataclasses import replace
 from pathlib import Path
 from typing import TextIO, cast
 
 import pytest
 
-from rabbitry import report
+from rabbitry import report, terminal_text
 from rabbitry.commands import up
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Play, Result, Task
@@ -111,7 +112,7 @@ def test_colours_need_a_terminal_that_wants_them(monkeypatch: pytest.MonkeyPatch
     stream = cast(TextIO, Terminal())
     monkeypatch.setenv("TERM", "xterm")
     monkeypatch.delenv("NO_COLOR", raising=False)
-    assert report.paint("x", "red", stream) == "\033[31mx\033[0m"
+    assert terminal_text.printable(report.paint("x", "red", stream)) == "\033[31mx\033[0m"
     monkeypatch.setenv("NO_COLOR", "1")
     assert report.paint("x", "red", stream) == "x"
 
@@ -146,3 +147,55 @@ def test_characters_that_the_terminal_lacks_are_replaced(
         assert stream.buffer.getvalue().decode(encoding).replace("\u00a0", " ") == f"{printed}\n".replace(
             "\u00a0", " "
         )
+
+
+@pytest.mark.parametrize(
+    "sequence",
+    [
+        "\x1b[31m",
+        "\x1b[2J",
+        "\x9b1A",
+        "\x1b]0;title\x07",
+        "\x1b]52;c;aGk=\x1b\\",
+        "\x1bc",
+        "\x07",
+        "\x08",
+        "\x00",
+    ],
+)
+def test_no_escape_sequence_of_a_task_reaches_the_terminal(
+    sequence: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    text = f"shop.{sequence}größe"
+    report.line(text)
+    report.foreign(text)
+    report.table([(text,)])
+    report.failure(StackError(text, detail=[text]))
+    said = capsys.readouterr()
+    assert (said.out, said.err) == ("shop.größe\n" * 3, "error: shop.größe\n\n  shop.größe\n")
+
+
+def test_a_cell_stays_in_its_row_and_column() -> None:
+    rows = [("a\r\n\x1b[1mb\tc", "1"), ("d", "2")]
+    assert report.aligned(rows) == ["a b c  1", "d      2"]
+
+
+def test_each_command_that_is_printed_is_for_the_selected_environment(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    Environment("prod", tmp_path / "inventory/prod.yml", tmp_path).select()
+    report.line("run `./inv up`")
+    report.table([("./inv up", "|"), ("x", "|")])
+    report.warnings([Fault("it is late", "./inv up")])
+    said = capsys.readouterr()
+    assert said.out == "run `./inv up --env prod`\n./inv up --env prod  |\nx                    |\n"
+    assert said.err.endswith("hint: ./inv up --env prod\n")
+
+
+def test_what_users_wrote_keeps_its_commands(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    Environment("prod", tmp_path / "inventory/prod.yml", tmp_path).select()
+    report.foreign("./inv up")
+    assert capsys.readouterr().out == "./inv up\n"
+    report.document(found=[{"hint": "./inv up", "args": ["./inv up"]}])
+    (found,) = json.loads(capsys.readouterr().out)["found"]
+    assert found == {"hint": "./inv up --env prod", "args": ["./inv up"]}

@@ -56,7 +56,7 @@ def test_a_new_machine_gets_what_the_environment_has(tmp_path: Path) -> None:
     new.root.mkdir()
     new.prepare()
     assert unpack(packed, new.root, new.state) == []
-    assert found(new.root) == {name: FILES[name] for name in KEPT}
+    assert found(new.root) == {name: FILES[name] for name in KEPT} | {".state/.gitignore": "*\n"}
     secrets = [new.state, *(path for path in new.state.rglob("*") if path.name != "log")]
     assert {path.stat().st_mode & 0o077 for path in secrets} == {0}
 

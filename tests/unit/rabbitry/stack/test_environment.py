@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import stat
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -99,6 +100,10 @@ def test_another_inventory_of_an_environment_has_its_state(root: Path, tmp_path:
     ("hint", "meant"),
     [
         ("./inv backup && ./inv destroy   # all of it", "./inv backup{0} && ./inv destroy{0}   # all of it"),
+        ("./inv explain x; ./inv new app shop", "./inv explain x; ./inv new app shop"),
+        ("./inv up\n./inv down --env other", "./inv up{0}\n./inv down --env other"),
+        ("`./inv up`, or `./inv down -e other`", "`./inv up{0}`, or `./inv down -e other`"),
+        ("./inv run -- grep -e x", "./inv run{0} -- grep -e x"),
         ("./inv dead-letters", "./inv dead-letters{0}"),
         ("give `stack_bind` an address", "give `stack_bind` an address"),
         ("./inv down --on hosts --env local", "./inv down --on hosts --env local"),
@@ -148,3 +153,21 @@ def test_the_model_is_old_when_another_release_came_after_it(
     assert local.is_described
     monkeypatch.setattr(environment, "installed_at", lambda: local.stack.stat().st_mtime + 1)
     assert not local.is_described
+
+
+def test_a_hint_keeps_containers_until_the_model_knows_of_them(root: Path) -> None:
+    environment = find(root=root, on="compose")
+    assert environment.with_option("./inv up") == "./inv up --on compose"
+    assert environment.with_option("./inv up --on hosts") == "./inv up --on hosts"
+    environment.prepare()
+    environment.stack.touch()
+    assert environment.with_option("./inv up") == "./inv up"
+
+
+def test_git_takes_nothing_of_the_state(root: Path) -> None:
+    environment = find(root=root)
+    environment.prepare()
+    environment.secrets.write_text("{}")
+    subprocess.run("git init -q && git add -A", shell=True, cwd=root, check=True)
+    added = subprocess.run(["git", "ls-files"], cwd=root, capture_output=True, text=True, check=True).stdout
+    assert "inventory/local.yml" in added and ".state" not in added

@@ -27,7 +27,8 @@ def environment(tmp_path: Path) -> Environment:
 
 
 def fail(environment: Environment, check: bool = False) -> None:
-    with pytest.raises(StackError), last_up.recorded(environment, check):
+    with pytest.raises(StackError), last_up.recorded(environment, check) as begin:
+        begin()
         raise StackError.of([PORT, Fault("no space is left on localhost")])
 
 
@@ -46,17 +47,10 @@ def test_every_fault_is_kept_until_an_up_ends_well(environment: Environment) -> 
     assert last_up.faults(environment) == []
 
 
-def test_a_hint_names_the_environment_that_failed(environment: Environment) -> None:
-    shop = Environment("shop", environment.inventory.with_name("shop.yml"), environment.root)
-    with pytest.raises(StackError), last_up.recorded(shop):
-        raise StackError("the broker has no container", "./inv up")
-    assert [fault.hint for fault in last_up.faults(shop)] == ["./inv up --env shop"]
-
-
 def test_a_check_and_a_run_that_never_began_are_no_failed_up(environment: Environment) -> None:
     fail(environment, check=True)
     with pytest.raises(StackError), last_up.recorded(environment):
-        raise StackError("another run is at work") from BlockingIOError()
+        raise StackError("sudo does not accept this user")
     assert last_up.faults(environment) == []
 
 

@@ -1,0 +1,41 @@
+"""Makes any text safe for a terminal: only our own colours reach it as escape sequences.
+
+Names of tasks, exceptions and logs are written by others, and a terminal obeys the sequences in them.
+"""
+
+from __future__ import annotations
+
+import re
+
+COLOURS = {"red": "31", "green": "32", "yellow": "33", "bold": "1", "dim": "2"}
+# Until a text is printed, our colours are noncharacters, which Unicode reserves for a program's own use.
+MARKERS = {name: chr(0xFDD0 + number) for number, name in enumerate((*COLOURS, "end"))}
+SEQUENCES = {ord(marker): f"\033[{COLOURS.get(name, '0')}m" for name, marker in MARKERS.items()}
+# By ECMA-48: control sequences, control strings (as for a window's title), other escape sequences, and single
+# control characters except tab and newline.
+CONTROLS = re.compile(
+    r"(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]"
+    r"|\x1b[\]PX^_][^\x07\x1b\x9c\n]*(?:\x07|\x1b\\|\x9c)"
+    r"|\x1b[ -/]*[0-~]"
+    r"|[\x00-\x08\x0b-\x1f\x7f-\x9f]"
+)
+
+
+def coloured(text: str, colour: str) -> str:
+    """`text` marked so that `printable` gives it a colour."""
+    return f"{MARKERS[colour]}{text}{MARKERS['end']}"
+
+
+def cleaned(text: str) -> str:
+    """`text` without escape sequences and control characters, except tabs and ends of lines."""
+    return CONTROLS.sub("", re.sub(r"\r+\n?", "\n", text))
+
+
+def one_line(text: str) -> str:
+    """`text` cleaned, and with blanks for tabs and newlines, as for the cell of a table."""
+    return re.sub(r"[\t\n]+", " ", cleaned(text))
+
+
+def printable(text: str) -> str:
+    """`text` cleaned, and with the escape sequences of the colours that `coloured` has marked."""
+    return cleaned(text).translate(SEQUENCES)
