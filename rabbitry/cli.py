@@ -10,7 +10,7 @@ import os
 import re
 import signal
 import sys
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from importlib import import_module
 from inspect import Signature, signature
 from types import ModuleType
@@ -25,9 +25,10 @@ from invoke.parser.context import ParserContext
 from invoke.program import Program
 from invoke.tasks import Task
 
-from rabbitry import completion, report
+from rabbitry import completion, report, short_options
 from rabbitry.errors import StackError
 from rabbitry.installation import ROOT, check_version, spoken, version
+from rabbitry.stack import state_access
 from rabbitry.stack.environment import find
 
 # Verbs whose first bare word is the value of an option, which Invoke's own parser cannot express.
@@ -70,7 +71,7 @@ class Command(Task[Any]):
     """
 
     def __init__(self, name: str, text: str, package: str = "rabbitry.commands") -> None:
-        super().__init__(self._run, name, positional=())
+        super().__init__(self._run, name, positional=(), auto_shortflags=False)
         self.text, self.package = inspect.cleandoc(text), package
         self.__doc__ = OPTION.sub("", spoken(self.text)).rstrip()
 
@@ -91,11 +92,30 @@ class Command(Task[Any]):
         lines = [found[0].strip() for found in OPTION.finditer(self.function.__doc__ or "")]
         return "\n".join([self.text, "", *lines])
 
-    def get_arguments(self, ignore_unknown_help: bool | None = None) -> list[Argument]:
-        """The options, for Invoke, which takes the help out of the task each time."""
+    @property
+    def option_help(self) -> dict[str, str]:
+        """{option: what it does}."""
         text = spoken(self.help_text) + (CHOOSING if self.is_on_stack else "")
-        self.help = {found["name"]: found["help"] for found in OPTION.finditer(text)}
-        return super().get_arguments(ignore_unknown_help)
+        return {found["name"]: found["help"] for found in OPTION.finditer(text)}
+
+    def get_arguments(self, ignore_unknown_help: bool | None = None) -> list[Argument]:
+        """The options that the command line takes."""
+        return self.arguments(short_options.accepted(self.name))
+
+    def arguments(self, letters: Mapping[str, str]) -> list[Argument]:
+        """The options, with these one-letter forms."""
+        # Invoke takes each option's help out of the task when it makes the option.
+        self.help = self.option_help
+        return [
+            Argument(
+                names=[one.names[0], *letters.get(one.names[0], "")],
+                kind=one.kind,
+                default=one.default,
+                help=one.help,
+                attr_name=one.attr_name,
+            )
+            for one in super().get_arguments()
+        ]
 
     def argspec(self, body: Callable[..., Any]) -> Signature:
         """The parameters that have a help."""
@@ -112,22 +132,32 @@ class Command(Task[Any]):
                 # Invoke's own option: it would keep back what Invoke runs, and a verb runs nothing by that.
                 raise StackError("`--dry` cannot tell what a verb would do", "./inv up --check")
             check_version(ROOT)
-            code = (self._on_stack if self.is_on_stack else self.function)(*values, **options)
+            self._confirm_letters(options)
+            with state_access.explained(ROOT):
+                code = (self._on_stack if self.is_on_stack else self.function)(*values, **options)
         except StackError as error:
             report.failure(error)
             code = error.exit_code
         except KeyboardInterrupt:
             report.note("interrupted")
             code = 130
+        finally:
+            report.complete_commands(None)
         if code:
             sys.exit(code)
+
+    def _confirm_letters(self, options: Mapping[str, Any]) -> None:
+        """At a terminal, ask whether a risky letter means what the user thinks; StackError if it does not."""
+        if options.get("yes") or options.get("check") or not sys.stdin.isatty():
+            return
+        for option, letter in short_options.risky(self.name, options, sys.argv[1:]).items():
+            if not report.confirm(f"`-{letter}` means `--{option}`: {self.option_help[option]}. Go on?"):
+                raise StackError("nothing was changed", f"./inv {self.name.replace('_', '-')} --help")
 
     def _on_stack(self, env: str = "", inventory: str = "", on: str = "", **options: Any) -> int | None:
         if "json" in options:
             options["as_json"] = options.pop("json")
-        environment = find(env, inventory, on=on)
-        with environment.errors():
-            return self.function(environment, **options)
+        return self.function(find(env, inventory, on=on).select(), **options)
 
 
 def _valued(one: Task[Any]) -> set[str]:
@@ -178,11 +208,24 @@ class Verbs(Program):
         """Ask only the verbs on the command line for their options, because that imports their code."""
         words = " ".join(self.argv[1:])
         verbs = [name for name in self.collection.task_names if name in words]
-        contexts = [ParserContext(name, args=self.collection[name].get_arguments()) for name in verbs]
-        return Parser(contexts, self.initial_context)
+        return Parser(
+            [self._context(name, shown=self.args.complete.value) for name in verbs], self.initial_context
+        )
+
+    def _context(self, name: str, *, shown: bool) -> ParserContext:
+        """A verb's options: as the help and completion show them, or with the risky letters too."""
+        verb = self.collection[name]
+        letters = (short_options.shown if shown else short_options.accepted)(verb.name)
+        return ParserContext(name, args=verb.arguments(letters))
+
+    def print_task_help(self, name: str) -> None:
+        """Print a verb's help, without its risky letters."""
+        self.parser = Parser([self._context(name, shown=True)])
+        super().print_task_help(name)
 
     def parse_tasks(self) -> None:
-        """Say of an unknown word which one may have been meant."""
+        """Take bare words, and say of an unknown word which one may have been meant."""
+        self.core.unparsed = named(self.core.unparsed, self.collection)
         try:
             super().parse_tasks()
         except ParseError as error:
@@ -230,7 +273,7 @@ def start(tasks: ModuleType) -> None:
         version=version(),
     )
     try:
-        program.run([sys.argv[0], "--write-pyc", *named(sys.argv[1:] or ["--list"], verbs)])
+        program.run([sys.argv[0], "--write-pyc", *(sys.argv[1:] or ["--list"])])
     except StackError as error:
         report.failure(error)
         sys.exit(error.exit_code)

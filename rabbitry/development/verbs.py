@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib
 
+from rabbitry import short_options
 from rabbitry.cli import CHOOSING, OPTION, Command
 
 PAGE = "docs/verbs.md"
@@ -12,7 +13,8 @@ TASKS = "rabbitry.tasks"
 HEAD = """# Verbs
 
 Written by `./inv render` from [tasks.py](../rabbitry/tasks.py). `./inv --help VERB` prints the same.
-Where Rabbitry is [installed](install.md), the command is `rabbitry` instead of `./inv`.
+In a clone, `invoke VERB` does what `./inv VERB` does. Where Rabbitry is [installed](install.md), the
+command is `rabbitry`.
 
 Verbs that work on a stack have these options too:
 
@@ -22,14 +24,16 @@ TABLE = "| option | |\n| --- | --- |\n"
 
 def page() -> str:
     """The whole page."""
-    text = HEAD + _table(CHOOSING)
+    text = HEAD + _table(CHOOSING, "")
     for name, verb in sorted(vars(importlib.import_module(TASKS)).items()):
         if isinstance(verb, Command):
             written = verb.help_text
             text += f"\n## {name.replace('_', '-')}\n\n{OPTION.sub('', written).strip()}\n"
-            text += f"\n{_table(written)}" if OPTION.search(written) else ""
+            text += f"\n{_table(written, name)}" if OPTION.search(written) else ""
     return text
 
 
-def _table(written: str) -> str:
-    return TABLE + "".join(f"| `--{one['name']}` | {one['help']} |\n" for one in OPTION.finditer(written))
+def _table(written: str, verb: str) -> str:
+    letters = {option: f", `-{letter}`" for option, letter in short_options.shown(verb).items()}
+    rows = [(one["name"], one["help"]) for one in OPTION.finditer(written)]
+    return TABLE + "".join(f"| `--{name}`{letters.get(name, '')} | {text} |\n" for name, text in rows)

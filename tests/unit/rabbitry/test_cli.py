@@ -19,7 +19,7 @@ import tasks as developers
 from rabbitry import tasks
 from rabbitry.cli import OPTION, Command, named
 from rabbitry.errors import Fault, StackError
-from rabbitry.stack.environment import Environment
+from rabbitry.stack.environment import WITHOUT_STACK, Environment
 from tests.support.repository import ROOT
 
 
@@ -207,3 +207,13 @@ def test_options_reach_the_function(monkeypatch: pytest.MonkeyPatch) -> None:
         tasks.status(Context(), json=True)
     assert ended.value.code == 3
     assert given == [("local", {"as_json": True})]
+
+
+def test_tasks_py_names_every_verb() -> None:
+    offered = {name for name, one in vars(tasks).items() if isinstance(one, Command)}
+    assert offered - vars(developers).keys() == set()
+
+
+@pytest.mark.parametrize("verb", COMMANDS, ids=lambda verb: str(verb.name))
+def test_hints_give_the_environment_to_the_verbs_that_take_one(verb: Command) -> None:
+    assert ("env" in verb.option_help) == (verb.name not in WITHOUT_STACK)
