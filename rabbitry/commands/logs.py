@@ -15,7 +15,7 @@ from typing import Any
 from rabbitry import report
 from rabbitry.containers import docker
 from rabbitry.errors import StackError, listed
-from rabbitry.hosts import log_lines, programs, services, ssh_tunnel
+from rabbitry.hosts import log_lines, programs, services, ssh_tunnel, sudo
 from rabbitry.hosts.current import current
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import COMPOSE, Host
@@ -60,25 +60,28 @@ def logs(
     if stack.runs_on == COMPOSE:
         read = docker.follow if follow else docker.logs
         for line in read(environment, chosen[0][1], lines):
-            report.line(line)
+            report.foreign(line)
         return 0
     if follow:
         one, names = chosen[0]
         argv = services.logs(one.supervisor, names, lines, follow, one.logs)
-        command = programs.command(argv, root=True)
-        if not one.is_local:
+        if one.is_local:
+            command = sudo.command(argv)
+        else:
             # With a terminal (-t) sudo can ask for a password, and Ctrl-C also ends the remote command.
             program, *enter = ssh_tunnel.ssh_command(environment, one.name)
             command = [program, "-t", "-q", *enter, "--", shlex.join(["sudo", "--", *argv])]
         if len(chosen) > 1:
             hosts = listed(each.name for each, _ in chosen)
             raise StackError(f"`--follow` shows logs of one host, not of {hosts}", shlex.join(command))
+        if one.is_local:
+            sudo.check()
         return programs.call(command)
     for one, names in chosen:
         if len(chosen) > 1:
             report.note(f"{one.name}: {', '.join(names)}")
         argv = services.logs(one.supervisor, names, lines, folder=one.logs)
-        report.line(services.run_command(environment, one, argv).rstrip())
+        report.foreign(services.run_command(environment, one, argv).rstrip())
     return 0
 
 
@@ -133,6 +136,6 @@ def _print(found: list[dict[str, Any]], as_json: bool) -> None:
         return
     for line in found:
         written = datetime.fromtimestamp(line["time"]).strftime("%Y-%m-%d %H:%M:%S")
-        report.line(f"{written} {line['host']} {line['service']}: {line['text']}")
+        report.foreign(f"{written} {line['host']} {line['service']}: {line['text']}")
     if not found:
         report.note("no such lines")

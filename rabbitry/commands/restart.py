@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from rabbitry import report
-from rabbitry.hosts import ansible, services, sudo
+from rabbitry.hosts import ansible, services
 from rabbitry.hosts.planned import planned
 from rabbitry.probes.proof import prove
 from rabbitry.stack.environment import Environment
@@ -17,11 +17,7 @@ def restart(environment: Environment, service: str = "") -> None:
     """
     stack = Stack.load(environment.stack)
     chosen = services.choose(stack, service)
-    if stack.runs_on == COMPOSE:
-        pass
-    elif stack.is_local:
-        sudo.ask_now()
-    else:
+    if stack.runs_on != COMPOSE and not stack.is_local:
         ansible.enter(environment, [one.name for one, _ in chosen])
     with planned(environment, stack, "restart"), report.progress() as progress:
         for one, names in chosen:

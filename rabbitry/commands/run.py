@@ -9,7 +9,7 @@ from pathlib import Path
 
 from rabbitry.containers import docker
 from rabbitry.errors import StackError, listed
-from rabbitry.hosts import programs, release_command, ssh_tunnel
+from rabbitry.hosts import programs, release_command, ssh_tunnel, sudo
 from rabbitry.installation import spoken
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import COMPOSE, Host, Stack
@@ -44,7 +44,8 @@ def run(
     program = spoken(Path(release_command.__file__).read_text(encoding="utf-8"))
     arguments = [stack.app.home, option, where.name, *command]
     if where.is_local:
-        programs.replace_process([sys.executable, "-BIS", "-c", program, *arguments], root=True)
+        sudo.check()
+        programs.replace_process(sudo.command([sys.executable, "-BIS", "-c", program, *arguments]))
     ssh, *enter = ssh_tunnel.ssh_command(environment, where.name)
     there = ["python3", "-IS", "-c", program, *arguments]
     if where.supervisor != "launchd":

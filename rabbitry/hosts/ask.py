@@ -10,7 +10,7 @@ from typing import Any
 from rabbitry import events, report
 from rabbitry.containers import docker
 from rabbitry.errors import Fault, StackError
-from rabbitry.hosts import ansible, programs, ssh_access
+from rabbitry.hosts import ansible, programs, ssh_access, sudo
 from rabbitry.installation import COLLECTIONS
 from rabbitry.stack import secrets
 from rabbitry.stack.environment import Environment
@@ -74,7 +74,7 @@ def _here(
     }
     # -B: do not write bytecode, which would belong to root, into the user's checkout.
     argv = ["env", f"PYTHONPATH={COLLECTIONS}", sys.executable, "-BS", "-m", f"{MODULES}.{module}"]
-    answer = programs.run(argv, root=not containers, stdin=json.dumps(question), timeout=DEADLINE)
+    answer = (programs.run if containers else sudo.run)(argv, stdin=json.dumps(question), timeout=DEADLINE)
     if answer.code:
         raise StackError(
             f"the state of the services on {where.name} cannot be read", "./inv up", answer.lines[-15:]

@@ -9,7 +9,7 @@ import socket
 import sys
 from collections.abc import Iterator
 
-from rabbitry.hosts import ansible, programs
+from rabbitry.hosts import ansible, sudo
 from rabbitry.hosts.ask import MODULES
 from rabbitry.installation import COLLECTIONS, PRODUCT
 from rabbitry.stack.environment import Environment
@@ -44,4 +44,4 @@ def _say(environment: Environment, stack: Stack, hosts: list[str], verb: str, *,
         "checkout": str(PRODUCT.resolve()),
     }
     argv = ["env", f"PYTHONPATH={COLLECTIONS}", sys.executable, "-BS", "-m", f"{MODULES}.watch.planned"]
-    programs.run(argv, root=True, stdin=json.dumps({"who": who, "begins": begins}), timeout=SECONDS)
+    sudo.run(argv, stdin=json.dumps({"who": who, "begins": begins}), timeout=SECONDS)

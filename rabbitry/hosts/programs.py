@@ -83,8 +83,12 @@ def run(
     timeout: float | None = None,
     folder: Path | None = None,
     environment: Mapping[str, str] | None = None,
+    new_session: bool = False,
 ) -> Answer:
-    """Run a program and return its output; StackError when it is missing or takes too long."""
+    """Run a program and return its output; StackError when it is missing or takes too long.
+
+    In a `new_session` the program has no terminal.
+    """
     try:
         done = subprocess.run(
             command(argv, root),
@@ -95,6 +99,7 @@ def run(
             timeout=timeout,
             cwd=folder,
             env={**inherited(), **(environment or {})},
+            start_new_session=new_session,
         )
     except OSError as error:
         raise _missing(command(argv, root), error) from error
@@ -108,17 +113,14 @@ def run(
 def call(
     argv: Sequence[str],
     *,
-    root: bool = False,
     folder: Path | None = None,
     environment: Mapping[str, str] | None = None,
 ) -> int:
     """Run a program that uses this terminal; returns its exit code."""
     try:
-        process = subprocess.Popen(
-            command(argv, root), cwd=folder, env={**inherited(), **(environment or {})}
-        )
+        process = subprocess.Popen(argv, cwd=folder, env={**inherited(), **(environment or {})})
     except OSError as error:
-        raise _missing(command(argv, root), error) from error
+        raise _missing(argv, error) from error
     try:
         return process.wait()
     except KeyboardInterrupt:
@@ -126,9 +128,9 @@ def call(
         return process.wait()
 
 
-def replace_process(argv: Sequence[str], *, root: bool = False) -> NoReturn:
+def replace_process(argv: Sequence[str]) -> NoReturn:
     """Replace this process by a program, which takes over its terminal, pipes, signals and exit code."""
-    words = command(argv, root)
+    words = list(argv)
     sys.stdout.flush()
     # Python ignores these signals, and the new program would inherit that.
     ignored = {number: signal.signal(number, signal.SIG_DFL) for number in (signal.SIGPIPE, signal.SIGXFSZ)}
@@ -227,5 +229,4 @@ def _prints(process: subprocess.Popen[bytes], line: bytes, deadline: float) -> b
 
 def _missing(argv: Sequence[str], error: OSError) -> StackError:
     name = argv[0]
-    hint = f"su -c {shlex.quote(typed())}" if name == "sudo" else f"command -v {name}"
-    return StackError(f"`{name}` cannot be started: {error.strerror}", hint)
+    return StackError(f"`{name}` cannot be started: {error.strerror}", f"command -v {name}")

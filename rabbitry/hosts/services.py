@@ -9,7 +9,7 @@ from typing import Any
 
 from rabbitry.containers import docker
 from rabbitry.errors import StackError, listed
-from rabbitry.hosts import ansible, programs
+from rabbitry.hosts import ansible, sudo
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import COMPOSE, Host, Stack
 
@@ -72,7 +72,7 @@ def run_command(environment: Environment, where: Host, argv: Sequence[str]) -> s
     """Run a command as root on a host of the stack; returns its output."""
     if not where.is_local:
         return ansible.ask(environment, where.name, argv)
-    answer = programs.run(argv, root=True)
+    answer = sudo.run(argv)
     if answer.code:
         raise StackError(
             f"`{' '.join(argv)}` ended with status {answer.code} on {where.name}",

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import getpass
 import json
-import sys
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 
+from rabbitry import report
 from rabbitry.errors import Fault, StackError
 from rabbitry.stack.environment import Environment
 
@@ -98,7 +97,7 @@ def _reported(access: AccessReport) -> list[Fault]:
     return [
         unasked[name] if access.hosts[name].state == "password" else fault
         for name, fault in access.faults.items()
-        if access.hosts[name].state != "password" or not sys.stdin.isatty()
+        if access.hosts[name].state != "password" or not report.has_keyboard()
     ]
 
 
@@ -108,12 +107,12 @@ def _ask_password(
     """Ask for the sudo password if hosts need it. Without `patient` do not ask if other hosts fail anyway."""
     hosts = access.in_state("password")
     others_fail = len(access.faults) > len(hosts)
-    if not hosts or not sys.stdin.isatty() or (others_fail and not patient):
+    if not hosts or not report.has_keyboard() or (others_fail and not patient):
         return access
     users = sorted({access.hosts[name].user for name in hosts} - {""})
     question = f"sudo password of {' and '.join(users) or 'the user'} on {', '.join(hosts)}: "
     for _ in range(TRIES):
-        typed = getpass.getpass(question)
+        typed = report.ask_secret(question)
         test(typed)
         access = AccessReport(read(environment), typed)
         if not [name for name in access.in_state("wrong") if name in hosts]:

@@ -1,51 +1,126 @@
-"""Gets root access to this machine by sudo, and asks for the password once if it is needed."""
+"""Runs programs as root on this machine, by sudo; asks for the password at most once in a process.
+
+The password stays in this process's memory and pipes, and is never in an argument, a variable or a file.
+"""
 
 from __future__ import annotations
 
-import functools
 import getpass
-import sys
+import re
+import shutil
+import threading
+from collections.abc import Sequence
 
+from rabbitry import report
 from rabbitry.errors import StackError
 from rabbitry.hosts import programs
 
 TRIES = 3
+# The words of sudo and of sudo-rs: that a password is needed or wrong, and that the user has no right at all.
+ABOUT_PASSWORD = re.compile(r"password|authentication (is required|failed)|try again", re.I)
+NO_RIGHT = re.compile(r"may not run sudo|not in the sudoers file|not allowed to|afraid I can't do that", re.I)
+CONTAINERS = "./inv up --on compose   # the stack in containers needs Docker, and no sudo"
+
+_asking = threading.Lock()
+_accepted: list[str] = []
+
+
+def is_needed() -> bool:
+    """Whether the stack's files and services are beyond this user's own rights."""
+    return not (programs.is_root() or programs.is_mac())
+
+
+def run(argv: Sequence[str], *, stdin: str = "", timeout: float | None = None) -> programs.Answer:
+    """Run a program as root and return its output. The time at the password prompt is not in `timeout`."""
+    if is_needed():
+        if not _has_ticket():
+            secret = _ask()
+            # With `timestamp_timeout=0` sudo gives no ticket, and reads the password in each call.
+            if not _has_ticket():
+                command = ["sudo", "--stdin", "--prompt=", "--", *argv]
+                return programs.run(command, stdin=f"{secret}\n{stdin}", timeout=timeout)
+        argv = ["sudo", "--non-interactive", "--", *argv]
+    return programs.run(argv, stdin=stdin, timeout=timeout)
+
+
+def command(argv: Sequence[str]) -> list[str]:
+    """`argv` as root, for a program that gets the terminal, on which sudo asks by itself."""
+    return ["sudo", "--", *argv] if is_needed() else list(argv)
+
+
+def check() -> None:
+    """StackError when a `command` cannot work: without a right to sudo, or without a terminal to ask on."""
+    if is_needed() and not _has_ticket():
+        _check_can_ask()
 
 
 def password() -> str | None:
-    """The sudo password of this user; None if none is needed.
+    """The password that Ansible needs for sudo; None if it needs none.
 
-    It stays in this process's memory and pipes, and is never in an argument, a variable or a file.
+    Sudo's ticket is for this terminal, and Ansible's processes leave the terminal, so the test does too.
     """
-    return None if is_free() else _asked()
+    if not is_needed() or _succeeds(["sudo", "--non-interactive", "true"], new_session=True):
+        return None
+    return _ask()
 
 
-def is_free() -> bool:
-    """Whether no password is needed: for root, on macOS, or if sudo does not ask."""
-    return programs.is_mac() or programs.is_root() or programs.run(["sudo", "-n", "true"]).code == 0
+def _has_ticket() -> bool:
+    """Whether sudo asks nothing now: it has a ticket for this terminal, or never asks this user."""
+    return _succeeds(["sudo", "--non-interactive", "true"])
 
 
-def ask_now() -> None:
-    """Let sudo ask for its password now, because a progress display would disturb the prompt.
-
-    A refusal is reported later, by the command that needs root.
-    """
-    if not is_free() and sys.stdin.isatty():
-        programs.call(["sudo", "-v"])
-
-
-@functools.cache
-def _asked() -> str:
-    user = getpass.getuser()
-    if not sys.stdin.isatty():
+def _succeeds(argv: Sequence[str], *, new_session: bool = False) -> bool:
+    if not shutil.which("sudo"):
         raise StackError(
-            f"sudo on this machine wants the password of `{user}`, and there is no terminal to ask on",
-            f"sudo {programs.typed()}",
+            f"the stack on this machine needs root, and `{getpass.getuser()}` cannot become root: "
+            "sudo is not installed",
+            CONTAINERS,
         )
+    return programs.run(argv, new_session=new_session).code == 0
+
+
+def _ask() -> str:
+    with _asking:
+        if not _accepted:
+            _check_can_ask()
+            _accepted.append(_ask_until_accepted())
+        return _accepted[0]
+
+
+def _check_can_ask() -> None:
+    """StackError when a question is of no use: the user has no right to sudo, or there is no terminal."""
+    answer = programs.run(["sudo", "--non-interactive", "--validate"])
+    if NO_RIGHT.search(answer.errors):
+        raise _refusal(answer)
+    if not report.has_keyboard():
+        raise StackError(
+            f"sudo on this machine wants the password of `{getpass.getuser()}`, "
+            "and there is no terminal to ask on",
+            f"{programs.typed()}   # at a terminal; over ssh, `ssh -t` makes one",
+        )
+
+
+def _ask_until_accepted() -> str:
+    user = getpass.getuser()
     for _ in range(TRIES):
-        answer = getpass.getpass(f"sudo password of {user}: ")
-        if programs.run(["sudo", "-S", "-k", "-p", "", "true"], stdin=answer + "\n").code == 0:
-            return answer
-    raise StackError(
-        f"sudo on this machine does not accept `{user}`: wrong password, or no right to use sudo", "sudo -v"
+        secret = report.ask_secret(f"sudo password of {user}: ")
+        # A ticket would let any password pass, so that is set aside for the test.
+        answer = programs.run(
+            ["sudo", "--stdin", "--reset-timestamp", "--prompt=", "true"], stdin=f"{secret}\n"
+        )
+        if answer.code == 0:
+            # As after any sudo, the next commands at this terminal need no password for a while.
+            programs.run(["sudo", "--stdin", "--prompt=", "--validate"], stdin=f"{secret}\n")
+            return secret
+        if NO_RIGHT.search(answer.errors) or not ABOUT_PASSWORD.search(answer.errors):
+            raise _refusal(answer)
+        report.note("sudo does not accept this password")
+    raise StackError(f"sudo on this machine has refused {TRIES} passwords of `{user}`", programs.typed())
+
+
+def _refusal(answer: programs.Answer) -> StackError:
+    return StackError(
+        f"the stack on this machine needs root, and sudo does not let `{getpass.getuser()}` become root",
+        CONTAINERS,
+        answer.errors.splitlines()[-3:],
     )

@@ -1,6 +1,26 @@
-"""A program for hosts that runs a command on a terminal of its own."""
+"""Terminals in test hosts: one for a single command, and a user's shell that stays open."""
 
 from __future__ import annotations
+
+import os
+import pty
+import re
+import select
+import subprocess
+import termios
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+
+from rabbitry import terminal_text
+from tests.support.hosts import Host
+
+PASSWORD = "open sesame"
+# The questions of sudo and of the verbs for a password, and the verbs' questions for yes or no.
+ASKS_PASSWORD = re.compile(rb"(password (of|for) \w+|\] Password): $")
+ASKS = re.compile(rb"\[y/N\] $")
+PROMPT = re.compile(rb"<ended (\d+)>$")
 
 # Runs a command on a terminal and answers what it asks: `prompt`, answers as JSON, command.
 TERMINAL = """
@@ -24,3 +44,81 @@ while True:
         os.write(terminal, answers.pop(0).encode() + b"\\n")
 sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))
 """
+
+
+@dataclass(frozen=True)
+class Screen:
+    """A command's exit code, its lines as they stay, and how often it asked for a password."""
+
+    rc: int
+    text: str
+    asked: int
+
+
+@dataclass(frozen=True)
+class Shell:
+    """A user's shell on one terminal, so that sudo's ticket lasts from one command to the next."""
+
+    terminal: int
+
+    @classmethod
+    @contextmanager
+    def of(cls, host: Host, user: str) -> Iterator[Shell]:
+        ours, theirs = pty.openpty()
+        termios.tcsetwinsize(ours, (50, 120))
+        variables = ("LANG=C.UTF-8", "TERM=xterm", "PS1=<ended $?>")
+        command = ["docker", "exec", "-it", "-u", user, "-w", f"/home/{user}", host.name]
+        command += ["env", *variables, "bash", "--norc", "--noediting"]
+        with subprocess.Popen(command, stdin=theirs, stdout=theirs, stderr=theirs) as process:
+            os.close(theirs)
+            try:
+                shell = cls(ours)
+                shell._until_prompt((), (), 30)
+                yield shell
+            finally:
+                process.kill()
+                os.close(ours)
+
+    def type(
+        self,
+        line: str,
+        *,
+        passwords: Sequence[str] = (PASSWORD,) * 9,
+        answers: Sequence[str] = (),
+        seconds: float = 300,
+        check: bool = True,
+    ) -> Screen:
+        """Type a command and answer its questions; one that has no answer gets Ctrl-C."""
+        os.write(self.terminal, f"{line}\n".encode())
+        screen = self._until_prompt(passwords, answers, seconds)
+        print(f"$ {screen.text}")
+        assert "Traceback" not in screen.text and PASSWORD not in screen.text, screen.text
+        assert not check or screen.rc == 0, screen.text
+        return screen
+
+    def _until_prompt(self, passwords: Sequence[str], answers: Sequence[str], seconds: float) -> Screen:
+        deadline, heard, asked = time.monotonic() + seconds, b"", 0
+        to_type = {ASKS_PASSWORD: iter(passwords), ASKS: iter(answers)}
+        while not (ended := PROMPT.search(heard[-40:])):
+            is_ready = select.select([self.terminal], [], [], max(deadline - time.monotonic(), 0))[0]
+            assert is_ready, f"no prompt after {seconds:g} s:\n{_visible(heard)}"
+            heard += os.read(self.terminal, 65536)
+            for question, lines in to_type.items():
+                if question.search(heard[-200:]):
+                    asked += question is ASKS_PASSWORD
+                    answer = next(lines, None)
+                    os.write(self.terminal, b"\x03" if answer is None else f"{answer}\n".encode())
+        return Screen(int(ended[1]), _visible(heard[: -len(ended[0])]), asked)
+
+
+def _visible(heard: bytes) -> str:
+    """The text without what an animation has erased again."""
+    text = re.sub(r"\r+\n", "\n", heard.decode(errors="replace"))
+    text = re.sub(r"[^\n]*\n[^\n]*\x1b\[1A", "", text)
+    return terminal_text.cleaned(re.sub(r"(?m)^.*\x1b\[2K|\r", "", text))
+
+
+def add_user(host: Host, name: str, *groups: str) -> None:
+    """Make an account with `PASSWORD`; in the group `sudo` it has Debian's ordinary right to become root."""
+    host.run(["useradd", "--create-home", "--shell=/bin/bash", f"--groups={','.join(groups)}", name])
+    host.run(["chpasswd"], stdin=f"{name}:{PASSWORD}\n")

@@ -35,9 +35,12 @@ def environment(tmp_path: Path) -> Environment:
 
 @pytest.fixture(autouse=True)
 def becoming(monkeypatch: pytest.MonkeyPatch) -> None:
-    def become(argv: Sequence[str], *, root: bool = False) -> None:
-        raise Became(root, list(argv))
+    def become(argv: Sequence[str]) -> None:
+        root = argv[:2] == ["sudo", "--"]
+        raise Became(root, list(argv[2:] if root else argv))
 
+    monkeypatch.setattr(verb.sudo, "is_needed", lambda: True)
+    monkeypatch.setattr(verb.sudo, "check", lambda: None)
     monkeypatch.setattr(verb.programs, "replace_process", become)
 
 

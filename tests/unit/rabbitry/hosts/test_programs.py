@@ -89,16 +89,6 @@ def test_a_program_that_is_not_there_is_an_error() -> None:
     assert signal.getsignal(signal.SIGPIPE) is signal.SIG_IGN, "a closed connection would end this process"
 
 
-def test_without_sudo_the_same_command_is_given_to_su(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(sys, "argv", ["tasks.py", "up", "--env", "shop"])
-    monkeypatch.setattr(programs, "is_root", lambda: False)
-    monkeypatch.setattr(programs, "is_mac", lambda: False)
-    monkeypatch.setenv("PATH", "/nowhere")
-    with pytest.raises(StackError) as caught:
-        programs.run(["true"], root=True)
-    assert caught.value.hint == "su -c './inv up --env shop'"
-
-
 def test_a_program_without_an_answer_is_named_with_its_command() -> None:
     with pytest.raises(StackError, match=r"`sh` gave no answer within 0\.2 s") as caught:
         programs.run(["sh", "-c", "read x </dev/zero"], timeout=0.2)

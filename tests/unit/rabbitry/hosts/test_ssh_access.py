@@ -53,13 +53,13 @@ def typed(monkeypatch: pytest.MonkeyPatch) -> list[str]:
         return answers.pop(0)
 
     monkeypatch.setattr("getpass.getpass", getpass)
-    monkeypatch.setattr("sys.stdin.isatty", lambda: True, raising=False)
+    monkeypatch.setattr("rabbitry.report.has_keyboard", lambda: True)
     return answers
 
 
 @pytest.fixture
 def no_terminal(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("sys.stdin.isatty", lambda: False, raising=False)
+    monkeypatch.setattr("rabbitry.report.has_keyboard", lambda: False)
 
 
 def test_hosts_that_want_no_password_ask_nothing(environment: Environment, typed: list[str]) -> None:
