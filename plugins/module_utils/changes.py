@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
 # Somebody may have written a password into a file that holds none when it is as declared.
 SECRET_LINE = re.compile(r"^(\s*(?:user\s+\S+|\S*auth|\S*pass(?:word)?)[ \t=:]).*$", re.I | re.M)
+# The services of `stack_programs`, and their command in each supervisor's file: it may hold a token.
+USERS_SERVICE = "stack-program"
+COMMAND = re.compile(r"^(ExecStart=|command ?= ?).*$|(<key>ProgramArguments</key>)(?s:.*?)</array>", re.M)
 # Characters of the longest text in a diff, about as many as Ansible's own modules show.
 LONGEST = 100_000
 
@@ -24,6 +28,8 @@ class Changes:
         """Note that `name` goes from `before` to `after`, and call `act` for it."""
         if name not in self.names:
             self.names.append(name)
+        if USERS_SERVICE in name:
+            before, after = (COMMAND.sub(_digest, text) for text in (before, after))
         texts = {"before": shown(before), "after": shown(after)}
         self.diff.append({"before_header": name, "after_header": name, **texts})
         if not self.check:
@@ -35,3 +41,9 @@ def shown(text: str) -> str:
     if len(text) > LONGEST:
         return f"({len(text)} characters, not shown)\n"
     return SECRET_LINE.sub(r"\1(secret, not shown)", text)
+
+
+def _digest(command: re.Match[str]) -> str:
+    """What stands for a user's command in a diff: enough to see that the command has changed."""
+    digest = hashlib.sha256(command[0].encode()).hexdigest()[:6]
+    return f"{command[1] or command[2]}(command {digest}, not shown)"

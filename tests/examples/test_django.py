@@ -141,7 +141,7 @@ class TestDjango(Django, Deployed):
         example.host.write(f"{ORDERS}/migrations/0003_broken.py", BROKEN)
         failed = example.inv("up", seconds=UP, check=False)
         assert failed.rc == 1
-        assert "the release command `python -m django migrate --noinput` ended with status 1" in failed.err
+        assert "the release command `python -m django migrate …` ended with status 1" in failed.err
         # What it said is shown, and the secrets in it are not.
         assert "ValueError: the key is ***" in failed.err
         assert example.inv("secrets", "secret_key").out.strip() not in failed.err

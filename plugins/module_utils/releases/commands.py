@@ -6,6 +6,7 @@ import contextlib
 import hashlib
 import json
 import os
+import re
 import shlex
 import signal
 import subprocess
@@ -24,6 +25,10 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shell_envi
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import VersionedDirectory
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import secrets_in
 
+# What names a command: its program, then a script or a module, and the subcommand of Django's.
+NAME = re.compile(
+    r"[\w./-]+(?: (?:-m django|[\w./-]*manage\.py) [a-z_]+| -m [\w.]+| [\w./-]+\.(?:py|sh))?(?= |$)"
+)
 # Arguments: the environment file, the release, the `bin` directory of its Python environment, the command.
 # A project's own manage.py runs in place of `python -m django`, because it may prepare the settings.
 SHELL = (
@@ -108,13 +113,14 @@ def run_all(commands: Sequence[Sequence[str]], place: Place) -> None:
     the secrets of the environment file are masked.
     """
     secrets = secrets_in(place.environment_file)
-    for command in commands:
-        shown = masked(shlex.join(command), secrets)
+    for number, command in enumerate(commands, 1):
+        shown = f"`{masked(name_of(command), secrets)}`"
+        shown += f" (number {number} of {len(commands)})" if len(commands) > 1 else ""
         code, output = _run(command, place)
         lines = [line for line in masked(output, secrets).splitlines() if line.strip()]
         if code is None:
             raise DeploymentError(
-                f"the release command `{shown}` did not end within {place.seconds} s, and was killed",
+                f"the release command {shown} did not end within {place.seconds} s, and was killed",
                 "find out what it waits for, or give it more time with celery_app_release_seconds",
                 lines[-SHOWN:],
             )
@@ -123,10 +129,16 @@ def run_all(commands: Sequence[Sequence[str]], place: Place) -> None:
             status = f"ended with status {code}" if code > 0 else f"was killed by signal {-code}"
             cause = f": {failure.cause}" if failure.cause else ""
             raise DeploymentError(
-                f"the release command `{shown}` {status}, as user `{place.user}`{cause}",
+                f"the release command {shown} {status}, as user `{place.user}`{cause}",
                 failure.hint or "correct this and run it again: it begins with the first release command",
                 failure.lines,
             )
+
+
+def name_of(command: Sequence[str]) -> str:
+    """A command for messages and logs, without its arguments, which may hold a token."""
+    name = NAME.match(shlex.join(command))
+    return f"{name[0] if name else ''}{'' if name and name.end() == len(name.string) else ' …'}".lstrip()
 
 
 def _run(command: Sequence[str], place: Place) -> tuple[int | None, str]:

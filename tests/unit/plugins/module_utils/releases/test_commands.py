@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, install
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.commands import words_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.commands import name_of, words_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import (
@@ -139,7 +139,7 @@ def test_a_command_that_takes_too_long_is_killed_with_what_it_started(
 
 
 def test_a_program_that_is_not_there_is_a_failure(converge: Converge) -> None:
-    with pytest.raises(DeploymentError, match="`manage-py migrate` ended with status 127"):
+    with pytest.raises(DeploymentError, match="`manage-py …` ended with status 127"):
         converge(1, "manage-py migrate")
 
 
@@ -216,3 +216,23 @@ def test_nothing_is_known_of_a_release_that_went(converge: Converge, tmp_path: P
     entries = Ledger("celery_app", tmp_path / "ledger").entries
     known = {entry["name"] for entry in entries if entry["kind"] == "release"}
     assert known == {str(path) for path in (tmp_path / "home/releases").iterdir()}
+
+
+@pytest.mark.parametrize(
+    ("command", "name"),
+    [
+        ("python manage.py migrate", "python manage.py migrate"),
+        ("python -m django migrate --noinput", "python -m django migrate …"),
+        ("python -m shop.notify sesame", "python -m shop.notify …"),
+        ("curl https://hooks.example.org/sesame", "curl …"),
+        ("sh -c 'notify sesame'", "sh …"),
+        ("KEY=sesame notify", "…"),
+    ],
+)
+def test_a_command_is_named_without_its_arguments(command: str, name: str) -> None:
+    assert name_of(words_of(command)) == name
+
+
+def test_the_error_of_a_command_has_its_number_and_no_argument(converge: Converge) -> None:
+    with pytest.raises(DeploymentError, match=r"`false …` \(number 2 of 2\) ended"):
+        converge(1, "true", "false sesame")
