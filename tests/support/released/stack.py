@@ -58,12 +58,12 @@ class Stack:
 
     @classmethod
     @contextmanager
-    def released(cls, label: str) -> Iterator[Stack]:
-        """Set it up on a fresh host, which goes when the block ends; two releases have been deployed."""
+    def released(cls, label: str, commit: str) -> Iterator[Stack]:
+        """Set it up by that commit's code, with two deployments, on a host that goes when the block ends."""
         host = Host.start("trixie", "systemd", label=label)
         try:
             before = cls.snapshot(host)
-            stack = cls(clone_released(host), before)
+            stack = cls(clone_released(host, commit), before)
             stack.set_up()
             yield stack
         finally:

@@ -9,14 +9,15 @@ from tests.support import repository
 from tests.support.checkout import CLONE, COMMIT, ORIGIN, Checkout
 from tests.support.hosts import Host
 
-RELEASED = "d9e2aa8"
-"""What this version stored, every later one opens: docs/stored-data.md."""
+RELEASES = ("d9e2aa8", "8e389a4b")
+"""What these versions stored, every later one opens: docs/stored-data.md."""
 
 
-def clone_released(host: Host) -> Checkout:
-    """Clone the released code at `CLONE` of the host; AssertionError when the history lacks it."""
+def clone_released(host: Host, commit: str) -> Checkout:
+    """Clone a release's code at `CLONE` of the host; AssertionError when the history lacks it."""
+    assert_history(commit)
     host.run(["mkdir", "-p", ORIGIN])
-    _publish(host, ["git", "archive", RELEASED])
+    _publish(host, ["git", "archive", commit])
     host.run(["git", "clone", "-q", f"file://{ORIGIN}", CLONE])
     return Checkout(host)
 
@@ -30,13 +31,13 @@ def pull_today(checkout: Checkout) -> None:
     host.run(["git", "pull", "-q", "--ff-only"], cwd=CLONE)
 
 
-def assert_history() -> None:
+def assert_history(commit: str) -> None:
     """Fail, and say how it is mended, when the history of this clone does not reach the released commit."""
     found = subprocess.run(
-        ["git", "cat-file", "-e", f"{RELEASED}^{{commit}}"], cwd=repository.ROOT, capture_output=True
+        ["git", "cat-file", "-e", f"{commit}^{{commit}}"], cwd=repository.ROOT, capture_output=True
     )
     assert found.returncode == 0, (
-        f"the history of {repository.ROOT} lacks the released commit {RELEASED}, whose code is set up first"
+        f"the history of {repository.ROOT} lacks the released commit {commit}, whose code is set up first"
         "\n\nhint: git fetch --unshallow"
     )
 
