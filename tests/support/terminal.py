@@ -66,7 +66,7 @@ class Shell:
     def of(cls, host: Host, user: str) -> Iterator[Shell]:
         ours, theirs = pty.openpty()
         termios.tcsetwinsize(ours, (50, 120))
-        variables = ("LANG=C.UTF-8", "TERM=xterm", "PS1=<ended $?>")
+        variables = ("LANG=C.UTF-8", "TERM=xterm", "PS1=<ended $?>", "VIRTUAL_ENV_DISABLE_PROMPT=1")
         command = ["docker", "exec", "-it", "-u", user, "-w", f"/home/{user}", host.name]
         command += ["env", *variables, "bash", "--norc", "--noediting"]
         with subprocess.Popen(command, stdin=theirs, stdout=theirs, stderr=theirs) as process:
