@@ -165,6 +165,12 @@ def restart(environment: Environment, host: str, service: str) -> None:
     _act(environment, host, "rabbitry.stack.services", arguments, f"restart {service}")
 
 
+def stop(environment: Environment, host: str, services: Sequence[str]) -> None:
+    """Stop services on one host as `down` would."""
+    arguments = {"names": list(services), "state": "stopped"}
+    _act(environment, host, "rabbitry.stack.services", arguments, f"stop {' '.join(services)}")
+
+
 def announce(environment: Environment, hosts: Sequence[str], verb: str, *, begins: bool) -> None:
     """Mark hosts as being changed by a verb, or remove the mark; it expires where that fails."""
     arguments = {"state": "busy" if begins else "free", "verb": verb}
