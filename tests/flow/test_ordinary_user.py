@@ -47,7 +47,6 @@ VERBS = {
     "fix permissions --yes": True,
     "backup": True,
     "restore --yes": True,
-    "rollback": True,
 }
 
 
@@ -153,6 +152,12 @@ def test_each_verb_asks_at_most_once(laptop: Laptop, verb: str) -> None:
     line = f"invoke {name} --env shop {rest}"
     assert laptop.without_ticket(line).asked <= 1
     assert laptop.with_ticket(line).asked <= VERBS[verb]
+
+
+@pytest.mark.long
+def test_rollback_after_another_sudo_asks_once(laptop: Laptop) -> None:
+    assert laptop.with_ticket("invoke rollback --env shop").asked == 1
+    assert laptop.shell.type(CALL).text.split()[-1] == "5"
 
 
 @pytest.mark.long
