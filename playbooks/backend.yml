@@ -1,5 +1,10 @@
 # Runs the role redis on hosts of the group `backends`. With replication the master comes last, so that an updated replica
 # can take over before the master restarts. On a first set-up there is no master yet.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
+  vars:
+    rabbitry_part: backend
+
 - name: Who is master
   hosts: backends:&rabbitry_stale:!rabbitry_without_redis
   gather_facts: false

@@ -1,4 +1,7 @@
 # Reads when beat last sent each entry of its schedule, for a backup. With `rabbitry_history` it restores these times.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
+
 - name: History of beat
   hosts: scheduler
   gather_facts: false
@@ -19,5 +22,7 @@
       ansible.builtin.include_tasks: tasks/beat_history.yml
       loop: "{{ wiring_apps | selectattr('beat') }}"
       loop_control:
-        loop_var: wiring_app
-        label: "{{ wiring_app.label }}"
+        loop_var: rabbitry_each_app
+        label: "{{ rabbitry_each_app.label }}"
+      vars:
+        wiring_app: "{{ rabbitry_each_app }}"

@@ -1,5 +1,10 @@
 # Runs the role rabbitmq on hosts of the group `brokers`. Nodes of a new cluster are set up at the same time, because they
 # look for each other. Nodes of a running cluster are set up one after another, so that only one is down at a time.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
+  vars:
+    rabbitry_part: broker
+
 - name: Broker
   hosts: brokers:&rabbitry_stale:!rabbitry_without_rabbitmq:!rabbitry_member
   gather_facts: false

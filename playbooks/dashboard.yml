@@ -1,4 +1,9 @@
 # Runs the role flower on hosts of the group `dashboard`.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
+  vars:
+    rabbitry_part: dashboard
+
 - name: Flower
   hosts: dashboard:&rabbitry_stale:!rabbitry_without_flower:!rabbitry_in_turn
   gather_facts: false
@@ -14,5 +19,7 @@
         rolespec_validate: false
       loop: "{{ wiring_apps }}"
       loop_control:
-        loop_var: wiring_app
-        label: "{{ wiring_app.label }}"
+        loop_var: rabbitry_each_app
+        label: "{{ rabbitry_each_app.label }}"
+      vars:
+        wiring_app: "{{ rabbitry_each_app }}"

@@ -1,4 +1,7 @@
 # Writes the stack's model. Hosts are only read, for example to find their service manager.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
+
 - name: Look
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false

@@ -1,4 +1,6 @@
 # Stops all services in reverse start order and disables them at boot. Data stays.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
 - name: Begin
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:

@@ -1,4 +1,10 @@
 # Collects facts on the services from every host, for the verbs `doctor`, `status` and `watch`. Changes no host.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
+  vars:
+    # The other hosts answer although one is lost.
+    rabbitry_all_or_none: false
+
 - name: Evidence
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false

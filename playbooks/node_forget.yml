@@ -1,4 +1,6 @@
 # Removes a lost node from the cluster, by a command on a running broker.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
 - name: Begin
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:

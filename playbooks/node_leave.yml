@@ -1,4 +1,6 @@
 # Moves the queue leaders of a running broker to other nodes and stops it. `node_forget` and `node_remove` come next.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
 - name: Begin
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:

@@ -1,5 +1,7 @@
 # Lets one broker go on alone when the majority of the nodes is lost. Refused while a majority still has its data, because
 # those nodes only have to be started. Unreachable hosts count as lost.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
 - name: Begin
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:

@@ -1,4 +1,6 @@
 # Deletes the data and the services of a broker that was removed from its cluster.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
 - name: Begin
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:

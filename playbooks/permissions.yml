@@ -1,4 +1,7 @@
 # Restores owner and mode of everything in the ledger of each host, then starts services that do not run.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
+
 - name: Permissions
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false

@@ -1,5 +1,7 @@
 # Puts an older release in use again. `rabbitry_pairs` has the release and the virtual environment for each host. The source
 # is not read, because a rollback must work even if the source is broken or missing.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
 - name: Begin
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:

@@ -1,4 +1,9 @@
 # Runs the role celery_beat on hosts of the group `scheduler`.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
+  vars:
+    rabbitry_part: scheduler
+
 - name: Beat
   hosts: scheduler:&rabbitry_stale:!rabbitry_without_celery_beat:!rabbitry_in_turn
   gather_facts: false
@@ -14,5 +19,7 @@
         rolespec_validate: false
       loop: "{{ wiring_apps }}"
       loop_control:
-        loop_var: wiring_app
-        label: "{{ wiring_app.label }}"
+        loop_var: rabbitry_each_app
+        label: "{{ rabbitry_each_app.label }}"
+      vars:
+        wiring_app: "{{ rabbitry_each_app }}"

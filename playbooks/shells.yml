@@ -1,4 +1,9 @@
 # Puts the servers' tools on PATH in the users' shells.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
+  vars:
+    rabbitry_part: shells
+
 - name: Shells
   hosts: rabbitry_stale:!rabbitry_without_shell_path
   gather_facts: false

@@ -1,4 +1,7 @@
 # Starts all services in their order, after `down` or a refused rebuild has stopped them.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
+
 - name: Start
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false

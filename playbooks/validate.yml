@@ -1,4 +1,7 @@
 # Runs all checks on every host before anything is changed, and reports all faults at once.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
+
 - name: Preflight
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false

@@ -1,5 +1,10 @@
 # Runs the role watch on every host where somebody is told of troubles, and the role monitoring where the group of that name
 # is. Both read what was written with the model, so that comes before.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
+  vars:
+    rabbitry_part: watch
+
 - name: Watcher
   hosts: rabbitry_stale
   gather_facts: false

@@ -1,5 +1,10 @@
 # Runs the role celery_worker on hosts of the group `workers`. If workers run on several hosts already,
 # steps/replace_host_by_host.yml replaces them instead.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
+  vars:
+    rabbitry_part: workers
+
 - name: Workers
   hosts: workers:&rabbitry_stale:!rabbitry_without_celery_worker:!rabbitry_in_turn
   gather_facts: false
@@ -15,5 +20,7 @@
         rolespec_validate: false
       loop: "{{ wiring_apps }}"
       loop_control:
-        loop_var: wiring_app
-        label: "{{ wiring_app.label }}"
+        loop_var: rabbitry_each_app
+        label: "{{ rabbitry_each_app.label }}"
+      vars:
+        wiring_app: "{{ rabbitry_each_app }}"

@@ -9,4 +9,5 @@
     - name: Say that a run begins
       rabbitry.stack.seal:
         state: absent
+        env: "{{ stack_env }}"
         passwords_of: "{{ stack_state_dir }}"

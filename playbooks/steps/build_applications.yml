@@ -12,8 +12,10 @@
         tasks_from: build_for_site
       loop: "{{ wiring_apps }}"
       loop_control:
-        loop_var: wiring_app
-        label: "{{ wiring_app.label }}"
+        loop_var: rabbitry_each_app
+        label: "{{ rabbitry_each_app.label }}"
+      vars:
+        wiring_app: "{{ rabbitry_each_app }}"
 
 - name: Queues of the applications
   hosts: rabbitry_stale

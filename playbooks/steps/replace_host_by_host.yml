@@ -17,8 +17,10 @@
         tasks_from: describe
       loop: "{{ wiring_apps }}"
       loop_control: &loop
-        loop_var: wiring_app
-        label: "{{ wiring_app.label }}"
+        loop_var: rabbitry_each_app
+        label: "{{ rabbitry_each_app.label }}"
+      vars: &app
+        wiring_app: "{{ rabbitry_each_app }}"
 
     - name: Replace the workers
       ansible.builtin.include_role:
@@ -26,6 +28,7 @@
         tasks_from: replace_in_turn
       loop: "{{ wiring_apps }}"
       loop_control: *loop
+      vars: *app
 
 # Beat comes last, because it may send tasks that only the new workers know.
 - name: Beat and Flower, in their turn
@@ -41,6 +44,7 @@
         tasks_from: replace_in_turn
       loop: "{{ wiring_apps }}"
       loop_control: *loop
+      vars: *app
       when: "'workers' not in group_names"
 
     - name: Run the beat of each application
@@ -48,6 +52,7 @@
         name: rabbitry.stack.celery_beat
       loop: "{{ wiring_apps }}"
       loop_control: *loop
+      vars: *app
       when: "'scheduler' in group_names"
 
     - name: Run the Flower of each application
@@ -55,4 +60,5 @@
         name: rabbitry.stack.flower
       loop: "{{ wiring_apps }}"
       loop_control: *loop
+      vars: *app
       when: "'dashboard' in group_names"

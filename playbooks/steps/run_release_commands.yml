@@ -25,6 +25,8 @@
         tasks_from: run_release_commands
       loop: "{{ wiring_apps }}"
       loop_control:
-        loop_var: wiring_app
-        label: "{{ wiring_app.label }}"
+        loop_var: rabbitry_each_app
+        label: "{{ rabbitry_each_app.label }}"
+      vars:
+        wiring_app: "{{ rabbitry_each_app }}"
       when: wiring_app.release_commands | length > 0

@@ -4,7 +4,7 @@
   gather_facts: false
   become: true
   # If a service does not start here, do not replace it on the hosts that come later.
-  any_errors_fatal: "{{ 'rabbitry_in_turn' in groups }}"
+  any_errors_fatal: "{{ groups.rabbitry_in_turn | default([]) | length > 0 }}"
   tasks:
     - name: Wait for the broker
       rabbitry.stack.services:

@@ -12,8 +12,10 @@
   ansible.builtin.include_tasks: contained_application.yml
   loop: "{{ wiring_apps }}"
   loop_control:
-    loop_var: wiring_app
-    label: "{{ wiring_app.label }}"
+    loop_var: rabbitry_each_app
+    label: "{{ rabbitry_each_app.label }}"
+  vars:
+    wiring_app: "{{ rabbitry_each_app }}"
 
 - name: Write the configuration and programs of the containers
   rabbitry.stack.containment:

@@ -266,9 +266,6 @@ def judge_host(inventory: Inventory, host: ProbedHost, project: str) -> list[str
         of_system, warnings = judge(facts, host.wanted)
         faults += of_system
     faults += host.faults()
-    if not given.get("rabbitry_new_passwords"):
-        if engine:
-            faults += passwords.judge_contained(engine["values"].get(project, ""), inventory.state, project)
-        else:
-            faults += passwords.judge(facts, inventory.state, str(host.stack["stack_env"]), host.target.host)
+    if not engine and not given.get("rabbitry_new_passwords"):
+        faults += passwords.judge(facts, inventory.state, str(host.stack["stack_env"]), host.target.host)
     return warnings + host.warnings()

@@ -34,6 +34,13 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import C
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import DEFAULTS_GROUP, GROUPS
 
 FILES = ("connection.yml", "stack.yml", "wiring.yml")
+# Groups that playbooks fill during a run. Ansible warns of each group in `hosts:` that does not exist.
+WITHOUT = ("rabbitmq", "redis", "celery_worker", "celery_beat", "flower", "shell_path")
+RUN_GROUPS = (
+    *(f"rabbitry_{name}" for name in ("guarded", "contained", "stale", "settled", "in_turn", "member")),
+    *(f"rabbitry_without_{role}" for role in WITHOUT),
+    *(f"redis_{name}" for name in ("master", "follower", "moving")),
+)
 
 
 class InventoryModule(BaseInventoryPlugin):
@@ -57,6 +64,8 @@ class InventoryModule(BaseInventoryPlugin):
         inventory.groups[group].set_priority(0)
         for name in GROUPS:
             inventory.add_child(group, inventory.add_group(name))
+        for name in RUN_GROUPS:
+            inventory.add_group(name)
         # What a hosts file gives to `all` would be weaker than any group's.
         given = inventory.groups["all"].vars
         for file in FILES:

@@ -35,6 +35,18 @@ def last(root: Path = ledger.ROOT) -> dict[str, str]:
     return current(root) or _read(_paths(root)[1])
 
 
+def name_file(root: Path = ledger.ROOT) -> Path:
+    """The file with the name of the host's environment. Unlike the seal, it can be read without root."""
+    return root.parent / "environment.json"
+
+
+def claim(env: str, root: Path = ledger.ROOT) -> None:
+    """Record that the host belongs to an environment, even if its first run does not end."""
+    content = (json.dumps({"schema": SCHEMA, "env": env}) + "\n").encode()
+    if files.read(name_file(root)) != content:
+        files.write(name_file(root), content)
+
+
 def seal(env: str, digest: str, root: Path = ledger.ROOT) -> None:
     """Seal the host with the digest of the inputs it was converged with."""
     sealed, broken = _paths(root)

@@ -26,7 +26,7 @@ options:
     choices: [present, absent, busy, free]
     default: present
   env:
-    description: Name of the environment; required for V(present).
+    description: Name of the environment that the host belongs to from now on; required for V(present).
     type: str
     default: ""
   digest:
@@ -106,6 +106,8 @@ def record(params: dict[str, Any]) -> None:
     else:
         seal.seal(params["env"], params["digest"])
         current_run.done(who)
+    if params["env"] and params["state"] in ("absent", "present"):
+        seal.claim(params["env"])
     if params["passwords"]:
         passwords.put(params["passwords"])
 

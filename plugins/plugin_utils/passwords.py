@@ -124,7 +124,7 @@ def judge(seen: Mapping[str, Any], state: Path, env: str, host: str) -> list[Fau
 
 def judge_contained(values: str, state: Path, project: str) -> list[Fault]:
     """A fault when the .env file of existing containers is in another folder, which has their passwords."""
-    if not values or not generated(state) or not is_new(state):
+    if not values or not is_new(state):
         return []
     owner = Path(values).parents[1]
     if owner == state.resolve():

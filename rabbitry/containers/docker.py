@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import queue
+import socket
 import threading
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
@@ -50,6 +51,26 @@ def by_service(environment: Environment, engine: DockerClient) -> dict[str, Cont
     label = f"{PROJECT}={project(environment)}"
     containers = engine.containers.list(all=True, filters={"label": label})
     return {one.labels[SERVICE]: one for one in containers}
+
+
+def refuse_other_servers(environment: Environment, stack: Stack) -> None:
+    """StackError when no container of the stack runs and its ports answer: another stack has them then."""
+    try:
+        containers = by_service(environment, client())
+    except StackError:
+        return  # a client of the servers needs no access to Docker
+    if any(one.status in ("running", "paused", "restarting") for one in containers.values()):
+        return
+    for endpoint in filter(None, (stack.endpoints.amqp, stack.endpoints.redis)):
+        try:
+            socket.create_connection((endpoint.host, endpoint.port), PATIENCE).close()
+        except OSError:
+            continue
+        raise StackError(
+            f"the containers of the environment `{environment.name}` do not run, and {endpoint} is a"
+            " server of another stack",
+            "./inv up   # says who has the port",
+        )
 
 
 def tell(environment: Environment, stack: Stack, *, logs: bool = False) -> dict[str, Any]:
@@ -151,6 +172,14 @@ def _processes(container: Container) -> list[dict[str, Any]]:
         }
         for pid, user, letters, name, command in top["Processes"]
     ]
+
+
+def stop(environment: Environment, services: Sequence[str]) -> None:
+    """Stop the containers of these services, each within its own stop timeout."""
+    containers = by_service(environment, client())
+    for container in (containers[name] for name in reversed(services) if name in containers):
+        stop_timeout = container.attrs["Config"].get("StopTimeout") or 10
+        client(stop_timeout + PATIENCE).api.stop(str(container.id), timeout=stop_timeout)
 
 
 def restart(environment: Environment, service: str) -> None:

@@ -8,10 +8,11 @@ import socket
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from rabbitry.containers import docker
 from rabbitry.errors import StackError
 from rabbitry.hosts import programs, ssh_access
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.model import Endpoint, Stack
+from rabbitry.stack.model import COMPOSE, Endpoint, Stack
 
 ANY = {"0.0.0.0": "127.0.0.1", "::": "::1"}
 CONNECT_TIMEOUT, TUNNEL_TIMEOUT = 2.0, 20.0
@@ -28,8 +29,10 @@ TRIES = 3
 def addresses(environment: Environment, stack: Stack) -> Iterator[dict[str, tuple[str, int]]]:
     """{endpoint: the address to connect to} of servers on remote hosts, with tunnels until the block ends.
 
-    StackError when a tunnel cannot be opened.
+    StackError when a tunnel cannot be opened, and when the ports of stopped containers are another stack's.
     """
+    if stack.runs_on == COMPOSE:
+        docker.refuse_other_servers(environment, stack)
     direct, tunnelled = routes(stack)
     with contextlib.ExitStack() as tunnels:
         for host, endpoints in tunnelled.items():

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import GROUPS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import cluster_nodes
 
 Values = Mapping[str, Any]
@@ -103,7 +104,7 @@ def judge_nodes(seen: Values, stack: Values, host: str, brokers: Sequence[str]) 
 def unencrypted(stack: Values, groups: Groups, host: str) -> list[str]:
     """A note when hosts send each other passwords in clear, and nobody has decided so; first host only."""
     servers = [*groups.get("brokers", []), *groups.get("backends", [])]
-    others = {one for each in groups.values() for one in each} - {host}
+    others = {one for group in GROUPS for one in groups.get(group, [])} - {host}
     if stack.get("stack_tls") != "" or servers[:1] != [host] or not others:
         return []
     return [

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.guard import judge_environment
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import broker, disk_and_memory, system
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.macos import (
     is_mac,
@@ -82,7 +83,7 @@ def judge(seen: Seen, wanted: Wanted) -> tuple[list[Fault], list[str]]:
     faults += judge_privileges(seen, wanted)
     faults += judge_host_name(seen, wanted)
     faults += judge_foreign_servers(seen, wanted)
-    faults += judge_environment(seen, wanted)
+    faults += judge_environment(seen["env"], wanted.env, wanted.host)
     if is_mac(seen):
         # Homebrew cannot install the servers on some.
         faults += judge_processor(seen, wanted.host)
@@ -134,10 +135,3 @@ def judge_foreign_servers(seen: Seen, wanted: Wanted) -> Iterator[Fault]:
         hint = " && ".join([f"sudo {remove} {package}", *aside])
         hint = move_server_aside(seen, server, package) if is_mac(seen) else hint
         yield Fault(f"{what}: {'; '.join(foreign['evidence'])}", hint)
-
-
-def judge_environment(seen: Seen, wanted: Wanted) -> Iterator[Fault]:
-    """A fault when the host belongs to the stack of another environment."""
-    if (other := seen["env"]) and other != wanted.env:
-        message = f"host {wanted.host} has the stack of the environment `{other}`, not of `{wanted.env}`"
-        yield Fault(message, f"./inv destroy --env {other}")

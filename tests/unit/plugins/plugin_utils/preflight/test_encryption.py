@@ -87,6 +87,7 @@ def test_several_hosts_are_told_that_they_talk_in_clear(
     tls: str, workers: list[str], host: str, is_told: bool
 ) -> None:
     groups = {"brokers": ["a"], "backends": ["a"], "workers": workers}
+    groups |= {"all": ["a", "database", *workers], "databases": ["database"]}  # no part of the stack
     assert bool(encryption.unencrypted({"stack_tls": tls}, groups, host)) is is_told
 
 

@@ -1,0 +1,65 @@
+"""Action `guard`: refuses a run on the stack of another environment, before a password is read."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+from typing import Any
+
+from ansible import context
+from ansible.plugins.action import ActionBase
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import guard, passwords
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault, refusal
+
+ARGUMENTS = {
+    **{name: {"default": ""} for name in ("env", "project", "part")},
+    **{name: {"type": "bool", "default": False} for name in ("any_environment", "tags_only")},
+    "directory": {"type": "path", "default": ""},
+}
+Vars = dict[str, Any]
+
+
+class ActionModule(ActionBase):
+    """The arguments are documented in plugins/modules/guard.py."""
+
+    def run(self, tmp: str | None = None, task_vars: Vars | None = None) -> Vars:
+        """Fail with `faults`, or create the state directory. Changes no host."""
+        result: Vars = super().run(tmp, task_vars)
+        given = task_vars or {}
+        _, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
+        if arguments["tags_only"]:
+            playbooks = context.CLIARGS.get("args", ())
+            faults = guard.judge_tags(playbooks, given["ansible_run_tags"], given["ansible_skip_tags"])
+        elif arguments["part"]:
+            faults = [guard.part_alone(arguments["part"])]
+        else:
+            state = Path(arguments["directory"])
+            if arguments["any_environment"]:
+                faults = []
+            elif arguments["project"]:
+                faults = self.judge_containers(arguments["project"], state, given)
+            else:
+                faults = self.judge_host(arguments["env"], str(given["inventory_hostname"]))
+            if not faults:
+                guard.prepare_state(state)
+        return {**result, **refusal(faults)} if faults else {**result, "changed": False}
+
+    def judge_host(self, env: str, host: str) -> list[Fault]:
+        """Ask the host by a shell command, which takes less time than a module."""
+        answer = self._low_level_execute_command(guard.command(), sudoable=True)
+        if answer["rc"]:
+            lines = tuple(f"{answer['stdout']}\n{answer['stderr']}".strip().splitlines())
+            return [Fault(f"the environment of host {host} cannot be read", "./inv up --verbose", lines)]
+        found = guard.environment_in(answer["stdout"])
+        return guard.judge_environment(found, env, host, os.environ.get("RABBITRY_COMMAND", ""))
+
+    def judge_containers(self, project: str, state: Path, given: Vars) -> list[Fault]:
+        """Each environment has a compose project of its own, but two folders may use the same name."""
+        if not passwords.is_new(state):
+            return []
+        answer = self._execute_module("rabbitry.stack.engine", {}, task_vars=given)
+        if "engine" not in answer:
+            return [
+                Fault(f"the containers of `{project}` cannot be listed: {answer.get('msg')}", "docker ps")
+            ]
+        return passwords.judge_contained(answer["engine"]["values"].get(project, ""), state, project)

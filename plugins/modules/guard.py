@@ -1,0 +1,43 @@
+#!/usr/bin/python
+"""Documentation of the action `guard`, which runs on the controller."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: guard
+short_description: Refuse to work on the stack of another environment
+description:
+  - Fails when the host has the stack of another environment than O(env), or when the containers of O(project)
+    were started from another folder, which has their passwords.
+  - Otherwise creates O(directory) and makes git ignore it.
+  - An action plugin; it changes no host. Every playbook of the collection begins with it.
+author: [Rabbitry (@rabbitry)]
+options:
+  env: {description: Name of the environment., type: str, default: ""}
+  directory: {description: State directory of the environment on the controller., type: path, default: ""}
+  project: {description: Compose project of a stack in containers; empty for hosts., type: str, default: ""}
+  any_environment: {description: Whether any stack is accepted., type: bool, default: false}
+  part:
+    description: Name of a part of the playbook C(site) that was started alone. The task then always fails.
+    type: str
+    default: ""
+  tags_only:
+    description: Only check that no playbook of the collection was started with C(--tags) or C(--skip-tags).
+    type: bool
+    default: false
+"""
+
+EXAMPLES = r"""
+- name: Refuse the stack of another environment
+  rabbitry.stack.guard:
+    env: "{{ stack_env }}"
+    directory: "{{ stack_state_dir }}"
+"""
+
+RETURN = r"""
+faults:
+  description: Why the run is refused, each with C(message) and C(hint).
+  type: list
+  elements: dict
+  returned: failed
+"""

@@ -1,0 +1,82 @@
+"""The rules of the action `guard`: which environment a host belongs to, and which runs are refused."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+from collections.abc import Collection, Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import COLLECTION
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
+
+# The verbs run the same script where they start no playbook.
+SCRIPT = Path(__file__).with_name("host_environment.sh")
+NAME = re.compile(r'"env": ("(?:[^"\\]|\\.)*")')
+VERB = re.compile(r"\S+ ([a-z][a-z-]*)")
+SITE = "ansible-playbook -i inventory rabbitry.stack.site"
+
+
+def command() -> str:
+    """The shell command whose output `environment_in` reads."""
+    return shlex.join(["sh", "-c", SCRIPT.read_text(encoding="utf-8")])
+
+
+def environment_in(output: str) -> str:
+    """The environment whose stack a host has; "" for a host without a stack."""
+    found = NAME.search(output)
+    return str(json.loads(found[1])) if found else ""
+
+
+def judge_environment(found: str, wanted: str, host: str, typed: str = "") -> list[Fault]:
+    """A fault when the host has the stack of another environment; `typed` is the user's command, if known."""
+    if found in ("", wanted):
+        return []
+    message = f"host {host} has the stack of the environment `{found}`, not of `{wanted}`"
+    verb, option = VERB.match(typed), f"--env {shlex.quote(found)}"
+    if verb and verb[1] != "up":
+        return [Fault(message, f"./inv {verb[1]} {option}   # if you mean that stack")]
+    return [Fault(message, f"./inv destroy {option}   # deletes that stack; or give `{wanted}` other hosts")]
+
+
+def judge_tags(playbooks: Sequence[str], run: Collection[str], skip: Collection[str]) -> list[Fault]:
+    """A fault when tags are to select tasks of one of our playbooks, which have no tags.
+
+    `playbooks` are those on the command line. A user's playbook that imports ours may use tags of its own.
+    """
+    options = [] if "all" in run else [f"--tags {','.join(sorted(run))}"]
+    options += [f"--skip-tags {','.join(sorted(skip))}"] if skip else []
+    if not options or not all(map(_is_ours, playbooks)):
+        return []
+    message = f"the playbooks of Rabbitry have no tags, so `{' '.join(options)}` selects no part of them"
+    return [Fault(message, f"{SITE} --check --diff   # a run only changes what differs")]
+
+
+def _is_ours(playbook: str) -> bool:
+    return playbook.startswith("rabbitry.stack.") or Path(playbook).resolve().is_relative_to(
+        COLLECTION / "playbooks"
+    )
+
+
+def part_alone(playbook: str) -> Fault:
+    """The fault for a part of the playbook `site` that runs without `validate`, which selects its hosts."""
+    message = (
+        f"the playbook `{playbook}` is a part of `site`, and changes no host unless `validate` runs first"
+    )
+    return Fault(message, SITE)
+
+
+def prepare_state(state: Path) -> None:
+    """Create an environment's state directory, which has passwords, and make git ignore it.
+
+    A directory that cannot be written is reported by the first task that needs it.
+    """
+    top = state.parent if state.parent.name == ".state" else state
+    with suppress(OSError):
+        for path in (top, state):
+            path.mkdir(mode=0o700, parents=True, exist_ok=True)
+        if not (top / ".gitignore").exists():
+            files.write(top / ".gitignore", b"*\n")
