@@ -1,8 +1,22 @@
 # Exports the broker's definitions, then removes everything in the ledger of each host. Check mode only writes the plan.
+# The applications' data directories are kept elsewhere, unless `-e rabbitry_delete_data=true` is set.
+- name: Check whose stack the hosts have
+  ansible.builtin.import_playbook: steps/guard.yml
+  vars:
+    rabbitry_destroys: true
 - name: Begin
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:
     rabbitry_verb: destroy
+
+- name: Passwords
+  hosts: brokers:backends:workers:scheduler:dashboard
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Take over the passwords, which the export needs
+      ansible.builtin.import_tasks: tasks/take_over_passwords.yml
+      when: wiring_rabbitmq_on | length > 0
 
 - name: Export
   ansible.builtin.import_playbook: steps/export_definitions.yml
@@ -11,9 +25,12 @@
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false
   become: true
+  vars:
+    destroy_keeps: "{{ not rabbitry_delete_data | default(false) | bool }}"
   tasks:
     - name: Remove everything that Rabbitry installed
       rabbitry.stack.retire:
+        keep_data: "{{ destroy_keeps }}"
       register: destroy_host
       when: not wiring_contained
 
@@ -22,12 +39,18 @@
         project: "{{ wiring_project }}"
         state: absent
         paths: ["{{ wiring_containers }}", "{{ wiring_dotenv or omit }}"]
+        keep_data_in: "{{ stack_state_dir ~ '/data/' ~ now(fmt='%Y%m%d-%H%M%S') if destroy_keeps else '' }}"
       register: destroy_containers
       when: wiring_contained
 
     - name: Store the result
       ansible.builtin.set_fact:
         destroy_result: "{{ destroy_containers if wiring_contained else destroy_host }}"
+
+    - name: Say where the applications' data is kept
+      ansible.builtin.debug:
+        msg: "the applications' data is kept in {{ destroy_result.data | map(attribute='to') | join(', ') }}"
+      when: destroy_keeps and destroy_result.data | length > 0
 
     - name: Write what was removed and kept to destroy.json
       rabbitry.stack.document:

@@ -11,11 +11,15 @@ BEFORE = "was there before Rabbitry"
 
 @dataclass
 class UninstallReport:
-    """Lists of {"kind", "name"}, in the order of the doing; `kept` has "why" too."""
+    """Lists of {"kind", "name"}, in the order of the doing; `kept` has "why" too.
+
+    `data` are the applications' data directories, as {"name", "files", "bytes", "to"}.
+    """
 
     removed: list[dict[str, str]] = field(default_factory=list)
     restored: list[dict[str, str]] = field(default_factory=list)
     kept: list[dict[str, str]] = field(default_factory=list)
+    data: list[dict[str, Any]] = field(default_factory=list)
 
     def remove(self, entry: Mapping[str, Any]) -> None:
         """Note that the thing goes."""

@@ -43,6 +43,12 @@ options:
     type: list
     elements: path
     default: []
+  keep_data_in:
+    description:
+      - A new directory, into which O(state=absent) first copies the volumes that the applications write to.
+        Without it their files are deleted.
+    type: path
+    default: ""
   timeout:
     description: Seconds until all containers must be healthy.
     type: int
@@ -73,8 +79,8 @@ services:
   returned: success
 removed:
   description:
-    - What was removed, or would be in check mode, each with C(kind) and C(name). The keys C(restored) and
-      C(kept) are those of M(rabbitry.stack.retire).
+    - What was removed, or would be in check mode, each with C(kind) and C(name). The keys C(restored),
+      C(kept) and C(data) are those of M(rabbitry.stack.retire).
   type: list
   elements: dict
   returned: success
@@ -94,6 +100,7 @@ ARGUMENTS = {
     "names": {"type": "list", "elements": "str", "default": []},
     "state": {"type": "str", "choices": ["started", "stopped", "absent"], "default": "started"},
     "paths": {"type": "list", "elements": "path", "default": []},
+    "keep_data_in": {"type": "path", "default": ""},
     "timeout": {"type": "int", "default": 180},
 }
 
@@ -103,8 +110,10 @@ def run(module: AnsibleModule) -> dict[str, Any]:
     params, check = module.params, module.check_mode
     compose = Compose(params["file"], params["env_file"], params["project"])
     if params["state"] == "absent":
+        data = remove.application_data(compose, params["keep_data_in"], check)
         removed, kept = remove.remove(compose, params["paths"], check)
-        return {"changed": bool(removed), "removed": removed, "restored": [], "kept": kept, "services": []}
+        report = {"removed": removed, "restored": [], "kept": kept, "data": data}
+        return {"changed": bool(removed), "services": [], **report}
     if params["state"] == "stopped":
         services = remove.stop(compose, check)
     else:

@@ -34,6 +34,12 @@ options:
         macOS the same directories below Homebrew's prefix.
     type: list
     elements: path
+  keep_data:
+    description:
+      - Whether to move the applications' data directories to C(/var/backups/rabbitry-data) instead of
+        deleting them; on macOS that is below Homebrew's prefix. Has no effect with O(owners).
+    type: bool
+    default: false
 attributes:
   check_mode:
     description: Returns what would be removed and kept.
@@ -73,6 +79,17 @@ kept:
   type: list
   elements: dict
   returned: always
+data:
+  description:
+    - The applications' data directories that were not empty, as C({name, files, bytes, to}). C(to) is where
+      the directory is now, and empty for a deleted one.
+  type: list
+  elements: dict
+  returned: always
+env:
+  description: The environment whose stack the host had; empty if no run was ever completed there.
+  type: str
+  returned: success
 hint:
   description: A command that helps to find the cause.
   type: str
@@ -87,6 +104,8 @@ log:
 from contextlib import suppress
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import seal
+from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import foreign_servers
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
 from ansible_collections.rabbitry.stack.plugins.module_utils.maintenance import uninstall
 from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
@@ -103,6 +122,7 @@ TIMEOUT = 900  # seconds to wait for a package transaction that still runs
 ARGUMENTS = {
     "owners": {"type": "list", "elements": "str"},
     "data": {"type": "list", "elements": "path"},
+    "keep_data": {"type": "bool", "default": False},
 }
 
 
@@ -116,6 +136,7 @@ def main() -> None:
             with suppress(PackageError):  # the ledger also has what a failed transaction installed
                 transactions.join(TIMEOUT)
             transactions.settle()
+        env = seal.last().get("env", "")
         ledgers = uninstall.AllLedgers(owners=owners)
         data = (module.params["data"] or HERE.data) if owners is None else ()
         retirement = uninstall.Retirement(ledgers, manager, data, module.check_mode)
@@ -125,13 +146,15 @@ def main() -> None:
                 if not module.check_mode:
                     uninstall.forget_removed(owners, retirement.verdict)
             elif not ledgers.empty:
-                retirement.all()
+                servers = foreign_servers.table_of_servers().values()
+                server_data = [Path("/", path) for server in servers for path in server["data"]]
+                retirement.all(server_data, module.params["keep_data"])
                 retirement.traces()
         finally:
             result |= vars(retirement.verdict)
         changed = bool(result["removed"] or result["restored"])
         lines = "".join(f"{entry['kind']} {entry['name']}\n" for entry in result["removed"])
-        module.exit_json(changed=changed, diff={"before": lines, "after": ""}, **result)
+        module.exit_json(changed=changed, diff={"before": lines, "after": ""}, env=env, **result)
 
 
 if __name__ == "__main__":

@@ -19,13 +19,18 @@ def restored(hosts: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
 def retired(hosts: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
     """Return what `destroy` removes: {"schema": 1, "hosts": [{"name", "removed", "restored", "kept"}]}.
 
-    `hosts` are the hosts' variables, each with the module's result as `destroy_result`.
+    `hosts` are the hosts' variables, each with the module's result as `destroy_result`. Its `data` and
+    `env` are passed on too.
     """
-    return _report(hosts, "destroy_result", ["removed", "restored", "kept"])
+    return _report(hosts, "destroy_result", ["removed", "restored", "kept", "data", "env"])
 
 
 def _report(hosts: Iterable[Mapping[str, Any]], result: str, keys: list[str]) -> dict[str, Any]:
     entries = [
-        {"name": host["inventory_hostname"], **{key: host[result][key] for key in keys}} for host in hosts
+        {
+            "name": host["inventory_hostname"],
+            **{key: host[result][key] for key in keys if key in host[result]},
+        }
+        for host in hosts
     ]
     return {"schema": 1, "hosts": entries}

@@ -1,79 +1,170 @@
-"""The verb `destroy`: shows what it removes, asks, then removes everything that `up` installed."""
+"""The verb `destroy`: says whose stack it is and what goes, asks, then removes what `up` installed."""
 
 from __future__ import annotations
 
+import contextlib
 import json
+import math
 import shlex
-from collections.abc import Mapping, Sequence
-from typing import Any
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
 
 from rabbitry import report
 from rabbitry.errors import StackError
 from rabbitry.hosts import ansible
+from rabbitry.hosts.ask import host_states
+from rabbitry.stack import contents
+from rabbitry.stack.contents import counted
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.health import BROKER
-from rabbitry.stack.model import Stack
+from rabbitry.stack.health import BACKEND, BROKER, Overview
+from rabbitry.stack.model import COMPOSE, Stack
 
 PLAN = "destroy.json"
+# The kinds of things that are counted by name; all others are files and directories.
+KINDS = ("service", "package", "user", "group", "process", "container", "volume", "network", "image")
+
+Thing = Mapping[str, str]
 
 
-def destroy(environment: Environment, *, yes: bool = False) -> None:
+@dataclass(frozen=True)
+class Data:
+    """An application's data directory or volume, which is kept at `to`; the size of a volume is unknown."""
+
+    name: str
+    to: str
+    files: int = 0
+    bytes: int = 0
+
+
+@dataclass(frozen=True)
+class HostPlan:
+    """What the playbook `destroy` does on a host, as the module `retire` returns it."""
+
+    name: str
+    removed: Sequence[Thing]
+    restored: Sequence[Thing]
+    kept: Sequence[Thing]
+    data: Sequence[Data] = ()
+    env: str = ""
+
+    def removes(self, service: str) -> bool:
+        """Whether the host loses this service, or its container."""
+        return any(one["kind"] in ("service", "container") and service in one["name"] for one in self.removed)
+
+
+def destroy(
+    environment: Environment, *, yes: bool = False, delete_data: bool = False, verbose: bool = False
+) -> None:
     """Remove the stack from its hosts if the user agrees, after an export of RabbitMQ's definitions.
 
     --yes: do not ask
+    --delete-data: keep no copy of the applications' data directories
+    --verbose: list every service, package and file before the question
     """
+    extra = {"rabbitry_delete_data": delete_data}
     (environment.state / PLAN).unlink(missing_ok=True)
     with report.progress() as progress:
-        ansible.run("destroy", environment, check=True, listen=progress.hear)
-    hosts = read(environment)
-    if not any(host["removed"] or host["restored"] for host in hosts):
+        ansible.run("destroy", environment, check=True, extra=extra, listen=progress.hear)
+    hosts = [host for host in read(environment) if host.removed or host.restored]
+    if not hosts:
         report.line(f"nothing of the environment `{environment.name}` is on its hosts")
         return
-    _show(hosts)
-    if not yes and not report.confirm("Remove all this, data too?"):
-        raise StackError("nothing was removed", f"./inv destroy --yes{environment.option}")
+    if verbose:
+        show_all(hosts)
+    summarize(environment, hosts, _overview(environment, hosts))
+    if not yes and not report.confirm("Remove this stack?"):
+        option = " --delete-data" if delete_data else ""
+        raise StackError("nothing was removed", f"./inv destroy --yes{option}")
     managed = Stack.load(environment.stack).managed if environment.stack.exists() else ()
     backup = environment.state / "backup"
     before = set(backup.glob("definitions-*.json"))
     with report.progress() as progress:
-        ansible.run("destroy", environment, listen=progress.hear)
+        ansible.run("destroy", environment, extra=extra, listen=progress.hear)
     for path in (environment.stack, environment.secrets, environment.in_use):
         path.unlink(missing_ok=True)
+    for host in read(environment):
+        for data in (one for one in host.data if one.to):
+            report.line(f"kept on {host.name}: the files of {data.name} are in {data.to}")
     if managed:
         report.line(
             f"removed; what the stack has left in somebody else's {' and '.join(managed)} stays there"
         )
-    if BROKER in managed:
-        return
-    exported = sorted(set(backup.glob("definitions-*.json")) - before)
-    report.line(
-        f"removed; the broker's definitions: {exported[-1] if exported else 'it did not answer, none kept'}"
-    )
+    if exported := sorted(set(backup.glob("definitions-*.json")) - before):
+        report.line(f"removed; the broker's definitions: {exported[-1]}")
+    elif any(host.removes(BROKER) for host in hosts):
+        report.line("removed; the broker's definitions: it did not answer, none kept")
+    elif not managed:
+        report.line("removed")
 
 
-def read(environment: Environment) -> list[dict[str, Any]]:
-    """What the playbook `destroy` does on each host, as the module `retire` returns it.
-
-    That is {"name", "removed": [{"kind", "name"}], "restored": [same], "kept": [{"kind", "name", "why"}]}.
-    """
+def read(environment: Environment) -> list[HostPlan]:
+    """What the last run of the playbook `destroy` did on each host, or would do."""
     path = environment.state / PLAN
     if not path.exists():
         raise StackError(
             "the playbook `destroy` wrote no plan, so nothing was removed",
             f"ls {shlex.quote(str(environment.log))}",
         )
-    hosts: list[dict[str, Any]] = json.loads(path.read_text(encoding="utf-8"))["hosts"]
-    return hosts
+    hosts = json.loads(path.read_text(encoding="utf-8"))["hosts"]
+    return [HostPlan(**{**host, "data": [Data(**one) for one in host.get("data", ())]}) for host in hosts]
 
 
-def _show(hosts: Sequence[Mapping[str, Any]]) -> None:
+def _overview(environment: Environment, hosts: Sequence[HostPlan]) -> Overview | None:
+    """What the servers hold; None when they cannot be asked, which must not prevent their removal."""
+    if any(host.removes(BROKER) or host.removes(BACKEND) for host in hosts):
+        with contextlib.suppress(StackError):
+            if not environment.stack.exists():
+                ansible.run("describe", environment)
+            stack = Stack.load(environment.stack)
+            return Overview(stack, host_states(environment, stack))
+    return None
+
+
+def summarize(environment: Environment, hosts: Sequence[HostPlan], overview: Overview | None) -> None:
+    """Print in a few lines whose stack it is and what goes."""
+    removed = [one for host in hosts for one in host.removed]
+    runs_on = COMPOSE if any(one["kind"] in ("container", "volume") for one in removed) else "hosts"
+    # A host that leaves its stack is named by an inventory of another name.
+    env = "`, `".join(dict.fromkeys(host.env for host in hosts if host.env)) or environment.name
+    report.line(f"This removes {contents.whose(env, [host.name for host in hosts], runs_on)}.")
+    unknown, rows = "an unknown number: the servers cannot be asked", []
+    has_redis = any(host.removes(BACKEND) for host in hosts)
+    is_redis_broker = has_redis and overview is not None and not overview.stack.has_amqp
+    if is_redis_broker or any(host.removes(BROKER) for host in hosts):
+        rows.append(("messages", contents.messages(overview) if overview else unknown))
+    if has_redis:
+        rows.append(("keys", contents.keys(overview) if overview else unknown))
+    rows += [("files", text) for text in _files(hosts)] or [("files", "the applications have written none")]
+    kinds = Counter(one["kind"] for one in removed)
+    counts = [counted(kinds.pop(kind), kind) for kind in KINDS if kind in kinds]
+    rows.append(("also goes", ", ".join([*counts, f"{counted(kinds.total(), 'path')} of the installation"])))
+    if kept := list(dict.fromkeys(f"{one['kind']} {one['name']}" for host in hosts for one in host.kept)):
+        rows.append(("stays", contents.some(kept)))
+    rows.append(("whole list", "./inv destroy --verbose"))
+    report.table([(f"  {name}", text) for name, text in rows])
+
+
+def _files(hosts: Sequence[HostPlan]) -> Iterator[str]:
+    """A line for each data directory, for all hosts together."""
+    every = [data for host in hosts for data in host.data]
+    for name, to in {data.name: data.to for data in every}.items():
+        files = sum(data.files for data in every if data.name == name)
+        size = sum(data.bytes for data in every if data.name == name)
+        amount = f"{size / 1e6:,.1f} MB" if size >= 1e6 else f"{math.ceil(size / 1e3)} kB"
+        content = f" ({counted(files, 'file')}, {amount})" if files else ""
+        yield f"{name}{content}: {f'kept in {to}' if to else 'deleted without a copy'}"
+
+
+def show_all(hosts: Sequence[HostPlan]) -> None:
+    """Print a line for each thing that is removed, restored or kept."""
     for host in hosts:
-        report.line(f"{host['name']}: {len(host['removed'])} things go")
-        for one in host["removed"]:
+        report.line(
+            f"{host.name}: {len(host.removed)} removed, {len(host.restored)} restored, {len(host.kept)} kept"
+        )
+        for one in host.removed:
             report.line(f"  - {one['kind']} {one['name']}")
-        if host["kept"]:
-            report.line(f"{host['name']}: {len(host['kept'])} things stay")
-        for one in host["restored"]:
+        for one in host.restored:
             report.line(f"  < {one['kind']} {one['name']} as it was before")
-        for one in host["kept"]:
+        for one in host.kept:
             report.line(f"  = {one['kind']} {one['name']} ({one['why']})")

@@ -21,4 +21,4 @@ def down(environment: Environment, *, drain: int = 0) -> None:
         Stack.load(environment.stack).must_have("drain")
     with report.progress() as progress:
         ansible.run("down", environment, extra={"rabbitry_drain": drain}, listen=progress.hear)
-    report.line(f"stopped, data kept; start again: ./inv up{environment.option}")
+    report.line("stopped, data kept; start again: ./inv up")

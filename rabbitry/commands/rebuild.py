@@ -11,12 +11,12 @@ from pathlib import Path
 from typing import Any
 
 from rabbitry import report
-from rabbitry.commands.reset import held
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import ansible
 from rabbitry.hosts.ask import host_states
 from rabbitry.hosts.current import current
 from rabbitry.probes.proof import prove
+from rabbitry.stack import contents
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import COMPOSE, Stack
@@ -156,6 +156,7 @@ def _show(
     exports: bool,
 ) -> None:
     """Print the steps, and which messages may be lost."""
+    report.line(f"This replaces {contents.broker_of(stack)}.")
     if interrupted:
         report.line(f"takes up the rebuild that began at {interrupted.stamp} and was interrupted")
     for number, step in enumerate(STEPS, 1):
@@ -163,7 +164,8 @@ def _show(
     if len(stack.brokers) > 1:
         report.line(f"all {len(stack.brokers)} brokers at once: they form a new cluster")
     overview = Overview(stack, host_states(environment, stack))
-    report.line("; ".join(held(overview.for_app(app), app.vhost) for app in stack.apps))
+    report.line(f"messages in the queues: {contents.messages(overview)}")
+    report.line("the keys in Redis and the applications' files stay")
     if leave:
         report.line("messages that are in the queues are left behind in the old data")
     if not exports:

@@ -8,10 +8,9 @@ from rabbitry.hosts import ansible
 from rabbitry.hosts.ask import host_states
 from rabbitry.hosts.current import current
 from rabbitry.probes.proof import prove
+from rabbitry.stack import contents
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.health import Overview
-
-GOES = "everything in RabbitMQ goes: messages, and every object that the inventory does not declare"
 
 
 def reset(environment: Environment, *, yes: bool = False) -> None:
@@ -23,25 +22,19 @@ def reset(environment: Environment, *, yes: bool = False) -> None:
     """
     stack = current(environment)
     stack.must_have("reset")
-    states = host_states(environment, stack)
-    report.line(
-        "; ".join([GOES, *(held(Overview(stack, states).for_app(app), app.vhost) for app in stack.apps)])
+    overview = Overview(stack, host_states(environment, stack))
+    report.line(f"This empties {contents.broker_of(stack)}.")
+    report.table(
+        [
+            ("  messages", contents.messages(overview)),
+            ("  also goes", "every user, virtual host, queue and policy that the inventory does not declare"),
+            ("  stays", "the keys in Redis, the applications' files, and an export of the definitions"),
+        ]
     )
     if not yes and not report.confirm("Empty the broker?"):
-        raise StackError("nothing was reset", f"./inv reset --yes{environment.option}")
+        raise StackError("nothing was reset", "./inv reset --yes")
     with report.progress() as progress:
         ansible.run("reset", environment, listen=progress.hear)
         prove(environment, stack, progress)
     exported = max((environment.state / "backup").glob("definitions-*.json"))
     report.line(f"the broker holds what is declared and nothing else; what it held before: {exported}")
-
-
-def held(overview: Overview, vhost: str) -> str:
-    """The number of messages on a virtual host, as a sentence."""
-    if "queues" not in overview.broker:
-        return "it does not answer, so the number of messages is unknown"
-    counts = {queue["name"]: queue["ready"] + queue["unacknowledged"] for queue in overview.broker["queues"]}
-    messages = sum(counts.values()) + overview.broker.get("delayed", 0)
-    full = ", ".join(f"{name} {count}" for name, count in counts.items() if count)
-    listed = f" ({full})" if full else ""
-    return f"on the virtual host `{vhost}` there are {messages} messages{listed}"

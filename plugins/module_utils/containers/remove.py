@@ -18,6 +18,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_c
 # The label of images that were built by this repository.
 RECIPE = "rabbitry.recipe"
 SERVERS = ("rabbitmq-server", "redis-server")
+# How the names of the volumes begin that applications write to.
+FILES = "files-"
 ALIVE = ("running", "restarting", "paused")
 # Seconds for `docker stop`; each container has its own, shorter stop timeout.
 PATIENCE = 3600
@@ -36,6 +38,49 @@ def stop(compose: Compose, check: bool = False) -> list[str]:
                 run(["docker", "unpause", *paused])
             run(["docker", "stop", *(one.id for one in containers)], PATIENCE)
     return sorted(one.service for one in running)
+
+
+def application_data(compose: Compose, folder: str, check: bool = False) -> list[dict[str, Any]]:
+    """The volumes that applications write to, as [{name, to}]; with a `folder` they are copied below it.
+
+    The stack is stopped for that. Empty volumes are left out then. Raises DockerError and OSError.
+    """
+    prefix = f"{compose.project}_{FILES}"
+    listing = [
+        "docker",
+        "volume",
+        "ls",
+        "--filter",
+        f"label={PROJECT}={compose.project}",
+        "--format={{.Name}}",
+    ]
+    volumes = [name for name in run(listing).split() if name.startswith(prefix)]
+    if check or not folder or not volumes:
+        return [{"name": name, "to": folder} for name in volumes]
+    stop(compose)
+    # Docker only copies out of a container. This one never starts, so any image does.
+    images = [one.image for one in compose.containers()]
+    images += run(["docker", "image", "ls", "--quiet", "--filter", f"label={RECIPE}"]).split()
+    if not images:
+        raise DockerError(
+            f"the volume `{volumes[0]}` cannot be copied without an image", "./inv up --on compose"
+        )
+    kept = []
+    for volume in volumes:
+        target = Path(folder, volume.removeprefix(prefix))
+        target.mkdir(mode=0o700, parents=True)
+        reader = run(["docker", "create", f"--volume={volume}:/kept:ro", images[0], "true"]).strip()
+        try:
+            run(["docker", "cp", f"{reader}:/kept/.", str(target)], PATIENCE)
+        finally:
+            run(["docker", "rm", "--volumes", reader])
+        if any(target.iterdir()):
+            kept.append({"name": volume, "to": str(target)})
+        else:
+            target.rmdir()
+    if not kept:
+        Path(folder).rmdir()
+    return kept
 
 
 def remove(compose: Compose, paths: Sequence[str], check: bool = False) -> tuple[Things, Things]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import re
 import ssl
 import sys
 import time
@@ -128,7 +129,7 @@ def _node(node: Mapping[str, Any]) -> dict[str, Any]:
 def backend(
     host: str, port: int, username: str, password: str, context: ssl.SSLContext | None = None
 ) -> dict[str, Any]:
-    """Redis by INFO: version, memory (bytes) and its policy, state of the persistence, clients."""
+    """Redis by INFO: version, memory (bytes) and its policy, state of the persistence, clients, keys."""
     try:
         with tls.connect(host, port, TIMEOUT, context) as connection:
             stream = connection.makefile("rwb")
@@ -152,6 +153,7 @@ def backend(
         "versions": {"redis": info.get("valkey_version") or info.get("redis_version", "")},
         "clients": _value(info.get("connected_clients", "0")),
         "uptime": _value(info.get("uptime_in_seconds", "0")),
+        "keys": sum(int(count) for count in re.findall(r"^db\d+:keys=(\d+)", text, re.M)),
         "memory": {name: _value(info.get(name, "")) for name in MEMORY},
         "persistence": {name: _value(info.get(name, "")) for name in PERSISTENCE},
     }

@@ -7,7 +7,7 @@ import shutil
 from collections.abc import Collection, Sequence
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import accounts, files, layout
+from ansible_collections.rabbitry.stack.plugins.module_utils import accounts, current_run, files, layout, seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import (
     KEPT,
@@ -17,6 +17,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import (
     load_all,
     restore,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.maintenance import application_data
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.base_manager import Manager
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.managers import forget
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement import selinux
@@ -41,6 +42,8 @@ class AllLedgers:
         self.bookkeeping: tuple[Path, ...] = (Path(layout.HERE.run), root.parent / "packages")
         self._entries: dict[tuple[str, str], Entry] = {}
         ledgers = load_all(root)
+        # Then preflight has refused servers with data before any role ran. A role alone takes them over.
+        self.began_with_preflight = bool(ledgers) and ledgers[0].owner == current_run.OWNER
         selected = [each for each in ledgers if owners is None or each.owner in owners]
         other_entries = [entry for each in ledgers if each not in selected for entry in each.entries]
         others = {(entry["kind"], entry["name"]) for entry in other_entries}
@@ -90,24 +93,52 @@ class Retirement:
         }
         self._purged: set[str] = set()
 
-    def all(self) -> None:
+    def all(self, server_data: Sequence[Path] = (), keep_data: bool = False) -> None:
         """Remove everything, services first, so that nothing is removed while it is in use.
 
-        Raises HintedError and OSError; the ledgers are then kept, so that it can be run again.
+        `server_data` is where RabbitMQ and Redis have their data. With `keep_data` the applications' data is
+        moved aside. Raises HintedError and OSError; the ledgers are then kept, so that it can be run again.
         """
         self.services(self.ledgers.of("service"))
+        self.application_data(keep_data)
         for kind, undo in (("block", managed_block.retire), (selinux.KIND, selinux.retire)):
             for entry in self._newest_first(kind):
                 undo(entry, self.verdict, self.check)
         self.files_and_trees("file", "history", "link", "absent")
         self.packages(self.ledgers.of("package"))
         self.processes()
+        self.server_data(server_data)
         self.directories()
         for entry in self._newest_first("user", "group"):
             self.account(entry)
         for entry in self.ledgers.of("definitions"):
-            if self.verdict.keeps("package", "rabbitmq-server"):
+            if self.verdict.keeps("package", "rabbitmq-server") and not self.ledgers.began_with_preflight:
                 self.verdict.keep(entry, "are in a broker that is kept")
+
+    def application_data(self, keep: bool) -> None:
+        """Report the applications' data that would be deleted, and with `keep` move it aside."""
+        root = self.ledgers.root
+        theirs = {entry["name"] for entry in self.ledgers.of("directory") if not entry["created"]}
+        paths = [path for path in application_data.find(root.parent) if str(path) not in theirs]
+        if keep:
+            self.verdict.data = application_data.keep(paths, seal.last(root).get("env", ""), self.check)
+        else:
+            self.verdict.data = [application_data.described(path) for path in paths]
+
+    def server_data(self, paths: Sequence[Path]) -> None:
+        """Remove the data of RabbitMQ and Redis that no purge has taken: their packages may be older.
+
+        The next `up` would take what is left at these `paths` for somebody else's.
+        """
+        directories = {entry["name"]: entry for entry in self.ledgers.of("directory")}
+        for path in paths:
+            parent = directories.get(str(path.parent))
+            if parent and parent["created"] and not self._came_with_kept_package(parent):
+                self.data = [*self.data, parent["name"]]
+            elif parent and self.ledgers.began_with_preflight and path.exists() and not path.is_symlink():
+                if not self.check:
+                    shutil.rmtree(path) if path.is_dir() else path.unlink()
+                self.verdict.remove({"kind": "data", "name": str(path)})
 
     def _newest_first(self, *kinds: str) -> list[Entry]:
         return [entry for kind in kinds for entry in reversed(self.ledgers.of(kind))]
@@ -250,6 +281,10 @@ class Retirement:
         root = self.ledgers.root
         created = {entry["name"] for entry in self.ledgers.of("directory") if entry["created"]}
         parents = [path for path in root.parents if str(path) in created]
+        if seal.name_file(root).exists():
+            if not self.check:
+                seal.name_file(root).unlink()
+            self.verdict.remove({"kind": "file", "name": str(seal.name_file(root))})
         for path in (*self.ledgers.bookkeeping, root, *parents):
             entry = {"kind": "directory", "name": str(path)}
             with_content = path not in root.parents or str(path) in self.data

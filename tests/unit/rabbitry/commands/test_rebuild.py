@@ -79,7 +79,8 @@ def test_it_says_what_it_does_drains_and_builds(
     assert second["rabbitry_export"] == str(environment.state / "backup" / "definitions-1.json")
     assert not (environment.state / NOTE).exists()
     shown = capsys.readouterr()
-    assert "there are 3 messages (math 3)" in shown.out and "nothing of it is deleted" in shown.out
+    assert "RabbitMQ of the stack of the environment `local` on localhost" in shown.out
+    assert "messages in the queues: 3 (math: 3)" in shown.out and "nothing of it is deleted" in shown.out
     assert "the policy `x` did not come back" in shown.err
 
 

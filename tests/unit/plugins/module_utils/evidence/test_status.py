@@ -130,10 +130,12 @@ def test_redis_tells_its_memory_and_persistence() -> None:
     info = (
         b"# Server\r\nredis_version:8.0.2\r\nused_memory:42\r\nmaxmemory:0\r\nrdb_last_bgsave_status:ok\r\n"
     )
+    info += b"# Keyspace\r\ndb0:keys=40,expires=3,avg_ttl=9\r\ndb15:keys=2,expires=0,avg_ttl=0\r\n"
     port, heard, thread = _redis(b"+OK\r\n$%d\r\n%s\r\n" % (len(info), info))
     found = status.backend("127.0.0.1", port, "", PASSWORD)
     thread.join(5)
     assert found["versions"] == {"redis": "8.0.2"}
+    assert found["keys"] == 42
     assert found["memory"]["used_memory"] == 42
     assert found["persistence"]["rdb_last_bgsave_status"] == "ok"
     secret = PASSWORD.encode()

@@ -1,0 +1,58 @@
+"""Finds the applications' data directories on a host, and moves them to where `destroy` deletes nothing."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import stat
+import time
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
+
+# Not among the daily backups, of which old ones are deleted.
+KEPT = Path(f"{HERE.prefix}/var/backups/rabbitry-data")
+
+
+def find(state: Path) -> list[Path]:
+    """The data directories below `state` that are not empty, also those of applications that are gone."""
+    paths = sorted([*state.glob("data"), *state.glob("data-*")])
+    return [path for path in paths if path.is_dir() and not path.is_symlink() and any(path.iterdir())]
+
+
+def keep(paths: Sequence[Path], env: str, check: bool, kept: Path = KEPT) -> list[dict[str, Any]]:
+    """Move directories, which no service may use any more, below `kept`. Raises OSError.
+
+    Returns the entries of `described`; with `check` nothing is moved, and `to` is `kept` itself.
+    """
+    if check or not paths:
+        return [described(path, str(kept)) for path in paths]
+    files.make_directories(kept)
+    # The files' owner is removed, and a later account may get the same id.
+    kept.chmod(0o700)
+    folder = kept / "-".join(filter(None, (env.replace(os.sep, "-"), time.strftime("%Y%m%d-%H%M%S"))))
+    folder.mkdir(mode=0o700)
+    entries = [described(path, str(folder / path.name)) for path in paths]
+    for path in paths:
+        shutil.move(path, folder / path.name, copy_function=_copy)
+    return entries
+
+
+def described(path: Path, to: str = "") -> dict[str, Any]:
+    """{name, files, bytes, to} of a directory; `to` is where it is kept, "" if it is deleted."""
+    count = size = 0
+    for folder, _, names in os.walk(path):
+        for name in names:
+            # A running application deletes files meanwhile, such as SQLite's journal.
+            if found := files.status(Path(folder, name)):
+                count, size = count + 1, size + found.st_size
+    return {"name": str(path), "files": count, "bytes": size, "to": to}
+
+
+def _copy(source: str, target: str) -> None:
+    """Copy a file to another file system. Sockets and pipes have no content, and cannot be copied."""
+    if stat.S_ISREG(os.lstat(source).st_mode):
+        shutil.copy2(source, target)
