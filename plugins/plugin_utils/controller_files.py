@@ -1,0 +1,78 @@
+"""Packs the files of an environment that are only on the controller, its inventory and passwords, as JSON."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Iterator
+from dataclasses import asdict, dataclass
+from pathlib import Path
+from typing import Any
+
+# This file comes with each version of Rabbitry, and users do not change it.
+RELEASED = "wiring.yml"
+VARIABLES = ("group_vars", "host_vars")
+
+
+@dataclass(frozen=True)
+class File:
+    """A file with its path relative to the packed folder; with `link` it is a symbolic link."""
+
+    path: str
+    text: str = ""
+    mode: int = 0o600
+    link: str = ""
+
+
+def controller_files(inventory: str, names: Iterable[str], state: str) -> str:
+    """Return the inventory and the generated passwords as a JSON document for a backup.
+
+    ``names`` are the inventory's groups and hosts, ``state`` is the environment's directory in `.state`.
+    """
+    folder = Path(state)
+    return json.dumps(packed(Path(inventory), names, folder.parent.parent, folder, [folder / "secrets"]))
+
+
+def packed(
+    inventory: Path, names: Iterable[str], root: Path, state: Path, secrets: Iterable[Path]
+) -> dict[str, Any]:
+    """{path: of the inventory, folder: with its variables, inventory: [file], state: [file of `secrets`]}."""
+    inventory = inventory.absolute()
+    folder = inventory if inventory.is_dir() else inventory.parent
+    return {
+        "path": named(inventory, root),
+        "folder": named(folder, root),
+        "inventory": [asdict(one) for one in _files(_inventory_files(inventory, folder, names), folder)],
+        "state": [asdict(one) for one in _files(secrets, state)],
+    }
+
+
+def named(path: Path, root: Path) -> str:
+    """The path relative to the checkout `root`, which may move, or an absolute path outside of it."""
+    path = path.absolute()
+    return str(path.relative_to(root) if path.is_relative_to(root) else path)
+
+
+def _inventory_files(inventory: Path, folder: Path, names: Iterable[str]) -> Iterator[Path]:
+    """The inventory, and the files of variables for its own groups and hosts."""
+    known = {*names, "all"}
+    if folder == inventory:
+        yield from (path for path in sorted(folder.iterdir()) if path.name not in VARIABLES)
+    else:
+        yield inventory
+    for path in (path for name in VARIABLES for path in sorted((folder / name).glob("*"))):
+        # A folder is `web.example.org` by its name, a file `web.example.org.yml` by its stem.
+        if {path.name, path.stem} & known:
+            yield path
+
+
+def _files(paths: Iterable[Path], base: Path) -> Iterator[File]:
+    """The files and links in `paths` and below them; links are not followed."""
+    for path in paths:
+        name = str(path.relative_to(base))
+        if path.is_symlink():
+            yield File(name, link=str(path.readlink()))
+        elif path.is_dir():
+            yield from _files(sorted(path.iterdir()), base)
+        elif path.exists() and path.name != RELEASED:
+            text = path.read_text(encoding="utf-8", errors="surrogateescape")
+            yield File(name, text, path.stat().st_mode & 0o777)
