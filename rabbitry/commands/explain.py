@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
-import codecs
 import difflib
+import functools
+import io
 import re
 import shlex
+import string
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 from rabbitry import report
+from rabbitry.doctor import log_text
 from rabbitry.doctor.entries import entries
 from rabbitry.doctor.entry import Entry
 from rabbitry.errors import StackError
@@ -24,6 +27,11 @@ NO_MATCH = 2
 # The user may paste only a part of a line: it needs this many characters in common with a symptom, and most
 # of its own.
 SHORTEST_PART, MOST_OF_IT = 20, 0.6
+# So many characters of one part of a log are searched again with the next: a symptom may have several lines.
+OVERLAP = 4096
+LONGEST_LINE = 300
+# Turns every byte but those of ASCII letters into a blank.
+LETTERS = bytes(byte if chr(byte) in string.ascii_letters else ord(" ") for byte in range(256))
 
 
 @dataclass(frozen=True)
@@ -41,7 +49,8 @@ def explain(text: str = "", file: str = "") -> int:
     --text: the error, or the name of a file; it can also stand without the option
     --file: a file, whatever its name looks like
     """
-    found = rank(_text(text, file), entries())
+    with report.progress() as shown:
+        found = rank(_told(_parts(text, file), shown.tell), entries())
     if not found:
         report.line(f"none of the {len(entries())} known troubles prints this")
         report.line(f"\n{report.paint('hint:', 'yellow')} ./inv doctor")
@@ -49,7 +58,7 @@ def explain(text: str = "", file: str = "") -> int:
     for match in found[:MOST_MATCHES]:
         entry = match.entry
         report.line(f"{report.paint(entry.slug, 'bold')}   {entry.title}")
-        report.line(f"  found: {match.line}")
+        report.foreign(f"  found: {match.line}")
         report.line(f"  why: {entry.why}")
         report.line(f"\n  {report.paint('hint:', 'yellow')} {entry.remedy()}")
         report.line(f"  read: {entry.page}\n")
@@ -59,16 +68,22 @@ def explain(text: str = "", file: str = "") -> int:
     return 0
 
 
-def rank(text: str, known: Mapping[str, Entry]) -> list[Match]:
-    """The entries with a symptom in `text`: longest symptoms first, but causes before their effects.
+def rank(text: str | Iterable[str], known: Mapping[str, Entry]) -> list[Match]:
+    """The entries with a symptom in a text or its parts: longest symptoms first, causes before their effects.
 
     Weak symptoms only count without other symptoms in the text, parts of symptoms only without any.
     """
-    plain = report.plain(text).replace("\u2019", "'")
-    found = [match for entry in known.values() if (match := _match(plain, entry, entry.symptoms))]
+    symptoms = {one for entry in known.values() for one in (*entry.symptoms, *entry.weak)}
+    lines: dict[str, str] = {}
+    plain, length = "", 0
+    for part in [text] if isinstance(text, str) else text:
+        plain = plain[-OVERLAP:] + _plain(part)
+        length += len(part)
+        lines |= _first_lines(plain, symptoms - lines.keys())
+    found = [match for entry in known.values() if (match := _match(lines, entry, entry.symptoms))]
     if not found:
-        found = [match for entry in known.values() if (match := _match(plain, entry, entry.weak))]
-    if not found:
+        found = [match for entry in known.values() if (match := _match(lines, entry, entry.weak))]
+    if not found and length <= OVERLAP:
         found = [match for entry in known.values() if (match := _match_part(plain.strip(), entry))]
     found.sort(key=lambda match: (-match.weight, match.entry.slug))
     # Only causes that are in the text themselves come before their effects.
@@ -82,6 +97,7 @@ def literal(symptom: str) -> str:
     return " ".join(symptom.replace(PLACEHOLDER, " ").split())
 
 
+@functools.cache
 def pattern(symptom: str) -> re.Pattern[str]:
     """The regular expression for a symptom: any text for `…`, any whitespace between words."""
     parts = [r"\s+".join(map(re.escape, part.split())) for part in symptom.split(PLACEHOLDER)]
@@ -89,16 +105,41 @@ def pattern(symptom: str) -> re.Pattern[str]:
     return re.compile(ANY_TEXT.join(part for part in parts if part))
 
 
-def _match(text: str, entry: Entry, symptoms: Sequence[str]) -> Match | None:
-    hits = [(len(literal(one)), found) for one in symptoms if (found := pattern(one).search(text))]
+def _plain(text: str) -> str:
+    # To look for escape sequences takes as long as all the rest.
+    is_clean = text.replace("\n", " ").replace("\t", " ").isprintable()
+    return (text if is_clean else report.plain(text)).replace("\u2019", "'")
+
+
+def _words(text: str) -> set[bytes]:
+    return set(text.encode(errors="replace").translate(LETTERS).split())
+
+
+@functools.cache
+def _needed(symptom: str) -> list[bytes]:
+    """What a text must have to match a symptom, the rarest first."""
+    return sorted(_words(symptom), key=len, reverse=True)
+
+
+def _first_lines(text: str, symptoms: Iterable[str]) -> dict[str, str]:
+    """{symptom that is in the text: the first line with it}."""
+    # A log has few different words. To look among them first spares most symptoms a pass through the text.
+    words, lines = b" ".join(_words(text)), {}
+    for symptom in symptoms:
+        if all(word in words for word in _needed(symptom)) and (found := pattern(symptom).search(text)):
+            start = text.rfind("\n", 0, found.start()) + 1
+            lines[symptom] = text[start:].partition("\n")[0].strip()[:LONGEST_LINE]
+    return lines
+
+
+def _match(lines: Mapping[str, str], entry: Entry, symptoms: Sequence[str]) -> Match | None:
+    hits = [(len(literal(one)), lines[one]) for one in symptoms if one in lines]
     if not hits:
         return None
-    best, where = max(hits, key=lambda hit: hit[0])
+    best, line = max(hits, key=lambda hit: hit[0])
     others = sum(length for length, _ in hits) - best
-    start = text.rfind("\n", 0, where.start()) + 1
-    line = text[start:].partition("\n")[0].strip()
     # Further symptoms of an entry add a little weight, but never as much as a longer symptom.
-    return Match(entry, best + min(others / 1000, 0.9), line[:300])
+    return Match(entry, best + min(others / 1000, 0.9), line)
 
 
 def _match_part(line: str, entry: Entry) -> Match | None:
@@ -115,36 +156,31 @@ def _match_part(line: str, entry: Entry) -> Match | None:
     return Match(entry, length, line) if length >= max(SHORTEST_PART, MOST_OF_IT * len(line)) else None
 
 
-def _text(text: str, file: str) -> str:
+def _parts(text: str, file: str) -> Iterator[str]:
     if text and not file and "\n" not in text and len(text) < 200 and Path(text).is_file():
         file = text
     if file:
         try:
-            return decoded(Path(file).read_bytes())
+            with Path(file).open("rb", buffering=0) as stream:
+                yield from log_text.parts(stream)
         except OSError as error:
             raise StackError(
                 f"`{file}` cannot be read: {error.strerror}", f"ls -l {shlex.quote(file)}"
             ) from error
-    if text:
-        return text
-    if sys.stdin.isatty():
+    elif text:
+        yield text
+    elif sys.stdin.isatty():
         report.note("paste the error, then press Ctrl-D")
-    return decoded(sys.stdin.buffer.read())
+        yield from log_text.parts(io.BytesIO(sys.stdin.buffer.read()))
+    else:
+        yield from log_text.parts(sys.stdin.buffer)
 
 
-def decoded(content: bytes) -> str:
-    """Decode a log: as UTF-16, or else each line as UTF-8 or Windows-1252."""
-    marked = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    # In UTF-16 without a byte order mark, most letters of Western texts have one zero byte.
-    zeros = content[:200:2].count(0), content[1:200:2].count(0)
-    if marked or max(zeros) > len(content[:200]) // 4:
-        order = "utf-16" if marked else "utf-16-be" if zeros[0] > zeros[1] else "utf-16-le"
-        return content.decode(order, errors="replace")
-    return "\n".join(map(_line, content.removeprefix(codecs.BOM_UTF8).splitlines()))
-
-
-def _line(content: bytes) -> str:
-    try:
-        return content.decode()
-    except UnicodeDecodeError:
-        return content.decode("cp1252", errors="replace")
+def _told(parts: Iterable[str], tell: Callable[[str], None]) -> Iterator[str]:
+    """The parts, with the progress of a text that has several."""
+    read = 0
+    for part in parts:
+        if read:
+            tell(f"Reading: {read // 10**6:,} MB")
+        read += len(part)
+        yield part

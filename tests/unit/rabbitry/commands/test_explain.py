@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import io
+import tracemalloc
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from rabbitry.commands import explain
+from rabbitry.doctor import log_text
 from rabbitry.doctor.entry import Entry
 
 
@@ -110,6 +112,33 @@ def test_a_log_is_read_in_the_encoding_that_it_was_saved_in(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, content: bytes, text: str
 ) -> None:
     (tmp_path / "worker.log").write_bytes(content)
-    assert explain._text("", str(tmp_path / "worker.log")).strip("\ufeff\n") == text.strip("\n")
+    assert "".join(explain._parts("", str(tmp_path / "worker.log"))).strip("\ufeff\n") == text.strip("\n")
     monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(content), encoding="ascii"))
-    assert explain._text("", "").strip("\ufeff\n") == text.strip("\n")
+    assert "".join(explain._parts("", "")).strip("\ufeff\n") == text.strip("\n")
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
+@pytest.mark.parametrize("noise", ["a line of a log\n", "no end of line "])
+def test_a_long_log_is_searched_to_its_end_in_little_memory(
+    noise: str,
+    encoding: str,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    monkeypatch.setattr(explain, "entries", lambda: KNOWN)
+    monkeypatch.setattr(log_text, "PART", 10_000)
+    path = tmp_path / "worker.log"
+    path.write_text(noise * 200_000 + "[Errno 111] Connection refused", encoding=encoding)
+    tracemalloc.start()
+    try:
+        assert explain.explain(file=str(path)) == 0
+        assert tracemalloc.get_traced_memory()[1] < path.stat().st_size / 3
+    finally:
+        tracemalloc.stop()
+    assert capsys.readouterr().out.startswith("celery/refused")
+
+
+def test_a_symptom_that_lies_in_two_parts_is_found() -> None:
+    (match,) = explain.rank(["noise\n" * 1000 + "x: [Errno 111]\n", "Connection refused\n"], KNOWN)
+    assert (match.entry.slug, match.line) == ("celery/refused", "x: [Errno 111]")
