@@ -5,8 +5,10 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Iterator
 
+from rabbitry import report
 from rabbitry.errors import StackError
 from rabbitry.hosts import ssh_tunnel
+from rabbitry.messages.search import Tell
 from rabbitry.probes.blame import explain
 from rabbitry.probes.clients import Clients
 from rabbitry.stack import secrets
@@ -32,3 +34,10 @@ def opened(environment: Environment, stack: Stack, app: str = "") -> Iterator[li
         if not broken.service:
             raise
         raise StackError(broken.cause, broken.hint) from error
+
+
+@contextlib.contextmanager
+def telling() -> Iterator[Tell]:
+    """What shows the progress of the block's work on a terminal."""
+    with report.progress() as shown:
+        yield shown.tell

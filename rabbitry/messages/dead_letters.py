@@ -4,96 +4,120 @@ from __future__ import annotations
 
 import contextlib
 import re
-import signal
 import time
-from collections.abc import Iterator
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, replace
 from typing import Any
 from urllib.parse import quote
 
 from rabbitry.errors import StackError
-from rabbitry.messages.task_message import TaskMessage, plain, seconds, take
+from rabbitry.messages.held import Held, Tag, connected
+from rabbitry.messages.search import Tell
+from rabbitry.messages.signals import undisturbed
+from rabbitry.messages.task_message import TaskMessage, plain, seconds
 from rabbitry.probes.clients import Clients
 from rabbitry.probes.tasks import PUBLISH_TIMEOUT
 
 # While one process looks at the dead letters, the queue would seem empty to another one. RabbitMQ gives this
 # queue to one connection only, and deletes it when that ends.
 LOCK = "rabbitry.dead-letters"
-# Dead letters that are taken at once; all of them are in this process' memory.
-AT_ONCE = 5000
 # Each look counts as a delivery. RabbitMQ 4 drops a message after 20 of them, unless a policy allows more.
 ENOUGH_LOOKS = 100_000
 # RabbitMQ's own headers, which would tell a wrong history of a message that is sent again.
 OF_BROKER = re.compile(r"x-((first-|last-)?death(-.+)?|delivery-count|acquired-count)")
 # RabbitMQ sends up to 32 acknowledgements on to a quorum queue before it waits for an answer.
 MOST_ON_THEIR_WAY = 16
-SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+NO_MESSAGE = TaskMessage({}, {}, b"")
 
 
 class Refused(Exception):
     """The broker did not take a message that was sent again; the message says why."""
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, kw_only=True)
 class DeadLetter:
-    """A message among the dead letters of the application `app`; `tag` is its number on the channel."""
+    """A message among the dead letters of the application `app`.
+
+    `queue` is where it came from, "" if it was published to the dead letters. `reason` is `rejected`,
+    `expired`, `maxlen` or `delivery_limit`, and `died` is in seconds since 1970.
+    """
 
     app: str
-    tag: int
+    tag: Tag
+    id: str
+    task: str
+    queue: str
+    reason: str
+    died: float
+    args: str
+    kwargs: str
     message: TaskMessage
 
-    @property
-    def _death(self) -> dict[str, Any]:
-        """When and where it died last: RabbitMQ puts the newest entry first."""
-        deaths: list[dict[str, Any]] = self.message.headers.get("x-death") or []
-        return deaths[0] if deaths else {}
+    @classmethod
+    def of(cls, app: str, tag: Tag, message: TaskMessage) -> DeadLetter:
+        """The dead letter that a message is; RabbitMQ puts its newest death first."""
+        deaths = message.headers.get("x-death")
+        newest = deaths[0] if deaths and isinstance(deaths, list) else {}
+        death = newest if isinstance(newest, Mapping) else {}
+        return cls(
+            app=app,
+            tag=tag,
+            id=message.id,
+            task=message.task,
+            queue=str(death.get("queue", "")),
+            reason=str(death.get("reason", "")),
+            died=seconds(death.get("time")),
+            args=plain(message.headers.get("argsrepr", "")),
+            kwargs=plain(message.headers.get("kwargsrepr", "")),
+            message=message,
+        )
 
-    @property
-    def queue(self) -> str:
-        """The queue that it came from; "" if it was published to the dead letters."""
-        return str(self._death.get("queue", ""))
-
-    @property
-    def reason(self) -> str:
-        """`rejected`, `expired`, `maxlen` or `delivery_limit`."""
-        return str(self._death.get("reason", ""))
-
-    @property
-    def died(self) -> float:
-        """In seconds since 1970."""
-        return seconds(self._death.get("time"))
+    def without_message(self) -> DeadLetter:
+        """What is enough to list it or to drop it."""
+        return replace(self, message=NO_MESSAGE)
 
     def document(self) -> dict[str, Any]:
         """The dead letter for `--json`, without its body."""
-        headers = self.message.headers
-        return {
-            "app": self.app,
-            "id": self.message.id,
-            "task": self.message.task,
-            "reason": self.reason,
-            "queue": self.queue,
-            "died": self.died,
-            "args": plain(headers.get("argsrepr", "")),
-            "kwargs": plain(headers.get("kwargsrepr", "")),
-        }
+        keys = ("app", "id", "task", "reason", "queue", "died", "args", "kwargs")
+        return {key: getattr(self, key) for key in keys}
 
 
 class DeadLetters:
-    """The dead letters of one application, oldest first, while they are taken.
+    """The dead letters of one application. They return to their places if nothing else is done with them."""
 
-    They return to their places if nothing else is done with them. `more` is the number of those that came
-    after them and were not taken.
-    """
-
-    def __init__(self, clients: Clients, channel: Any) -> None:
+    def __init__(self, clients: Clients, held: Held) -> None:
         self.clients = clients
-        self._channel = channel
+        self.held = held
         self._on_their_way = 0
+        self._acknowledging: Any = None
         self._returned: list[Exception] = []
-        channel.events["basic_return"].add(lambda error, *_: self._returned.append(error))
-        app = clients.stack.app
-        messages, self.more = take(channel, app.dead_letters, AT_ONCE)
-        self.letters = [DeadLetter(app.name, tag, message) for tag, message in messages.items()]
+
+    def look(self, visit: Callable[[DeadLetter], object], tell: Tell) -> None:
+        """Take all dead letters, and give each to `visit`, oldest first.
+
+        A quorum queue puts what returns behind what an earlier look has returned. So the order only stays if
+        all are taken, which the first Ctrl-C waits for.
+        """
+        app, held = self.clients.stack.app.name, self.held
+        with undisturbed() as signals:
+            for tag, message in held.take():
+                if len(signals) > 1:
+                    break
+                if not signals:
+                    visit(DeadLetter.of(app, tag, message))
+                if held.seen % 100 == 1:
+                    doing = "Keeping their order (Ctrl-C again ends that)" if signals else "Dead letters"
+                    tell(f"{doing}: {held.seen:,} of {held.total:,}")
+
+    def shortfall(self) -> str:
+        """The sentence for a look that did not get all dead letters; "" after one that did."""
+        held = self.held
+        if held.seen >= held.total:
+            return ""
+        return (
+            f"only {held.seen:,} of the {held.total:,} dead letters of the application"
+            f" `{self.clients.stack.app.name}` were looked at: RabbitMQ gave no more"
+        )
 
     def send(self, letter: DeadLetter) -> None:
         """Publish it to the queue it came from, and remove it here when the broker has confirmed that.
@@ -104,10 +128,13 @@ class DeadLetters:
         from amqp.exceptions import MessageNacked
 
         if not letter.queue:
-            raise Refused("no queue is known that they came from")
+            raise Refused("the queue of origin is not known")
+        # By the channel that holds it: if the broker has closed that and taken it back, no copy is sent.
+        channel = self.held.channels[letter.tag.channel]
+        channel.events["basic_return"].add(self._hear_return)
         with undisturbed():
             try:
-                self._channel.basic_publish_confirm(
+                channel.basic_publish_confirm(
                     again(letter.message),
                     routing_key=letter.queue,
                     mandatory=True,
@@ -121,12 +148,17 @@ class DeadLetters:
                 raise Refused(f"the queue `{letter.queue}` does not exist any more")
             self.drop(letter)
 
+    def _hear_return(self, error: Exception, *_: object) -> None:
+        self._returned.append(error)
+
     def drop(self, letter: DeadLetter) -> None:
         """Delete it."""
-        self._channel.basic_ack(letter.tag)
-        self._on_their_way += 1
-        if self._on_their_way == MOST_ON_THEIR_WAY:
+        channel = self.held.channels[letter.tag.channel]
+        if channel is not self._acknowledging or self._on_their_way == MOST_ON_THEIR_WAY:
             self.settle()
+        channel.basic_ack(letter.tag.number)
+        self._acknowledging = channel
+        self._on_their_way += 1
 
     def settle(self) -> None:
         """Wait until the queue has deleted all that was acknowledged.
@@ -135,8 +167,8 @@ class DeadLetters:
         connection ends. It answers this request when it has carried out everything before it.
         """
         if self._on_their_way:
-            self._channel.basic_get(self.clients.stack.app.dead_letters)
             self._on_their_way = 0
+            self._acknowledging.basic_get(self.held.queue)
 
 
 @contextlib.contextmanager
@@ -145,21 +177,22 @@ def taken(clients: Clients) -> Iterator[DeadLetters]:
     from amqp.exceptions import ResourceLocked
 
     _check_limit(clients)
-    with clients.celery.connection_for_write() as connection:
-        channel = connection.connection.channel()
-        channel.auto_decode = False
+    app = clients.stack.app
+    with connected(clients) as connection:
         try:
-            channel.queue_declare(LOCK, exclusive=True)
+            connection.channel().queue_declare(LOCK, exclusive=True)
         except ResourceLocked as error:
-            name = clients.stack.app.name
             raise StackError(
-                f"another process is using the dead letters of the application `{name}`", "./inv dead-letters"
+                f"another process is using the dead letters of the application `{app.name}`",
+                "./inv dead-letters",
             ) from error
-        letters = DeadLetters(clients, channel)
+        letters = DeadLetters(clients, Held(connection, app.dead_letters))
         try:
             yield letters
         finally:
-            letters.settle()
+            with undisturbed():
+                letters.settle()
+                letters.held.give_back()
 
 
 def _check_limit(clients: Clients) -> None:
@@ -177,20 +210,6 @@ def _check_limit(clients: Clients) -> None:
             f" `{app.dead_letters}` sets `delivery-limit: 1000000000`",
             "./inv topology   # declares one; a policy of yours in stack_policies needs that line itself",
         )
-
-
-@contextlib.contextmanager
-def undisturbed() -> Iterator[None]:
-    """Let signals that end this process wait until the block has ended."""
-    heard: list[int] = []
-    before = {number: signal.signal(number, lambda number, _: heard.append(number)) for number in SIGNALS}
-    try:
-        yield
-    finally:
-        for number, handler in before.items():
-            signal.signal(number, handler)
-        if heard:
-            raise KeyboardInterrupt
 
 
 def again(message: TaskMessage) -> Any:

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 
 RUNNING, RESERVED, SCHEDULED = "running", "reserved", "scheduled"
 WAITING, DELAYED, DEAD = "waiting", "delayed", "dead letter"
-# Countdown tasks wait in queues with this beginning. Their routing key begins with a 0 or 1 for each of them.
-DELAYS, LEVELS = "celery_delayed_", re.compile(r"^([01]\.)+")
+# Countdown tasks wait in queues with this beginning. Their routing key begins with a 0 or 1 for all 28.
+DELAYS, LEVELS = "celery_delayed_", re.compile(r"^(?:(?:[01]\.){28})+")
 
 
 @dataclass(frozen=True, kw_only=True)

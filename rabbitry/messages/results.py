@@ -2,65 +2,103 @@
 
 from __future__ import annotations
 
+import heapq
 import json
+from collections import Counter
 from collections.abc import Iterator
-from typing import Any
+from itertools import islice
+from typing import TYPE_CHECKING, Any
 
+from rabbitry.messages.batches import Batches
 from rabbitry.messages.found import Found, destination
+from rabbitry.messages.search import Search
 from rabbitry.messages.task_message import seconds
 from rabbitry.probes.clients import Clients
 from rabbitry.probes.tasks import PUBLISH_TIMEOUT
 
+if TYPE_CHECKING:
+    from redis import Redis
+
 PREFIX = "celery-task-meta-"
-BATCH = 500
 ENDED = ("SUCCESS", "FAILURE", "REVOKED", "REJECTED", "IGNORED")
+# The state of a task whose record is not JSON: a pickled one is never opened.
+UNREADABLE = "unreadable result"
 # How many finished tasks with a name are shown, the newest.
 SHOWN = 20
 
 
-def record(clients: Clients, identifier: str) -> dict[str, Any]:
+def store(clients: Clients) -> Redis:
+    """The Redis with the application's records, which may be any bytes."""
+    return clients.redis(decode_responses=False)
+
+
+def record(redis: Redis, identifier: str) -> dict[str, Any]:
     """The record of a task: {"status", "result", "traceback", "date_done"}; {} without one.
 
     With Celery's setting `result_extended` it also has "name", "args", "kwargs", "worker" and "queue".
     """
-    return _read(clients.redis().get(PREFIX + identifier))
+    return _read(redis.get(PREFIX + identifier))
 
 
-def finished(clients: Clients, wanted: str) -> list[Found]:
-    """The tasks with a record that have this identifier, or this text in the name, if the record has one."""
-    known = record(clients, wanted)
-    found = [known] if known else [one for one in _all(clients) if wanted in str(one.get("name") or "")]
-    found.sort(key=lambda one: str(one.get("date_done")))
-    return [
-        Found(
-            app=clients.stack.app.name,
-            id=str(one.get("task_id")),
-            task=str(one.get("name") or ""),
-            state=str(one.get("status")),
-            where=str(one.get("worker") or "Redis"),
-            time=seconds(one.get("date_done")),
-            args=json.dumps(one["args"]) if one.get("args") else "",
-        )
-        for one in found[-SHOWN:]
-    ]
+def finished(clients: Clients, search: Search) -> None:
+    """Add the task whose record has the wanted identifier, or the newest with that text in their names."""
+    app, redis = clients.stack.app.name, store(clients)
+    if text := redis.get(PREFIX + search.wanted):
+        search.add(_found(app, _read(text) or {"task_id": search.wanted, "status": UNREADABLE}))
+        return
+    states: Counter[str] = Counter()
+
+    def counted() -> Iterator[dict[str, Any]]:
+        for one in _named(redis, search):
+            states[str(one.get("status"))] += 1
+            yield one
+
+    for one in reversed(heapq.nlargest(SHOWN, counted(), key=lambda one: str(one.get("date_done")))):
+        states[str(one.get("status"))] -= 1
+        search.add(_found(app, one))
+    for state, number in (+states).items():
+        search.unlisted[app, state, "Redis"] += number
 
 
-def _all(clients: Clients) -> Iterator[dict[str, Any]]:
-    redis = clients.redis()
-    names: list[str] = []
-    for name in redis.scan_iter(match=f"{PREFIX}*", count=BATCH):
-        names.append(str(name))
-        if len(names) == BATCH:
-            yield from map(_read, redis.mget(names))
-            names = []
-    yield from map(_read, redis.mget(names) if names else [])
+def _named(redis: Redis, search: Search) -> Iterator[dict[str, Any]]:
+    """The records that have the wanted text in the task's name, without results, which can be large."""
+    for text in filter(None, _all(redis, search)):
+        one = _read(text) if b'"name"' in text else {}
+        if not one.get("name"):
+            search.nameless += 1
+        elif search.wanted in str(one["name"]):
+            yield {key: one.get(key) for key in ("task_id", "name", "status", "worker", "date_done", "args")}
+
+
+def _all(redis: Redis, search: Search) -> Iterator[bytes | None]:
+    """Every record; None for one that has expired meanwhile."""
+    batches, read = Batches(), 0
+    names = redis.scan_iter(match=f"{PREFIX}*", count=Batches.MOST)
+    while batch := list(islice(names, batches.size)):
+        texts: Any = redis.mget(batch)
+        batches.note(len(texts), sum(len(text or b"") for text in texts))
+        read += len(texts)
+        search.tell(f"Results: {read:,} read")
+        yield from texts
+
+
+def _found(app: str, one: dict[str, Any]) -> Found:
+    return Found(
+        app=app,
+        id=str(one.get("task_id")),
+        task=str(one.get("name") or ""),
+        state=str(one.get("status")),
+        where=str(one.get("worker") or "Redis"),
+        time=seconds(one.get("date_done")),
+        args=json.dumps(one["args"]) if one.get("args") else "",
+    )
 
 
 def _read(text: Any) -> dict[str, Any]:
     """{} for a missing record, and for one in another format than JSON."""
     try:
         found = json.loads(text or "{}")
-    except ValueError:
+    except (ValueError, RecursionError):
         return {}
     return found if isinstance(found, dict) else {}
 
@@ -71,7 +109,7 @@ def error(found: dict[str, Any]) -> str:
     if found.get("status") not in ("FAILURE", "RETRY") or not isinstance(result, dict):
         return ""
     message = result.get("exc_message", "")
-    words = message if isinstance(message, str) else ", ".join(map(str, message))
+    words = ", ".join(map(str, message)) if isinstance(message, list) else str(message)
     return " ".join(f"{result.get('exc_type', 'error')}: {words}".split())
 
 

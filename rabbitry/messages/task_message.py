@@ -1,18 +1,14 @@
-"""Takes messages as Celery sends them, and reads a task's name and identifier in them."""
+"""A message as Celery sends it, with a task's name and identifier."""
 
 from __future__ import annotations
 
 import base64
-import contextlib
 import hashlib
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
-
-# Seconds until the next message of a queue arrives.
-ARRIVAL = 3.0
 
 
 @dataclass(frozen=True)
@@ -48,7 +44,7 @@ class TaskMessage:
             return {"base64": base64.b64encode(self.body).decode()}
         try:
             return json.loads(text)
-        except ValueError:
+        except (ValueError, RecursionError):
             return text
 
     @property
@@ -56,31 +52,6 @@ class TaskMessage:
         """The body of a task in the older of Celery's two formats, whose headers have nothing of it."""
         content = None if "task" in self.headers else self.content
         return content if isinstance(content, dict) and "task" in content else {}
-
-
-def take(channel: Any, queue: str, most: int) -> tuple[dict[int, TaskMessage], int]:
-    """({delivery tag: message} of the oldest messages, at `most` so many; the number of the others).
-
-    Those that are not acknowledged return to their places when the connection ends. Cancelling the consumer
-    before that would change their order.
-    """
-    taken: dict[int, TaskMessage] = {}
-
-    def arrive(message: Any) -> None:
-        properties = dict(message.properties)
-        headers = properties.pop("application_headers", None) or {}
-        taken[message.delivery_tag] = TaskMessage(headers, properties, message.body)
-
-    count = int(channel.queue_declare(queue, passive=True).message_count)
-    # The number of messages that RabbitMQ sends without an answer.
-    channel.basic_qos(0, most, False)
-    if count:
-        channel.basic_consume(queue, callback=arrive)
-    # Somebody else may take some of them.
-    with contextlib.suppress(TimeoutError):
-        while len(taken) < min(count, most):
-            channel.connection.drain_events(timeout=ARRIVAL)
-    return taken, max(0, count - len(taken))
 
 
 def seconds(value: Any) -> float:

@@ -1,108 +1,209 @@
-"""Finds tasks that wait in queues, and leaves them there."""
+"""Finds tasks that wait in RabbitMQ's queues, and leaves them there."""
 
 from __future__ import annotations
 
 import base64
 import json
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from rabbitry.containers import docker
+from rabbitry.errors import StackError
 from rabbitry.hosts import services
+from rabbitry.messages.dead_letters import DeadLetter, taken
 from rabbitry.messages.found import DEAD, DELAYED, DELAYS, WAITING, Found, destination, means
-from rabbitry.messages.task_message import TaskMessage, seconds, take
-from rabbitry.probes import redis_queues
+from rabbitry.messages.held import Held, connected
+from rabbitry.messages.search import Search, Unsearched
+from rabbitry.messages.signals import undisturbed
+from rabbitry.messages.task_message import TaskMessage, seconds
 from rabbitry.probes.clients import Clients
 from rabbitry.stack.environment import Environment
+from rabbitry.stack.health import BROKER
 from rabbitry.stack.model import COMPOSE, App, Stack
 
-# How many messages of each queue are looked at, the oldest first.
-MOST = 1000
+# A virtual host and the name of a queue in it.
+Queue = tuple[str, str]
 # Erlang, since RabbitMQ's own command `peek` shows one message only. To take messages and to give them back
-# would count as deliveries, and too many of these make a dead letter.
+# would count as deliveries, and too many of these make a dead letter. The look goes towards the oldest
+# message: in the other direction it would miss those that move up while workers take tasks. After five
+# seconds it answers with the place that each queue goes on from; -1 if the queue gave no answer.
 LOOK = """
+End = erlang:monotonic_time(second) + 5,
 Text = fun(Value) when is_binary(Value) -> base64:encode(Value); (_) -> <<>> end,
-Look = fun Next(Queue, Place, Found) when Place =< MOST ->
-        case rabbit_quorum_queue:peek(Place, Queue) of
+Look = fun Next(_, 0, Found) -> {0, Found};
+    Next(Queue, Place, Found) ->
+        case erlang:monotonic_time(second) < End andalso (catch rabbit_quorum_queue:peek(Place, Queue)) of
+            false -> {Place, Found};
             {ok, Message} ->
                 Header = fun(Name) -> case proplists:get_value(<<"header.", Name/binary>>, Message) of
                     Value when is_binary(Value) -> Value; _ -> <<>> end end,
                 Id = Header(<<"id">>), Task = Header(<<"task">>),
                 [Key | _] = proplists:get_value(<<"routing_keys">>, Message, []) ++ [<<>>],
-                Next(Queue, Place + 1, case Id =:= WANTED orelse binary:match(Task, WANTED) =/= nomatch of
+                Next(Queue, Place - 1, case Id =:= WANTED orelse binary:match(Task, WANTED) =/= nomatch of
                     true -> [#{id => Text(Id), task => Text(Task), key => Text(Key),
                                eta => Text(Header(<<"eta">>)), args => Text(Header(<<"argsrepr">>))} | Found];
                     false -> Found
                 end);
-            _ -> lists:reverse(Found)
-        end;
-    Next(_, _, Found) -> lists:reverse(Found) end,
-[#{vhost => Text(Vhost), queue => Text(element(4, amqqueue:get_name(Queue))), tasks => Look(Queue, 1, [])}
- || Vhost <- [VHOSTS], Queue <- rabbit_amqqueue:list(Vhost),
-    amqqueue:get_type(Queue) =:= rabbit_quorum_queue].
+            {error, no_message_at_pos} -> Next(Queue, Place - 1, Found);
+            _ -> {-1, Found}
+        end end,
+[begin
+    {Length, {Left, Tasks}} = case catch rabbit_fifo_client:stat(amqqueue:get_pid(Queue), 10000) of
+        {ok, Ready, _} -> {Ready, Look(Queue, min(Ready, From), [])};
+        _ -> {0, {-1, []}}
+    end,
+    #{vhost => Text(Vhost), queue => Text(Name), length => Length, left => Left, tasks => Tasks}
+ end || Vhost <- [VHOSTS], Queue <- rabbit_amqqueue:list(Vhost),
+    amqqueue:get_type(Queue) =:= rabbit_quorum_queue,
+    Name <- [element(4, amqqueue:get_name(Queue))],
+    From <- [proplists:get_value({Vhost, Name}, [PLACES], DEPTH)], From > 0].
 """
 # Where rabbitmqctl is, also for a login without the directories of Homebrew or of the system's own programs.
 SHELL = 'PATH="$PATH:/usr/sbin:/opt/homebrew/sbin:/usr/local/sbin" exec "$0" "$@"'
 
 
-def in_quorum_queues(environment: Environment, stack: Stack, wanted: str) -> list[Found]:
-    """The tasks that `wanted` means in the quorum queues of all applications; it must not be empty."""
-    expression = look([app.vhost for app in stack.apps], wanted)
-    argv = ["rabbitmqctl", "--quiet", "--formatter=json", "eval", expression]
-    host = stack.host(stack.broker_endpoint.on)
-    if stack.runs_on == COMPOSE:
-        answer = json.loads(docker.run(environment, "rabbitmq-server", argv))
+def in_rabbitmq(
+    environment: Environment, stack: Stack, applications: Sequence[Clients], search: Search
+) -> None:
+    """Add the wanted tasks in the queues of all applications."""
+    done = {
+        (one.stack.app.vhost, one.stack.app.dead_letters)
+        for one in applications
+        if among_dead_letters(one, search)
+    }
+    if BROKER in stack.managed:
+        why = "somebody else runs RabbitMQ, and only its own host can look into them"
+        search.unsearched += [Unsearched(app.name, "quorum queues", why) for app in stack.apps]
     else:
-        answer = services.read_json(environment, host, ["sh", "-c", SHELL, *argv])
-    return list(read(stack, answer["value"]))
+        in_quorum_queues(environment, stack, search, done)
+    for clients in applications:
+        in_classic_queues(clients, search, done)
 
 
-def look(vhosts: Sequence[str], wanted: str) -> str:
-    """The Erlang expression for what `read` reads."""
-    values = {"MOST": str(MOST), "WANTED": _binary(wanted), "VHOSTS": ", ".join(map(_binary, vhosts))}
+def among_dead_letters(clients: Clients, search: Search) -> bool:
+    """Add the wanted dead letters of one application; False if they cannot be taken."""
+    app = clients.stack.app
+
+    def visit(letter: DeadLetter) -> None:
+        if means(search.wanted, letter.id, letter.task):
+            search.add(_found(app, app.dead_letters, "", letter.message))
+
+    try:
+        with taken(clients) as there:
+            there.look(visit, search.tell)
+    except StackError as error:
+        search.unsearched.append(Unsearched(app.name, f"all of queue {app.dead_letters}", error.message))
+        return False
+    search.note_length(app.name, app.dead_letters, there.held.seen, there.held.total)
+    return True
+
+
+def in_quorum_queues(environment: Environment, stack: Stack, search: Search, done: Collection[Queue]) -> None:
+    """Add the wanted tasks among the oldest `search.depth` of each quorum queue that is not `done`."""
+    apps = {app.vhost: app for app in stack.apps}
+    places, depth = dict.fromkeys(done, 0), search.depth
+    while depth or places:
+        search.tell("Queues" + (f": {sum(places.values()):,} messages left" if not depth else ""))
+        answer = _evaluate(environment, stack, look(list(apps), search.wanted, places, depth))
+        places = {}
+        for queue in answer:
+            app, name = apps[_text(queue["vhost"])], _text(queue["queue"])
+            for task in reversed(queue["tasks"]):
+                search.add(_read(app, name, task), newest_first=True)
+            if queue["left"] < 0:
+                search.unsearched.append(Unsearched(app.name, f"queue {name}", "the queue gave no answer"))
+            elif depth:
+                search.note_length(app.name, name, min(depth, queue["length"]), queue["length"])
+            if queue["left"] > 0:
+                places[app.vhost, name] = queue["left"]
+        depth = 0
+
+
+def _evaluate(environment: Environment, stack: Stack, expression: str) -> Any:
+    argv = ["rabbitmqctl", "--quiet", "--formatter=json", "eval", expression]
+    if stack.runs_on == COMPOSE:
+        return json.loads(docker.run(environment, "rabbitmq-server", argv))["value"]
+    host = stack.host(stack.broker_endpoint.on)
+    return services.read_json(environment, host, ["sh", "-c", SHELL, *argv])["value"]
+
+
+def look(vhosts: Sequence[str], wanted: str, places: Mapping[Queue, int], depth: int) -> str:
+    """The Erlang expression that looks into each queue from its place in `places`, or else from `depth`."""
+    values = {
+        "DEPTH": str(depth),
+        "PLACES": ", ".join(
+            f"{{{{{_binary(vhost)}, {_binary(name)}}}, {place}}}" for (vhost, name), place in places.items()
+        ),
+        "WANTED": _binary(wanted),
+        "VHOSTS": ", ".join(map(_binary, vhosts)),
+    }
     return re.sub("|".join(values), lambda match: values[match[0]], LOOK)
 
 
-def read(stack: Stack, queues: Sequence[dict[str, Any]]) -> Iterator[Found]:
-    """The tasks in the answer to `look`, whose texts are in base64: the broker's locale cannot spoil them."""
-    apps = {app.vhost: app for app in stack.apps}
-    for queue in queues:
-        for task in queue["tasks"]:
-            told = {name: _text(value) for name, value in task.items()}
-            headers = {"id": told["id"], "task": told["task"], "eta": told["eta"], "argsrepr": told["args"]}
-            app = apps[_text(queue["vhost"])]
-            yield _found(app, _text(queue["queue"]), told["key"], TaskMessage(headers, {}, b""))
+def _read(app: App, queue: str, task: Mapping[str, str]) -> Found:
+    """A task in the answer to `look`, whose texts are in base64: the broker's locale cannot spoil them."""
+    told = {name: _text(value) for name, value in task.items()}
+    headers = {"id": told["id"], "task": told["task"], "eta": told["eta"], "argsrepr": told["args"]}
+    return _found(app, queue, told["key"], TaskMessage(headers, {}, b""))
 
 
 def _text(value: str) -> str:
     return base64.b64decode(value).decode(errors="replace")
 
 
-def in_classic_queues(clients: Clients, wanted: str) -> Iterator[Found]:
-    """The tasks that `wanted` means in classic queues of one application, whose messages are not counted."""
+def in_classic_queues(clients: Clients, search: Search, done: Collection[Queue]) -> None:
+    """Add the wanted tasks among the oldest `search.depth` of each classic queue that is the application's.
+
+    Their messages must be taken to be seen, and return marked as redelivered: so those of other programs are
+    left alone.
+    """
+    from amqp.exceptions import ChannelError
+
     app = clients.stack.app
-    queues = clients.management(f"queues/{app.path}?disable_stats=true")
-    names = [one["name"] for one in queues if one["type"] == "classic" and not one.get("exclusive")]
-    with clients.celery.connection_for_write() as connection:
-        for name in names:
-            channel = connection.connection.channel()
-            for message in take(channel, name, MOST)[0].values():
-                if means(wanted, message.id, message.task):
-                    yield _found(app, name, name, message)
+    if clients.stack.endpoints.management is None:
+        search.unsearched.append(Unsearched(app.name, "classic queues", "`stack_broker_api_url` is empty"))
+        return
+    queues = clients.management(f"queues/{app.path}?disable_stats=true&enable_queue_totals=true")
+    classic = [one for one in queues if one["type"] == "classic" and not one.get("exclusive")]
+    own = _for_tasks(clients) if classic else set()
+    with connected(clients) as connection:
+        for queue in (one for one in classic if (app.vhost, one["name"]) not in done):
+            name = queue["name"]
+            if name in own:
+                try:
+                    _in_classic_queue(app, Held(connection, name), search)
+                except ChannelError as error:
+                    search.unsearched.append(Unsearched(app.name, f"queue {name}", str(error.reply_text)))
+            elif queue.get("messages"):
+                why = "the queue is not declared for the application, nor bound like one of Celery's"
+                search.unsearched.append(Unsearched(app.name, f"queue {name}", why))
 
 
-def in_redis(clients: Clients, wanted: str) -> Iterator[Found]:
-    """The tasks that `wanted` means in the queues of one application, where Redis is the broker."""
-    store = clients.queues()
-    for queue in clients.stack.app.queues:
-        for key in redis_queues.keys(queue):
-            # The oldest task is the last one.
-            for text in reversed(store.lrange(key, -MOST, -1)):
-                message = json.loads(text)
-                task = TaskMessage(message["headers"], message["properties"], b"")
-                if means(wanted, task.id, task.task):
-                    yield _found(clients.stack.app, queue, queue, task)
+def _for_tasks(clients: Clients) -> set[str]:
+    """The declared queues, and those that Celery has made: it binds a queue by the queue's name."""
+    app = clients.stack.app
+    bound = {
+        one["destination"]
+        for one in clients.management(f"bindings/{app.path}")
+        if one["source"] == app.exchange or one["source"] == one["destination"] == one["routing_key"]
+    }
+    return {*app.queues, *bound}
+
+
+def _in_classic_queue(app: App, held: Held, search: Search) -> None:
+    with undisturbed() as signals:
+        try:
+            for _, message in held.take(search.depth):
+                if signals:
+                    break
+                if means(search.wanted, message.id, message.task):
+                    search.add(_found(app, held.queue, held.queue, message))
+                if held.seen % 100 == 1:
+                    search.tell(f"Queue {held.queue}: {held.seen:,} of {held.total:,}")
+        finally:
+            held.give_back()
+    search.note_length(app.name, held.queue, held.seen, held.total)
 
 
 def _found(app: App, queue: str, key: str, message: TaskMessage) -> Found:

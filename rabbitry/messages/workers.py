@@ -14,7 +14,7 @@ ANSWER = 1.5
 
 
 def at_workers(clients: Clients, wanted: str) -> tuple[list[Found], int]:
-    """(the tasks at workers that `wanted` means, "" for all; the number of workers that answered)."""
+    """(the tasks at workers that `wanted` means, "" for all; how many answered every question)."""
     running = _ask(clients, "active")
     # Further questions end with the last answer.
     held = (
@@ -27,9 +27,10 @@ def at_workers(clients: Clients, wanted: str) -> tuple[list[Found], int]:
         for one in _read(clients.stack.app.name, state, node, tasks)
         if means(wanted, one.id, one.task)
     ]
+    answered = min(map(len, [running, *held]))
     # A scheduled task is also a reserved one.
     scheduled = {one.id for one in found if one.state == SCHEDULED}
-    return [one for one in found if one.state != RESERVED or one.id not in scheduled], len(running)
+    return [one for one in found if one.state != RESERVED or one.id not in scheduled], answered
 
 
 def revoke(clients: Clients, ids: Sequence[str], terminate: bool) -> int:

@@ -16,6 +16,11 @@ def keys(queue: str) -> list[str]:
     return [queue + priority for priority in PRIORITIES]
 
 
+def queue_of(key: str) -> str:
+    """The queue that a list belongs to."""
+    return key.partition("\x06\x16")[0]
+
+
 def length(store: redis.Redis, queue: str) -> int:
     """The number of tasks that wait in a queue."""
     return sum(int(str(store.llen(key))) for key in keys(queue))

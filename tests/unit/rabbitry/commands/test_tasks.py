@@ -61,9 +61,8 @@ def test_each_place_has_a_line(
         return Found(app="app", id="one", task="shop.mail", state=state, where=where)
 
     monkeypatch.setattr(workers, "at_workers", lambda *_: ([found("running", "default@a")], 1))
-    monkeypatch.setattr(waiting, "in_quorum_queues", lambda *_: [found("waiting", "math")])
-    monkeypatch.setattr(waiting, "in_classic_queues", lambda *_: [])
-    monkeypatch.setattr(results, "finished", lambda *_: [found("SUCCESS", "Redis")])
+    monkeypatch.setattr(waiting, "in_rabbitmq", lambda *given: given[-1].add(found("waiting", "math")))
+    monkeypatch.setattr(results, "finished", lambda _, search: search.add(found("SUCCESS", "Redis")))
     assert verb.find(environment, "one") == 0
     said = capsys.readouterr()
     rows = [line.split() for line in said.out.splitlines()]
@@ -85,7 +84,7 @@ def test_a_dead_letter_is_sent_as_it_is_and_an_ended_task_as_a_new_one(
 ) -> None:
     records["b"] = RECORD
     assert verb.send_again(environment, ["a", "b"]) == 0
-    assert broker.done == ["confirmed a", "ack 1"]
+    assert broker.done == ["confirmed a", "ack a"]
     assert capsys.readouterr().out.splitlines() == [
         "a is in queue default again",
         "b is in queue math again, as new shop.mail [1]",
@@ -96,6 +95,79 @@ def test_nothing_is_sent_if_one_cannot_be(environment: Environment, broker: Brok
     with pytest.raises(StackError, match="nothing has the arguments of the task `b`"):
         verb.send_again(environment, ["a", "b"])
     assert broker.done == []
+
+
+def test_a_dead_letter_that_cannot_be_sent_is_an_error_and_stays(
+    environment: Environment, broker: Broker
+) -> None:
+    broker.letters = [dead("a", queue=""), dead("b")]
+    with pytest.raises(
+        StackError, match="the task `a` stays a dead letter: the queue of origin is not known"
+    ):
+        verb.send_again(environment, ["a", "b"])
+    assert broker.ids == ["a"]
+
+
+@pytest.fixture
+def long_queues(broker: Broker, monkeypatch: pytest.MonkeyPatch) -> None:
+    """6,000 dead letters, and 100,000 other tasks in a quorum queue."""
+    broker.letters = [dead(f"id-{number}") for number in range(6000)]
+    math = {"vhost": "YXBw", "queue": "bWF0aA==", "length": 100_000, "left": 0, "tasks": []}
+    monkeypatch.setattr(workers, "at_workers", lambda *_: ([], 2))
+    monkeypatch.setattr(waiting, "_evaluate", lambda *_: [math])
+
+
+@pytest.mark.usefixtures("long_queues")
+def test_a_search_says_how_far_it_went(environment: Environment, capsys: pytest.CaptureFixture[str]) -> None:
+    assert verb.find(environment, "id-5999") == 0
+    assert "dead letter" in capsys.readouterr().out
+    assert verb.find(environment, "nobody") == 1
+    said = capsys.readouterr()
+    assert said.out == "no task `nobody` was found in what was searched\n"
+    assert "95,000 messages of queue math: only its oldest 5,000" in said.err
+    assert "./inv tasks nobody --depth 20000" in said.err
+    verb.tasks(environment, "nobody", depth="100000", as_json=True)
+    assert json.loads(capsys.readouterr().out)["not_searched"] == []
+
+
+@pytest.mark.usefixtures("long_queues")
+def test_many_of_one_queue_are_counted(environment: Environment, capsys: pytest.CaptureFixture[str]) -> None:
+    verb.find(environment, "shop.mail")
+    said = capsys.readouterr()
+    assert len(said.out.splitlines()) == 21 and "5,980 more (dead letter) in tasks.dead" in said.err
+    verb.find(environment, "shop.mail", as_json=True)
+    document = json.loads(capsys.readouterr().out)
+    assert (len(document["tasks"]), document["not_listed"][0]["number"]) == (1000, 5000)
+
+
+@pytest.mark.usefixtures("long_queues")
+def test_dead_letters_that_another_process_holds_are_not_denied(
+    environment: Environment, broker: Broker, capsys: pytest.CaptureFixture[str]
+) -> None:
+    broker.locked = True
+    assert verb.find(environment, "id-1") == 1
+    assert "not searched: all of queue tasks.dead: another process" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("depth", ["0", "-1", "many"])
+def test_a_depth_is_a_number(environment: Environment, depth: str) -> None:
+    with pytest.raises(StackError, match="must be a number above 0"):
+        verb.tasks(environment, "one", depth=depth)
+
+
+def test_a_queue_with_a_blank_is_emptied(environment: Environment, broker: Broker) -> None:
+    broker.queues["a b"] = []
+    with pytest.raises(StackError) as caught:
+        verb.tasks(environment, "a b", empty=True)
+    assert caught.value.hint == "./inv tasks --empty 'a b' --yes"
+    assert verb.tasks(environment, "a b", empty=True, yes=True) == 0 and broker.done == ["purged a b"]
+
+
+def test_a_queue_that_counts_no_message_is_not_purged_unasked(
+    environment: Environment, broker: Broker
+) -> None:
+    broker.letters = []
+    assert verb.empty_queue(environment, "math") == 0 and broker.done == []
 
 
 def test_an_ended_task_is_not_revoked(environment: Environment, records: dict[str, dict[str, Any]]) -> None:

@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 import json
+import tracemalloc
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
 
 from rabbitry.messages import results
+from rabbitry.messages.batches import Batches
+from rabbitry.messages.search import Search
+from tests.unit.fake_redis import Store
 from tests.unit.stack_document import stack
 
 PLAIN = {"task_id": "one", "status": "SUCCESS", "result": 3, "date_done": "1970-01-01T00:01:00+00:00"}
@@ -16,17 +20,43 @@ EXTENDED = {**PLAIN, "task_id": "two", "name": "shop.mail", "args": [1], "kwargs
 FAILED = {"status": "FAILURE", "result": {"exc_type": "ValueError", "exc_message": ["no", "way"]}}
 
 
-def clients(*records: dict[str, Any]) -> Any:
-    kept = {results.PREFIX + one["task_id"]: json.dumps(one) for one in records}
-    redis = SimpleNamespace(
-        get=kept.get, scan_iter=lambda **_: iter(kept), mget=lambda names: [kept[name] for name in names]
-    )
-    return SimpleNamespace(stack=stack(), redis=lambda: redis)
+def kept(*records: dict[str, Any]) -> Store:
+    return Store({results.PREFIX + one["task_id"]: json.dumps(one).encode() for one in records})
+
+
+def clients(store: Store | None = None) -> Any:
+    return SimpleNamespace(stack=stack(), redis=lambda **_: store)
+
+
+def searched(store: Store, wanted: str) -> Search:
+    search = Search(wanted)
+    results.finished(clients(store), search)
+    return search
 
 
 @pytest.mark.parametrize(("wanted", "found"), [("one", ["one"]), ("mail", ["two"]), ("nobody", [])])
 def test_it_is_found(wanted: str, found: list[str]) -> None:
-    assert [one.id for one in results.finished(clients(PLAIN, EXTENDED), wanted)] == found
+    assert [one.id for one in searched(kept(PLAIN, EXTENDED), wanted).found()] == found
+
+
+def test_of_many_the_newest_are_kept_and_the_others_counted() -> None:
+    large = {**EXTENDED, "args": ["x" * 50_000]}
+    store = kept(*({**large, "task_id": str(number), "date_done": f"{number:04}"} for number in range(1000)))
+    tracemalloc.start()
+    try:
+        search = searched(store, "mail")
+        assert tracemalloc.get_traced_memory()[1] < 10 * 10**6 and store.largest <= Batches.BYTES
+    finally:
+        tracemalloc.stop()
+    assert [one.id for one in search.found()] == [str(number) for number in range(980, 1000)]
+    assert search.unlisted == {("app", "SUCCESS", "Redis"): 980}
+
+
+def test_a_record_without_a_name_or_in_another_format_is_not_denied() -> None:
+    store = kept(PLAIN, EXTENDED)
+    store.texts[results.PREFIX + "pickled"] = b'\x80\x04"name"'
+    assert searched(store, "nobody").nameless == 2
+    assert [one.state for one in searched(store, "pickled").found()] == [results.UNREADABLE]
 
 
 @pytest.mark.parametrize(
@@ -37,7 +67,7 @@ def test_it_is_found(wanted: str, found: list[str]) -> None:
         ({**EXTENDED, "status": "RETRY"}, False),
         ({**EXTENDED, "queue": "gone"}, False),
         # That of a countdown task has the levels at which it waited.
-        ({**EXTENDED, "queue": "0.0.1.0.math"}, True),
+        ({**EXTENDED, "queue": "0.0.1.0." * 7 + "math"}, True),
     ],
 )
 def test_only_a_whole_record_can_be_repeated(record: dict[str, Any], repeatable: bool) -> None:

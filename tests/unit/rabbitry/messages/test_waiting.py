@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import re
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -11,6 +12,8 @@ from kombu.transport.native_delayed_delivery import calculate_routing_key
 
 from rabbitry.messages import waiting
 from rabbitry.messages.found import Found
+from rabbitry.messages.search import Search
+from tests.unit.fake_broker import Broker, dead
 from tests.unit.stack_document import stack
 
 ETA = "2026-12-20T10:00:00+00:00"
@@ -20,10 +23,21 @@ def written(**texts: str) -> dict[str, Any]:
     return {name: base64.b64encode(text.encode()).decode() for name, text in texts.items()}
 
 
-def answer(queue: str, key: str, eta: str = "") -> list[dict[str, Any]]:
-    task = written(id="one", task="shop.mail", key=key, eta=eta, args="(1,)")
-    empty, full = written(vhost="app", queue="math"), written(vhost="app", queue=queue)
-    return [{**empty, "tasks": []}, {**full, "tasks": [task]}]
+def answer(
+    queue: str, key: str, eta: str = "", identifier: str = "one", left: int = 0
+) -> list[dict[str, Any]]:
+    task = written(id=identifier, task="shop.mail", key=key, eta=eta, args="(1,)")
+    return [{**written(vhost="app", queue=queue), "length": 10, "left": left, "tasks": [task]}]
+
+
+def searched(monkeypatch: pytest.MonkeyPatch, *answers: Any) -> tuple[Search, list[str]]:
+    """The search that got these answers, and the expressions that asked for them."""
+    search, asked = Search("shop"), []
+    monkeypatch.setattr(
+        waiting, "_evaluate", lambda *given: (asked.append(given[-1]), answers[len(asked) - 1])[1]
+    )
+    waiting.in_quorum_queues(None, stack(), search, ())
+    return search, asked
 
 
 @pytest.mark.parametrize(
@@ -31,16 +45,61 @@ def answer(queue: str, key: str, eta: str = "") -> list[dict[str, Any]]:
     [
         ("default", "default", "waiting", "default", 0),
         ("celery_delayed_5", calculate_routing_key(40, "mails.fast"), "delayed", "mails.fast", 1797760800),
+        ("celery_delayed_5", calculate_routing_key(40, "1.mails"), "delayed", "1.mails", 1797760800),
         ("tasks.dead", "default", "dead letter", "tasks.dead", 0),
     ],
 )
-def test_a_task_in_a_queue_is_told(queue: str, key: str, state: str, where: str, time: float) -> None:
-    assert list(waiting.read(stack(), answer(queue, key, ETA))) == [
+def test_a_task_in_a_queue_is_told(
+    queue: str, key: str, state: str, where: str, time: float, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    assert searched(monkeypatch, answer(queue, key, ETA))[0].found() == [
         Found(app="app", id="one", task="shop.mail", state=state, where=where, time=time, args="(1,)")
     ]
 
 
 def test_no_name_of_a_task_or_vhost_can_end_the_expression() -> None:
-    expression = waiting.look(['a"b', "MOST"], "ä'WANTED")
-    assert "<<97,34,98>>, <<77,79,83,84>>" in expression and "<<195,164,39,87" in expression
-    assert not re.search("WANTED|MOST|VHOSTS", expression)
+    expression = waiting.look(['a"b', "DEPTH"], "ä'WANTED", {("PLACES", "'"): 3}, 5)
+    assert "<<97,34,98>>, <<68,69,80,84,72>>" in expression and "<<195,164,39,87" in expression
+    assert not re.search("WANTED|DEPTH|PLACES|VHOSTS", expression)
+
+
+def test_a_look_that_took_too_long_goes_on_where_it_was(monkeypatch: pytest.MonkeyPatch) -> None:
+    search, asked = searched(monkeypatch, answer("m", "m", identifier="newer", left=7), answer("m", "m"))
+    assert [one.id for one in search.found()] == ["one", "newer"] and not search.unsearched
+    assert "[{{<<97,112,112>>, <<109>>}, 7}], 0)" in asked[1]
+
+
+def test_a_queue_that_gives_no_answer_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
+    search, _ = searched(monkeypatch, answer("math", "math", left=-1))
+    assert [one.what for one in search.unsearched] == ["queue math"]
+
+
+@pytest.mark.parametrize(
+    ("queue", "source", "is_searched"),
+    [("math", "", True), ("made", "made", True), ("made", "tasks", True), ("events", "", False)],
+)
+def test_the_classic_queues_of_other_programs_are_left_alone(
+    queue: str, source: str, is_searched: bool
+) -> None:
+    plain = dead("plain")
+    plain.properties, plain.body = {}, b'{"order": 1}'
+    broker, search = Broker([plain, dead("a")]), Search("shop")
+    clients = broker.clients()
+    clients.management = lambda path: (
+        [{"source": source, "destination": queue, "routing_key": queue}]
+        if path.startswith("bindings")
+        else [{"name": queue, "type": "classic", "messages": 2}]
+    )
+    waiting.in_classic_queues(clients, search, ())
+    assert [one.id for one in search.found()] == ["a"] * is_searched
+    assert (bool(broker.returned), bool(search.unsearched)) == (is_searched, not is_searched)
+
+
+def test_of_a_managed_broker_the_dead_letters_are_searched_and_the_rest_is_named() -> None:
+    managed, search = replace(stack(), managed=("rabbitmq-server",)), Search("shop")
+    broker = Broker([dead("a")])
+    clients = broker.clients()
+    clients.management = lambda path, **_: broker.told if "tasks.dead" in path else []
+    waiting.in_rabbitmq(None, managed, [clients], search)
+    assert [one.id for one in search.found()] == ["a"]
+    assert [one.what for one in search.unsearched] == ["quorum queues"]

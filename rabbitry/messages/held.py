@@ -1,0 +1,118 @@
+"""Takes the messages of a queue in RabbitMQ without acknowledging them, and returns them in their order."""
+
+from __future__ import annotations
+
+import contextlib
+import math
+from collections import deque
+from collections.abc import Iterator
+from typing import Any, NamedTuple
+
+from rabbitry.messages.batches import Batches
+from rabbitry.messages.task_message import TaskMessage
+from rabbitry.probes.clients import Clients
+
+# Seconds until the next message of a batch arrives, and until the broker answers: a queue to which 100,000
+# messages return is busy for a while.
+ARRIVAL, ANSWER = 3.0, 30.0
+# AMQP has 16 bits for the number of messages that a consumer is sent without an answer.
+LARGEST_BATCH = 2**16 - 1
+# Channels of a connection that are left for other work.
+SPARE_CHANNELS = 2
+
+
+class Tag(NamedTuple):
+    """Where a message is held: the index of its channel, and its number there."""
+
+    channel: int
+    number: int
+
+
+@contextlib.contextmanager
+def connected(clients: Clients) -> Iterator[Any]:
+    """A connection of py-amqp to the application's virtual host."""
+    with clients.celery.connection_for_write(transport_options={"read_timeout": ANSWER}) as connection:
+        yield connection.connection
+
+
+class Held:
+    """The messages that were taken from `queue`: `seen` of the `total` that it had at the beginning.
+
+    Neither this process nor the broker has more than a batch of them in memory. Each batch has a channel of
+    its own: RabbitMQ returns the messages of one consumer in their order when its channel closes, but neither
+    those of several consumers nor those that are rejected.
+    """
+
+    def __init__(self, connection: Any, queue: str) -> None:
+        self.queue = queue
+        self.channels: list[Any] = []
+        self.seen = self.total = 0
+        self._connection = connection
+
+    def take(self, most: float = math.inf) -> Iterator[tuple[Tag, TaskMessage]]:
+        """The oldest messages, at `most` so many; those that come meanwhile are left."""
+        # This also counts them. A declaration would too, but a busy quorum queue answers that with 0.
+        first = self._channel().basic_get(self.queue)
+        if first is None:
+            return
+        self.total = 1 + int(first.delivery_info["message_count"])
+        yield self._read(first)
+        batches = Batches()
+        batches.note(1, len(first.body))
+        while (left := int(min(self.total, most)) - self.seen) > 0:
+            free = self._connection.channel_max - SPARE_CHANNELS - len(self.channels)
+            if free < 1:
+                return
+            size = min(left, LARGEST_BATCH, max(batches.size, math.ceil(left / free)))
+            before, length = self.seen, 0
+            for message in self._batch(size):
+                length += len(message.body)
+                yield self._read(message)
+            if self.seen - before < size:
+                yield from self._last()
+                return
+            batches.note(size, length)
+
+    def _batch(self, size: int) -> Iterator[Any]:
+        """The next `size` messages, or those that arrive in time."""
+        channel, came = self._channel(), 0
+        arrived: deque[Any] = deque()
+        channel.basic_qos(0, size, False)
+        consumer = channel.basic_consume(self.queue, callback=arrived.append)
+        with contextlib.suppress(TimeoutError):
+            while came < size:
+                while not arrived:
+                    self._connection.drain_events(timeout=ARRIVAL)
+                came += 1
+                yield arrived.popleft()
+        # Otherwise each acknowledgement would let this consumer take another message.
+        channel.basic_cancel(consumer)
+        yield from arrived
+
+    def _last(self) -> Iterator[tuple[Tag, TaskMessage]]:
+        """After a batch that stayed short: if the queue is empty, others have taken the rest."""
+        message = self._channel().basic_get(self.queue)
+        if message is None:
+            self.total = self.seen
+        else:
+            yield self._read(message)
+
+    def _channel(self) -> Any:
+        channel = self._connection.channel()
+        channel.auto_decode = False
+        self.channels.append(channel)
+        return channel
+
+    def _read(self, message: Any) -> tuple[Tag, TaskMessage]:
+        self.seen += 1
+        properties = dict(message.properties)
+        headers = properties.pop("application_headers", None) or {}
+        # An empty body is a text.
+        task = TaskMessage(headers, properties, message.body or b"")
+        return Tag(len(self.channels) - 1, message.delivery_tag), task
+
+    def give_back(self) -> None:
+        """Return all messages that were not acknowledged, oldest first."""
+        for channel in self.channels:
+            channel.close()
+        self.channels.clear()

@@ -1,0 +1,76 @@
+"""Finds tasks that wait in queues where Redis is the broker, and leaves them there."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Iterator
+from typing import TYPE_CHECKING, Any
+
+from rabbitry.messages.batches import Batches
+from rabbitry.messages.found import RESERVED, WAITING, Found, means
+from rabbitry.messages.search import Search, Unsearched
+from rabbitry.messages.task_message import TaskMessage
+from rabbitry.probes import redis_queues
+from rabbitry.probes.clients import Clients
+
+if TYPE_CHECKING:
+    from redis import Redis
+
+# The hash in which kombu keeps what workers have taken and not acknowledged, also after a worker's end.
+UNACKNOWLEDGED = "unacked"
+
+
+def in_queues(clients: Clients, search: Search, at_workers: Collection[str]) -> None:
+    """Add the wanted tasks in all queues of one application, and those held by a worker that did not answer.
+
+    `at_workers` are the identifiers of the tasks that workers have named.
+    """
+    app = clients.stack.app
+    store = clients.redis(db=app.broker_db, decode_responses=False)
+
+    def add(message: TaskMessage | None, state: str, where: str) -> None:
+        if message and means(search.wanted, message.id, message.task):
+            args = str(message.headers.get("argsrepr") or "")
+            found = Found(app=app.name, id=message.id, task=message.task, state=state, where=where, args=args)
+            search.add(found, newest_first=True)
+
+    # Also the queues that nobody declared: a route may send tasks there.
+    for key in sorted(set(store.scan_iter(count=Batches.MOST, _type="list")), reverse=True):
+        queue = redis_queues.queue_of(key.decode(errors="replace"))
+        for text in _texts(store, key, app.name, queue, search):
+            add(_message(text), WAITING, queue)
+    for _, text in store.hscan_iter(UNACKNOWLEDGED):
+        if (message := _message(text)) and message.id not in at_workers:
+            add(message, RESERVED, UNACKNOWLEDGED)
+
+
+def _texts(store: Redis, key: bytes, app: str, queue: str, search: Search) -> Iterator[bytes]:
+    """The items of a list, newest first: in the other direction some are missed while workers take tasks.
+
+    Places count from the newest one, so new tasks move the others on, and those are read again.
+    """
+    batches, place = Batches(), 0
+    length: Any = store.llen(key)
+    # Senders that are faster than this search must not keep it going for ever.
+    while place < 2 * length:
+        texts: Any = store.lrange(key, place, place + batches.size - 1)
+        yield from texts
+        if len(texts) < batches.size:
+            return
+        place += len(texts)
+        batches.note(len(texts), sum(map(len, texts)))
+        search.tell(f"Queue {queue}: {place:,} of {length:,}")
+    if length and store.lindex(key, place):
+        search.unsearched.append(
+            Unsearched(app, f"the oldest tasks of queue {queue}", "the queue grew too fast")
+        )
+
+
+def _message(text: bytes) -> TaskMessage | None:
+    """The message in a list or among the unacknowledged ones; None for anything else."""
+    try:
+        found = json.loads(text)
+        message = found[0] if isinstance(found, list) else found
+        return TaskMessage(dict(message["headers"]), dict(message["properties"]), b"")
+    except (ValueError, LookupError, TypeError, RecursionError):
+        return None
