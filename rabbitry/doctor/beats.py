@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import inspect
 import json
+import re
 import shlex
 from collections.abc import Iterable, Sequence
+from itertools import pairwise
 from pathlib import Path
 
 from rabbitry.errors import StackError
@@ -14,6 +16,8 @@ from rabbitry.hosts import programs
 # Only the beat that Rabbitry starts has this on its command line, see roles/celery_beat.
 OURS = "rabbitry_beat:scheduler"
 TIMEOUT = 10.0
+# The states of a process that is stopped or has ended.
+NOT_WORKING = "TtZX"
 
 
 def running(proc: Path = Path("/proc")) -> list[tuple[int, list[str]]]:
@@ -59,13 +63,17 @@ def is_at_work(sender: str, proc: Path = Path("/proc")) -> bool:
 
     Celery calls the sender `gen<process id>@<host>`. It is False for a process that cannot be seen.
     """
-    folder = proc / sender.partition("@")[0].removeprefix("gen")
+    pid = sender.partition("@")[0].removeprefix("gen")
+    if programs.is_mac():
+        state, *words = programs.run(["ps", "-p", pid, "-ww", "-o", "stat=,args="]).output.split() or ["X"]
+        return OURS in words and state[0] not in NOT_WORKING
+    folder = proc / pid
     try:
         words = (folder / "cmdline").read_text(errors="replace").split("\0")
         state = (folder / "stat").read_text(errors="replace").rpartition(")")[2].split()[0]
     except OSError:
         return False
-    return OURS in words and state not in "TtZX"
+    return OURS in words and state not in NOT_WORKING
 
 
 def beats(processes: Iterable[tuple[int, list[str]]], module: str) -> list[int]:
@@ -73,12 +81,23 @@ def beats(processes: Iterable[tuple[int, list[str]]], module: str) -> list[int]:
     return [pid for pid, words in processes if is_beat(words, module) and OURS not in words]
 
 
+# roles/celery_app/files/lib/rabbitry_beat.py has the same three functions; a test compares them.
 def is_beat(words: Sequence[str], module: str) -> bool:
     """Whether a command line starts beat for the application `module`, alone or inside a worker (-B)."""
-    if application(words) != module or not any(Path(word).name == "celery" for word in words[:3]):
+    if application(words) != module:
         return False
-    # A worker's queue may be named beat.
-    return bool({"-B", "--beat"} & set(words)) if "worker" in words else "beat" in words
+    embedded = any(re.fullmatch(r"--beat|-[DE]*B[DE]*", word) for word in words)
+    return subcommand(words) == "beat" or (subcommand(words) == "worker" and embedded)
+
+
+def subcommand(words: Sequence[str]) -> str:
+    """The first word after `celery` and its global options, or "": a queue or a module may be named beat."""
+    with_value = ("-A", "--app", "-b", "--broker", "--result-backend", "--loader", "--config", "--workdir")
+    start = next((at for at, word in enumerate(words[:3]) if Path(word).name == "celery"), len(words))
+    for before, word in pairwise(words[start:]):
+        if not word.startswith("-") and before not in with_value:
+            return word
+    return ""
 
 
 def application(words: Sequence[str]) -> str:

@@ -2,10 +2,13 @@
 
 import os
 import platform
+import re
 import subprocess
 import sys
 import time
+from collections.abc import Sequence
 from contextlib import nullcontext
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -151,8 +154,7 @@ def rivals(processes: dict[int, list[str]], own: list[str], own_pid: int) -> lis
         pid
         for pid, words in processes.items()
         if pid != own_pid
-        and is_beat(words)
-        and application(words) == application(own)
+        and is_beat(words, application(own))
         and not (SCHEDULER in words and program(own) and program(words) not in ("", program(own)))
     )
 
@@ -162,21 +164,34 @@ def program(words: list[str]) -> str:
     return next((word for word in words[:3] if Path(word).name == "celery" and "/" in word), "")
 
 
-def is_beat(words: list[str]) -> bool:
-    if not any(Path(word).name == "celery" for word in words[:3]):
+# rabbitry/doctor/beats.py has the same three functions; a test compares them.
+def is_beat(words: Sequence[str], module: str) -> bool:
+    """Whether a command line starts beat for the application `module`, alone or inside a worker (-B)."""
+    if application(words) != module:
         return False
-    return "beat" in words or ("worker" in words and ("-B" in words or "--beat" in words))
+    embedded = any(re.fullmatch(r"--beat|-[DE]*B[DE]*", word) for word in words)
+    return subcommand(words) == "beat" or (subcommand(words) == "worker" and embedded)
 
 
-def application(words: list[str]) -> str:
-    """The value of -A / --app among the words of a command line, or ""."""
+def subcommand(words: Sequence[str]) -> str:
+    """The first word after `celery` and its global options, or "": a queue or a module may be named beat."""
+    with_value = ("-A", "--app", "-b", "--broker", "--result-backend", "--loader", "--config", "--workdir")
+    start = next((at for at, word in enumerate(words[:3]) if Path(word).name == "celery"), len(words))
+    for before, word in pairwise(words[start:]):
+        if not word.startswith("-") and before not in with_value:
+            return word
+    return ""
+
+
+def application(words: Sequence[str]) -> str:
+    """The value of -A or --app on a command line, or ""."""
     for number, word in enumerate(words):
-        if word in ("-A", "--app") and number + 1 < len(words):
-            return words[number + 1]
+        if word in ("-A", "--app"):
+            return words[number + 1] if number + 1 < len(words) else ""
         if word.startswith("--app="):
             return word.removeprefix("--app=")
-        if word.startswith("-A") and len(word) > 2:
-            return word[2:]
+        if word.startswith("-A"):
+            return word.removeprefix("-A")
     return ""
 
 

@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import os
+import shutil
+import signal
+import subprocess
 import sys
 from pathlib import Path
 
@@ -10,6 +13,7 @@ import pytest
 
 from rabbitry.doctor.beats import beats, is_at_work, running, running_there
 from rabbitry.errors import StackError
+from rabbitry.hosts import programs
 
 OURS = "/opt/rabbitry/venv/bin/python /opt/rabbitry/venv/bin/celery -A sample beat -S rabbitry_beat:scheduler"
 
@@ -56,6 +60,22 @@ def test_a_beat_is_known_by_the_sender_of_its_messages(
     (tmp_path / "7/cmdline").write_text(line.replace(" ", "\0") + "\0")
     (tmp_path / "7/stat").write_text(f"7 (cel) (ery) {state} 1 7 7 0")
     assert is_at_work(sender, tmp_path) is works
+
+
+@pytest.mark.skipif(not shutil.which("ps"), reason="needs ps")
+def test_on_a_mac_ps_says_whether_a_beat_works(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(programs, "is_mac", lambda: True)
+    command = [sys.executable, "-c", "input()", "rabbitry_beat:scheduler"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE) as beat:
+        sender = f"gen{beat.pid}@laptop"
+        try:
+            assert is_at_work(sender, tmp_path) and not is_at_work(f"gen{os.getpid()}@laptop", tmp_path)
+            beat.send_signal(signal.SIGSTOP)
+            os.waitpid(beat.pid, os.WUNTRACED)
+            assert not is_at_work(sender, tmp_path)
+        finally:
+            beat.kill()
+    assert not is_at_work(sender, tmp_path)
 
 
 def test_processes_of_containers_are_left_out(tmp_path: Path) -> None:
