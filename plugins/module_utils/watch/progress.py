@@ -12,6 +12,13 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management
 )
 
 TIMEOUT = 2.0
+# Seconds that a look and the wait after it take at most, with an examination and servers that do not answer.
+LONGEST_GAP = 120.0
+
+
+def was_interrupted(last: float, now: float) -> bool:
+    """Whether the host slept, or its clock was set, between two looks at these times."""
+    return not 0 <= now - last <= LONGEST_GAP
 
 
 class Progress:
@@ -19,9 +26,16 @@ class Progress:
 
     def __init__(self) -> None:
         self._last: dict[tuple[str, str], tuple[int, float]] = {}
+        self._time = 0.0
 
     def idle(self, ended: Mapping[tuple[str, str], int], now: float) -> dict[tuple[str, str], float]:
-        """{(vhost, queue): seconds since its number grew}; `ended` lacks queues in which nothing waits."""
+        """{(vhost, queue): seconds since its number grew}; `ended` lacks queues in which nothing waits.
+
+        The seconds begin anew after the host has slept: no task could end meanwhile.
+        """
+        if was_interrupted(self._time, now):
+            self._last = {}
+        self._time = now
         known = {place: self._last.get(place, (-1, now)) for place in ended}
         self._last = {
             place: known[place] if known[place][0] == count else (count, now)

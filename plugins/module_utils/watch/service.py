@@ -31,7 +31,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch.findings impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.judge import judge
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.look import Look
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.message import message
-from ansible_collections.rabbitry.stack.plugins.module_utils.watch.progress import Progress
+from ansible_collections.rabbitry.stack.plugins.module_utils.watch.progress import Progress, was_interrupted
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.restarts import Restarts
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.samples import FILE as SAMPLES
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.samples import Samples
@@ -66,12 +66,17 @@ class Watcher:
         self.switch = Switch(settings.ping)
         self.page = metrics.Page()
         self.samples = Samples(state / SAMPLES)
+        self._looked = 0.0
 
     def step(self, look: Look) -> News:
         """Take in one look, and tell what is new."""
         news = News()
         restarted: Mapping[str, str] = {}
         troubles: Sequence[Trouble] = ()
+        if was_interrupted(self._looked, look.time):
+            # What was seen before a sleep and right after it has not lasted for the time in between.
+            self.findings.pause()
+        self._looked = look.time
         if look.verb:
             self.findings.pause()
         else:

@@ -25,6 +25,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch.look import (
     verb_at_work,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.message import Message
+from ansible_collections.rabbitry.stack.plugins.module_utils.watch.progress import Progress
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.restarts import Restarts
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.service import Watcher
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.settings import Settings
@@ -78,6 +79,21 @@ def test_a_frozen_worker_is_told_within_three_minutes_once_and_its_end(
     (first, last) = told
     assert first <= 165 and 600 <= last <= 660
     assert "./inv fix celery/worker_frozen --host localhost" in told[first] and "over since" in told[last]
+
+
+def test_a_night_s_sleep_blames_nobody(tmp_path: Path, sent: list[str]) -> None:
+    """A Mac wakes for a moment each hour; the first look then finds old ready files and no task ended."""
+    one, progress = watcher(tmp_path, restart=True), Progress()
+    old = {WORKER: {"state": "unhealthy", "reason": "`ready` was not touched for 3600 s"}}
+    for second in range(0, 8 * 3600, 3600):
+        idle = progress.idle({("app", "default"): 4}, NOW + second)
+        one.step(look(second, answer=broker(5, 1), idle=idle))
+    for second in range(8 * 3600, 16 * 3600, 3600):
+        one.step(look(second, old))
+    assert sent == []
+    for second in range(16 * 3600, 16 * 3600 + 150, 15):
+        one.step(look(second, old))
+    assert len(sent) == 1
 
 
 def test_a_verb_at_work_keeps_it_silent(tmp_path: Path, sent: list[str]) -> None:
