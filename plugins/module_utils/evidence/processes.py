@@ -10,6 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.accounts import acc
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import ports, processes
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import is_darwin
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor
 
 PROGRAMS = ("beam", "epmd", "redis-server", "valkey-server", "celery", "flower", "rabbitmq-server")
 WORDS = 40
@@ -18,10 +19,11 @@ WORDS = 40
 def collect(question: Question, proc: Path = processes.PROC) -> list[dict[str, Any]]:
     """Return [{pid, user, name, command, service, unit, directory, state, files}] of the stack's programs.
 
-    `service` is its name in our supervisord, `unit` that in systemd; `state` is the kernel's letter (T:
-    stopped), `files` its limit of open files (0: unknown).
+    `service` is its name in our supervisord or in launchd, `unit` that in systemd; `state` is the kernel's
+    letter (T: stopped), `files` its limit of open files (0: unknown).
     """
     stack_processes = []
+    in_jobs = _services_by_pid(question) if is_darwin() else {}
     for process in processes.running(proc):
         # The text after `python -c` is no path, whatever it mentions.
         words = [word for word in process.arguments[:3] if "\n" not in word]
@@ -33,13 +35,19 @@ def collect(question: Question, proc: Path = processes.PROC) -> list[dict[str, A
                 "user": account("user", process.uid),
                 "name": process.name,
                 "command": " ".join(process.arguments[:WORDS]),
-                "service": process.service,
+                "service": in_jobs.get(process.pid, process.service),
                 "unit": "" if is_darwin() else ports.unit_of(proc.parent, process.pid),
                 "state": process.state,
                 **_kernel(proc / str(process.pid)),
             }
         )
     return stack_processes
+
+
+def _services_by_pid(question: Question) -> dict[int, str]:
+    """The service of each process of launchd's jobs, and of their descendants: `ps` shows no environment."""
+    known, states = processes.table(), supervisor.states(question.services, question.ledgers)
+    return {pid: name for name, state in states.items() for pid in processes.family(state["pid"], known)}
 
 
 def _kernel(path: Path) -> dict[str, Any]:

@@ -29,7 +29,7 @@ class Process:
     """A process; `started` distinguishes it from a later process with the same id.
 
     `state` is the kernel's letter (T: stopped, Z: ended). `service` is the variable RABBITRY_SERVICE, which
-    only `running` reads; "" without the right to do so, as in a container. On macOS both are "", and
+    only `running` reads; "" without the right to do so, as in a container, and on macOS. There
     `arguments` are the command line, split at all blanks.
     """
 
@@ -95,7 +95,7 @@ def parse(text: str) -> dict[int, Process]:
         if len(words) >= 9 and words[0].isdecimal() and words[3][0] not in "ZX":
             pid, parent, uid = (int(word) for word in words[:3])
             name, arguments = PurePath(*words[9:10]).name, tuple(words[9:])
-            processes[pid] = Process(pid, uid, name, arguments, " ".join(words[4:9]), parent)
+            processes[pid] = Process(pid, uid, name, arguments, " ".join(words[4:9]), parent, words[3][0])
     return processes
 
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from rabbitry.doctor.check import Evidence, Trouble
 from rabbitry.doctor.checks.service import STOPPED, down, service_of
-from rabbitry.stack.model import Stack, Worker
+from rabbitry.stack.model import COMPOSE, Stack, Worker
 
 # Seconds that a worker may need from its start until it answers.
 START_TIME = 20
@@ -73,7 +73,8 @@ def no_answer(stack: Stack, evidence: Evidence) -> Trouble | None:
         return None
     for worker in workers(stack, evidence):
         node = f"{worker.name}@{app['hostname']}"
-        if settled(worker, evidence) and node not in app["nodes"] and not _is_solo(worker, evidence):
+        answers = node in app["nodes"] or _answers_by_another_name(stack, worker, app["nodes"])
+        if settled(worker, evidence) and not answers and not _is_solo(worker, evidence):
             others = ", ".join(sorted(app["nodes"])) or "nobody"
             control = app.get("conf", {}).get("worker_enable_remote_control")
             return Trouble(
@@ -81,6 +82,15 @@ def no_answer(stack: Stack, evidence: Evidence) -> Trouble | None:
                 (f"answered: {others}", f"worker_enable_remote_control: {control}"),
             )
     return None
+
+
+def _answers_by_another_name(stack: Stack, worker: Worker, nodes: Iterable[str]) -> bool:
+    """Whether as many nodes of the worker's name answer as the stack has, whatever follows their `@`.
+
+    A node keeps the host name of its start, and a laptop's name can change with its network.
+    """
+    answered = sum(node.partition("@")[0] == worker.name for node in nodes)
+    return stack.runs_on != COMPOSE and answered >= sum(one.name == worker.name for one in stack.app.workers)
 
 
 def _is_solo(worker: Worker, evidence: Evidence) -> bool:

@@ -15,7 +15,7 @@ PS = """\
   934     1   501 S    Mon Nov 23 15:47:12 2026 /bin/sh /opt/homebrew/opt/rabbitmq/sbin/rabbitmq-server
   937   934   501 S    Mon Nov 23 15:47:13 2026 /opt/homebrew/Cellar/erlang@28/28.1/erts/bin/beam.smp -W w
  1004     1   501 S    Mon Nov 23 15:47:14 2026 /opt/homebrew/opt/erlang@28/bin/epmd -daemon
- 1065     1   501 S    Sun Nov  1 05:07:09 2026 /opt/homebrew/var/rabbitry/venv/bin/python -A sample
+ 1065     1   501 T+   Sun Nov  1 05:07:09 2026 /opt/homebrew/var/rabbitry/venv/bin/python -A sample
  1066  1065   501 Z    Sun Nov  1 05:07:10 2026 (python)
 """
 # macOS does not print f-lines for sockets that -F did not ask for: asked for, both systems do.
@@ -54,6 +54,7 @@ def test_ps_is_read_by_its_columns() -> None:
     beam = table[937]
     assert (beam.name, beam.parent, beam.uid, beam.arguments[1:]) == ("beam.smp", 934, 501, ("-W", "w"))
     assert time.localtime(table[1065].since)[:6] == (2026, 11, 1, 5, 7, 9)
+    assert (beam.state, table[1].state, table[1065].state) == ("S", "S", "T")
     assert 1066 not in table, "it has ended"
 
 

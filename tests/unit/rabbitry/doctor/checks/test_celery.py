@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -9,6 +10,7 @@ import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import unheeded_settings
 
 from rabbitry.doctor.check import Evidence, Trouble, checks
+from rabbitry.doctor.checks.celery import no_answer
 from rabbitry.stack.model import Stack
 from tests.unit.stack_document import document
 
@@ -198,6 +200,17 @@ def test_a_trouble_is_named_with_its_thing_and_value(slug: str, seen: Evidence, 
 @pytest.mark.parametrize("slug", ["no_answer", "queue_not_consumed"])
 def test_a_worker_that_has_just_started_may_be_silent(slug: str) -> None:
     assert judge(slug, evidence(since=NOW - 3, app=application(nodes={}))) is None
+
+
+def test_a_worker_keeps_the_host_name_of_its_start() -> None:
+    assert judge("no_answer", evidence(app=application(hostname="dhcp-17.cafe.example"))) is None
+
+
+def test_the_worker_of_another_host_does_not_answer_for_this_one() -> None:
+    twins = [replace(one, host="web2") for one in STACK.app.workers]
+    two_hosts = replace(STACK, apps=(replace(STACK.app, workers=(*STACK.app.workers, *twins)),))
+    seen = evidence(app=application(nodes={f"{one.name}@web2": [] for one in twins}))
+    assert no_answer(two_hosts, seen) is not None
 
 
 def test_a_queue_is_not_missed_while_a_worker_is_silent() -> None:
