@@ -7,6 +7,7 @@ from functools import wraps
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import stable_path
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import cluster, exported, objects
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import host_reports, packed_modules
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import wiring
@@ -70,6 +71,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
         programs.program_variables,
         prometheus.prometheus_files,
         rabbitmq_vendor.rabbitmq_vendor,
+        stable_path,
         wiring.certificate_files,
         wiring.host_certificate,
         wiring.trusted_certificates,

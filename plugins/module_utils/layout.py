@@ -6,6 +6,7 @@ import grp
 import os
 import platform
 import pwd
+import re
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 from pathlib import Path
@@ -13,6 +14,8 @@ from typing import Any
 
 # Homebrew's own prefixes by architecture; a Mac may have both, one of them for Rosetta.
 PREFIXES = {"arm64": "/opt/homebrew", "x86_64": "/usr/local"}
+# A keg, and in that of Python the framework, whose `bin` the keg's own `bin` links to.
+KEG = re.compile(r"/Cellar/([^/]+)/[^/]+/(?:Frameworks/Python\.framework/Versions/[^/]+/(?=bin/))?")
 
 
 # Not kw_only: the probe also runs on Pythons older than 3.10, to say so.
@@ -94,6 +97,14 @@ def homebrew(machine: str, root: Path = Path("/")) -> str:
     own = PREFIXES.get(machine, PREFIXES["arm64"])
     there = [one for one in (own, *PREFIXES.values()) if (root / one[1:] / "bin/brew").exists()]
     return there[0] if there else own
+
+
+def stable_path(path: str) -> str:
+    """A path in a Homebrew keg by the formula's link in `opt`, which outlasts `brew upgrade`.
+
+    Any other path is returned as it is.
+    """
+    return KEG.sub(r"/opt/\1/", path, count=1)
 
 
 def of(system: str) -> Layout:

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
+import os
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
-from ansible_collections.rabbitry.stack.plugins.module_utils.services import launchctl
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import brew_services, launchctl
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import SupervisorError
-
-# Where `sudo brew services` puts the property lists of daemons, which run as root.
-DAEMONS = "Library/LaunchDaemons"
 
 
 def servers(prefix: str = HERE.prefix) -> dict[str, dict[str, Any]]:
@@ -23,25 +21,30 @@ def servers(prefix: str = HERE.prefix) -> dict[str, dict[str, Any]]:
             "files": (
                 f"{configuration}/rabbitmq.conf",
                 f"{configuration}/advanced.config",
-                f"{DAEMONS}/homebrew.mxcl.rabbitmq.plist",
+                *_daemons("rabbitmq"),
             ),
             "service": "rabbitmq-server",
         },
         "redis": {
             "package": "redis",
             "data": (f"{below}/var/db/redis/dump.rdb", f"{below}/var/db/redis/appendonlydir"),
-            "files": (f"{DAEMONS}/homebrew.mxcl.redis.plist",),
+            "files": _daemons("redis"),
             "service": "redis-server",
         },
     }
 
 
+def _daemons(formula: str) -> tuple[str, ...]:
+    return tuple(str(path.relative_to("/")) for path in brew_services.daemons(formula))
+
+
 def running(facts: dict[str, Any]) -> list[str]:
     """A sentence when `brew services` runs the server; one started by hand is found by its port."""
-    label = f"homebrew.mxcl.{facts['package']}"
+    if os.getuid() == 0:  # preflight refuses root, and brew would leave files of root's behind
+        return []
     try:
-        domain, text = launchctl.find(label)
+        label = brew_services.job(facts["package"]).label
+        pid = launchctl.pid(label)
     except SupervisorError:
-        return []  # for example as root, which preflight refuses
-    pid = launchctl.facts(text).get("pid", "") if domain else ""
+        return []
     return [f"process {pid} ({label} of `brew services`) is running"] if pid else []

@@ -14,6 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import tls
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import machine
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import brew_services
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import tail
 
 # Directories in which services write; missing ones are left out.
@@ -37,10 +38,9 @@ def collect(question: Question, root: Path = Path("/")) -> dict[str, Any]:
     "flower": {application: HTTP status of its Flower's first page without a login, 0 for no answer},
     "homebrew": {"daemons": [property lists that start formulae as root], "root_owned": [paths]} or None}.
     """
-    overcommit = root / "proc/sys/vm/overcommit_memory"
     return {
         "clock": time.time(),
-        "overcommit": overcommit.read_text(encoding="ascii").strip() if overcommit.exists() else "",
+        "overcommit": _setting(root / "proc/sys/vm/overcommit_memory"),
         "disks": machine.disks([str(path) for name in WRITTEN if (path := root / name).exists()]),
         "selinux": _selinux(root),
         "flower": {
@@ -52,11 +52,16 @@ def collect(question: Question, root: Path = Path("/")) -> dict[str, Any]:
     }
 
 
-def _selinux(root: Path) -> dict[str, Any]:
+def _setting(path: Path) -> str:
+    """A setting of the Linux kernel; "" on a system without it."""
     try:
-        enforcing = (root / "sys/fs/selinux/enforce").read_text(encoding="ascii").strip() == "1"
+        return path.read_text(encoding="ascii").strip()
     except OSError:
-        return {"enforcing": False, "denials": []}
+        return ""
+
+
+def _selinux(root: Path) -> dict[str, Any]:
+    enforcing = _setting(root / "sys/fs/selinux/enforce") == "1"
     lines = tail(str(root / "var/log/audit/audit.log"), AUDIT_LINES) if enforcing else []
     return {"enforcing": enforcing, "denials": [line for line in lines if DENIED.search(line)][-10:]}
 
@@ -74,11 +79,7 @@ def _flower(end: Mapping[str, Any], context: ssl.SSLContext | None) -> int:
 
 def homebrew(prefix: Path, root: Path = Path("/"), owner: int = 0) -> dict[str, list[str]]:
     """Leftovers of `sudo brew services`: daemons, and files below `prefix` that `owner` owns."""
-    daemons = [
-        str(path)
-        for name in FORMULAE
-        for path in (root / "Library/LaunchDaemons").glob(f"homebrew.mxcl.{name}*.plist")
-    ]
+    daemons = [str(path) for name in FORMULAE for path in brew_services.daemons(name, root)]
     owned = [
         path
         for parent in PARENTS

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import json
 import os
 import subprocess
 from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
@@ -19,11 +22,56 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services.descriptio
 
 # {formula: (program that keeps running after the formula was stopped, program that may still need it)}.
 LEFTOVERS = {"rabbitmq": ("epmd", "beam.smp")}
+SECONDS = 120  # for one call of brew
+# Where `sudo brew services` puts the property lists of daemons, which run as root.
+DAEMONS = "Library/LaunchDaemons"
 
 
-def label(formula: str) -> str:
-    """The label of a formula's job in launchd."""
-    return f"homebrew.mxcl.{formula}"
+@dataclass(frozen=True)
+class Job:
+    """A job of launchd: its label, and the property list that launchd loads at login; "" for none."""
+
+    label: str = ""
+    plist: str = ""
+
+
+# Homebrew's last answer for each formula.
+_answered: dict[str, Job] = {}
+
+
+def job(formula: str) -> Job:
+    """A formula's job; Job() when Homebrew has nothing of the formula. Raises SupervisorError.
+
+    Homebrew chooses the label: `homebrew.mxcl.redis` at first, `sh.brew.redis` since Homebrew 7, and a job
+    keeps its label until it is restarted. brew takes a second to answer, so it is asked only when no process
+    runs under the label of its last answer, or of the property list in the keg.
+    """
+    keg = Path(HERE.prefix, "opt", formula)
+    poured = [Job(path.stem, f"{HERE.agents}/{path.name}") for path in keg.glob("*.plist")]
+    for known in filter(None, (_answered.get(formula), *poured)):
+        if launchctl.pid(known.label):
+            return known
+    if not keg.exists() and not any(Path(HERE.agents).glob(f"*brew*.{formula}.plist")):
+        return Job()
+    _answered[formula] = _ask(formula)
+    return _answered[formula]
+
+
+def _ask(formula: str) -> Job:
+    output = _services("info", formula, "--json")
+    try:
+        # Warnings may stand before and after the document.
+        (info,), _ = json.JSONDecoder().raw_decode(output, f"\n{output}".index("\n["))
+        # For a formula that does not start at login, `file` is the one in the keg.
+        return Job(info["service_name"], f"{HERE.agents}/{Path(info['file']).name}")
+    except (ValueError, KeyError, TypeError):
+        command = f"brew services info {formula} --json"
+        raise SupervisorError(f"`{command}` names no job: {output.strip()[:200]!r}", command) from None
+
+
+def daemons(formula: str, root: Path = Path("/")) -> list[Path]:
+    """The property lists by which `sudo brew services` runs a formula, or a version of it, as root."""
+    return sorted((root / DAEMONS).glob(f"*brew*.{formula}*.plist"))
 
 
 def environment_path(service: Service) -> str:
@@ -47,27 +95,27 @@ def files(service: Service) -> dict[str, str]:
 
 def start(service: Service) -> None:
     """Start a formula that is not loaded. Raises SupervisorError."""
-    _services("start", service)
+    _services("start", service.formula)
 
 
 def stop(service: Service) -> None:
     """Stop a formula, delete its property list, and end its leftover processes. Raises SupervisorError."""
-    job = label(service.formula)
-    _end(job, service.stop_timeout)
-    _services("stop", service)
-    domain, _ = launchctl.find(job)
+    label = job(service.formula).label
+    _end(label, service.stop_timeout)
+    _services("stop", service.formula, seconds=service.stop_timeout + SECONDS)
+    domain, _ = launchctl.find(label)
     if domain:
         # brew prints a warning only.
-        hint = f"launchctl print {domain}/{job}"
+        hint = f"launchctl print {domain}/{label}"
         raise SupervisorError(f"`brew services stop {service.formula}` has not stopped it", hint)
     end_leftovers(service)
 
 
-def _end(job: str, seconds: float) -> None:
+def _end(label: str, seconds: float) -> None:
     """End the service's process before launchd does, which would kill it after 5 seconds."""
-    pid = launchctl.facts(launchctl.find(job)[1]).get("pid", "")
+    pid = launchctl.pid(label)
     for one in processes.running():
-        if str(one.pid) == pid:
+        if one.pid == pid:
             with suppress(TimeoutError):  # `brew services stop` follows in any case
                 processes.end(one, seconds)
 
@@ -87,11 +135,11 @@ def end_leftovers(service: Service) -> None:
             raise SupervisorError(f"`{name}` does not end: {error}", f"kill {one.pid}") from None
 
 
-def _services(verb: str, service: Service) -> None:
-    words = ["services", verb, service.formula]
-    hint = f"brew services info {service.formula}"
+def _services(verb: str, formula: str, *options: str, seconds: float = SECONDS) -> str:
+    words = ["services", verb, formula, *options]
+    hint = f"brew services info {formula}"
     try:
-        done = brew.run(*words, domain=launchctl.domains()[0], seconds=service.stop_timeout + 120)
+        done = brew.run(*words, domain=launchctl.domains()[0], seconds=seconds)
     except OSError as error:
         raise SupervisorError(
             f"Homebrew is not at `{HERE.prefix}`: {error.strerror}", "brew doctor"
@@ -104,3 +152,4 @@ def _services(verb: str, service: Service) -> None:
         lines = [line for line in done.stdout.splitlines() if line.strip()]
         said = next((line for line in lines if line.startswith("Error")), lines[-1] if lines else "")
         raise SupervisorError(f"`brew {' '.join(words)}` failed: {said.removeprefix('Error: ')}", hint)
+    return done.stdout

@@ -42,7 +42,7 @@ def find(label: str) -> tuple[str, str]:
 
     Both domains are searched: a job loaded at login stays in gui/UID when the user logs in by ssh later.
     """
-    for domain in domains():
+    for domain in domains() if label else ():
         done = run([PROGRAM, "print", f"{domain}/{label}"])
         if done.returncode == 0:
             return domain, done.stdout
@@ -55,6 +55,11 @@ def find(label: str) -> tuple[str, str]:
 def facts(text: str) -> Mapping[str, str]:
     """The facts in the output of `launchctl print`: state, pid, runs, last exit code."""
     return dict(reversed(FACT.findall(text)))
+
+
+def pid(label: str) -> int:
+    """The process of a job; 0 when it has none, or is not loaded."""
+    return int(facts(find(label)[1]).get("pid", "0"))
 
 
 def disabled() -> set[str]:

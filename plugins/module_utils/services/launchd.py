@@ -9,8 +9,10 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
+from ansible_collections.rabbitry.stack.plugins.module_utils import files, ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE, stable_path
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import brew_services, launchctl
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.brew_services import Job
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import (
     Control,
     State,
@@ -33,16 +35,18 @@ KEEP_ALIVE: dict[str, Any] = {"always": True, "on-failure": {"SuccessfulExit": F
 SESSIONS = ["Aqua", "Background", "LoginWindow", "StandardIO", "System"]
 # launchd's default PATH lacks Homebrew's directories.
 PATH = f"{HERE.prefix}/bin:{HERE.prefix}/sbin:/usr/bin:/bin:/usr/sbin:/sbin"
+# launchd rotates no log: this job does, for as long as any service is loaded.
+ROTATION = "rabbitry.rotate-logs"
+ROTATION_SECONDS = 60
 
 
-def job_label(service: Service) -> str:
-    """The label of the service's job in launchd; Homebrew chooses that of a formula."""
-    return brew_services.label(service.formula) if service.formula else f"rabbitry.{service.name}"
+def job_of(service: Service) -> Job:
+    """The service's job in launchd; Homebrew chooses that of a formula."""
+    return brew_services.job(service.formula) if service.formula else _own(f"rabbitry.{service.name}")
 
 
-def plist_path(service: Service) -> str:
-    """The property list that launchd loads at login."""
-    return f"{HERE.agents}/{job_label(service)}.plist"
+def _own(label: str) -> Job:
+    return Job(label, f"{HERE.agents}/{label}.plist")
 
 
 def interpreter() -> str:
@@ -50,7 +54,7 @@ def interpreter() -> str:
 
     The Python of macOS itself is too old.
     """
-    return getattr(sys, "_base_executable", "") or sys.executable
+    return stable_path(getattr(sys, "_base_executable", "") or sys.executable)
 
 
 def render(service: Service, enabled: bool = True) -> str:
@@ -73,7 +77,7 @@ def render(service: Service, enabled: bool = True) -> str:
             service.name, f"a property list cannot carry the control character in {broken[0]!r}"
         )
     job: dict[str, Any] = {
-        "Label": job_label(service),
+        "Label": f"rabbitry.{service.name}",
         # launchd sets the limit of open files, below: the job itself may not raise it.
         "ProgramArguments": [interpreter(), "-IS", *launched(replace(service, open_files=0))],
         "WorkingDirectory": service.working_dir,
@@ -106,6 +110,7 @@ class Launchd(Control):
     """
 
     kind = "launchd"
+    programs = ("launch", "rotate-logs")
 
     def __init__(self) -> None:
         self.directories = {LOGS: "0750", HERE.run: "0755"}
@@ -115,7 +120,7 @@ class Launchd(Control):
     def files(self, service: Service, enabled: bool = True) -> dict[str, str]:
         if service.formula:
             return brew_services.files(service)
-        return {plist_path(service): render(service, enabled)}
+        return {job_of(service).plist: render(service, enabled)}
 
     def states(self, services: Sequence[Service]) -> dict[str, State]:
         disabled = launchctl.disabled()
@@ -132,12 +137,14 @@ class Launchd(Control):
             if service.formula:
                 brew_services.start(service)
             else:
-                launchctl.load(job_label(service), plist_path(service))
+                job = job_of(service)
+                launchctl.load(job.label, job.plist)
+        _start_rotation()
 
     def stop(self, services: Sequence[Service]) -> None:
         stopping = []
         for service in reversed(services):
-            if not service.formula and launchctl.unload(job_label(service)):
+            if not service.formula and launchctl.unload(job_of(service).label):
                 stopping.append(service)
         self._wait_for_end(stopping)  # before the formulae, which are brokers that these jobs use
         for service in reversed(services):
@@ -147,23 +154,54 @@ class Launchd(Control):
     def forget(self, services: Sequence[Service]) -> None:
         self.stop(services)
 
+    def finish(self) -> None:
+        """Remove the job that rotates the logs when no service is loaded any more."""
+        entries = [entry for one in ledger.load_all(ledger.ROOT) for entry in one.entries]
+        services = [Service.from_vars(one["definition"]) for one in entries if one["kind"] == "service"]
+        if not any(launchctl.find(job_of(service).label)[0] for service in services):
+            launchctl.unload(ROTATION)
+            Path(_own(ROTATION).plist).unlink(missing_ok=True)
+
     def _wait_for_end(self, services: Sequence[Service]) -> None:
         def running() -> list[Service]:
-            return [one for one in services if launchctl.find(job_label(one))[0]]
+            return [one for one in services if launchctl.find(job_of(one).label)[0]]
 
         if left := wait_while(running, sum(service.stop_timeout for service in services) + 15, POLL):
-            hint = f"launchctl print {launchctl.domains()[0]}/{job_label(left[0])}"
+            hint = f"launchctl print {launchctl.domains()[0]}/{job_of(left[0]).label}"
             raise SupervisorError(f"service `{left[0].name}` does not stop", hint)
+
+
+def _start_rotation() -> None:
+    """Write and load the job that rotates the logs, unless it is loaded as it should be."""
+    content = plistlib.dumps(
+        {
+            "Label": ROTATION,
+            "ProgramArguments": [interpreter(), "-IS", f"{HERE.libexec}/rotate-logs", LOGS],
+            "RunAtLoad": True,
+            "StartInterval": ROTATION_SECONDS,
+            "LimitLoadToSessionType": SESSIONS,
+            "ProcessType": "Background",
+            "StandardErrorPath": f"{LOGS}/rotate-logs.log",
+        }
+    )
+    path = Path(_own(ROTATION).plist)
+    if files.read(path) != content:
+        files.write(path, content, 0o644)
+        launchctl.unload(ROTATION)
+        wait_while(lambda: launchctl.find(ROTATION)[0], 15, POLL)
+    if not launchctl.find(ROTATION)[0]:
+        launchctl.load(ROTATION, str(path))
 
 
 def _is_known(service: Service) -> bool:
     """Whether `brew services` has to stop the service: it is loaded, or will be at the next login."""
-    return Path(plist_path(service)).exists() or bool(launchctl.find(job_label(service))[0])
+    job = job_of(service)
+    return Path(job.plist).is_file() or bool(launchctl.find(job.label)[0])
 
 
 def _state(service: Service, disabled: set[str]) -> State:
-    job = launchctl.read(plist_path(service))
-    label = job_label(service)
+    found = job_of(service)
+    job, label = launchctl.read(found.plist), found.label
     enabled = bool(job) and not job.get("Disabled") and label not in disabled
     domain, text = launchctl.find(label)
     if not domain:

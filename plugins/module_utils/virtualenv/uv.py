@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import programs
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE, is_darwin
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE, is_darwin, stable_path
 from ansible_collections.rabbitry.stack.plugins.module_utils.masking import masked
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 
@@ -111,7 +111,7 @@ def find_python(wanted: str) -> tuple[str, str]:
     # Apple's Python is too old, and starting it may only open a window that offers to install it.
     candidates = of_version(wanted) if wanted else [own] if is_darwin() else ["/usr/bin/python3", own]
     seen = []
-    for path in candidates:
+    for path in map(stable_path, candidates):
         version = python_version(path)
         if version >= OLDEST:
             return path, ".".join(map(str, version))

@@ -44,7 +44,7 @@ __celery_app_uv_lock: "{{ lookup('ansible.builtin.file', 'locks/uv.txt') }}"
 
 __celery_app_environment_file: "{{ __celery_app_layout.configuration }}/celery{{ __celery_app_suffix }}.env"
 
-# Apple's frameworks end a child of fork() that comes near them; prefork lives by fork().
+# Apple's frameworks end a forked child that uses them. billiard before 4.3 forks on macOS; later ones spawn.
 __celery_app_mac_environment: "{{ {'OBJC_DISABLE_INITIALIZE_FORK_SAFETY': 'YES'} if __celery_app_layout.prefix else {} }}"
 
 # A path of the application's own comes before the release; many projects have their packages in `src/`.

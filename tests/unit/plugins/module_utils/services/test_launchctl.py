@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import json
 import os
 import plistlib
 import subprocess
+import sys
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
@@ -18,6 +20,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services.control im
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
 UID = os.getuid()
+FRAMEWORK = "Frameworks/Python.framework/Versions/3.14"
+OPT_PYTHON = "/opt/homebrew/opt/python@3.14/bin/python3.14"
 RUNNING = """\
 gui/501/rabbitry.app = {
 \tactive count = 1
@@ -48,9 +52,10 @@ Answers = Callable[[Mapping[str, tuple[int, str]]], list[list[str]]]
 
 @pytest.fixture
 def mac(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> layout.Layout:
-    here = layout.darwin("/opt/homebrew", "ann", "staff", str(tmp_path))
-    for module in (launchd, brew_services, launchd):
+    here = layout.darwin(f"{tmp_path}/homebrew", "ann", "staff", str(tmp_path))
+    for module in (launchd, brew_services):
         monkeypatch.setattr(module, "HERE", here)
+    monkeypatch.setattr(brew_services, "_answered", {})
     Path(here.agents).mkdir(parents=True)
     return here
 
@@ -197,7 +202,69 @@ def test_a_formula_has_only_its_variables(mac: layout.Layout, monkeypatch: pytes
     assert brew_services.files(service(formula="redis")) == {}
     with pytest.raises(Exception, match="one plain line"):
         brew_services.files(service(formula="redis", environment={"A": "b\nc"}))
-    assert launchd.job_label(formula) == "homebrew.mxcl.rabbitmq"
+
+
+def pour(here: layout.Layout, label: str) -> None:
+    keg = Path(here.prefix, "opt/redis")
+    keg.mkdir(parents=True)
+    (keg / f"{label}.plist").touch()
+
+
+@pytest.mark.parametrize(
+    ("poured", "running", "questions"),
+    [
+        ("sh.brew.redis", "sh.brew.redis", 0),
+        ("homebrew.mxcl.redis", "homebrew.mxcl.redis", 0),
+        ("sh.brew.redis", "homebrew.mxcl.redis", 1),  # upgraded, and not restarted yet
+        ("homebrew.mxcl.redis", "sh.brew.redis", 1),  # restarted by a newer Homebrew
+        ("sh.brew.redis", "a.later.label", 1),
+    ],
+)
+def test_homebrew_says_under_which_label_a_formula_runs(
+    mac: layout.Layout, says: Answers, monkeypatch: pytest.MonkeyPatch,
+    poured: str, running: str, questions: int,
+) -> None:  # fmt: skip
+    pour(mac, poured)
+    agent(mac, Label=running)
+    says({"print-disabled": (0, ""), f"print user/{UID}/{running}": (0, RUNNING), "print": (113, "")})
+    info = json.dumps([{"service_name": running, "file": f"{mac.agents}/{running}.plist"}], indent=2)
+    asked = []
+
+    def run(*words: str, **_: object) -> subprocess.CompletedProcess[str]:
+        asked.append(words)
+        return subprocess.CompletedProcess(["brew"], 0, f"Warning: [a]\n{info}\nWarning: b\n")
+
+    monkeypatch.setattr(brew, "run", run)
+    for _ in range(2):
+        state = launchd.Launchd().states([service(formula="redis")])["app"]
+        assert (state.pid, state.enabled) == (4242, True)
+    assert asked == [("services", "info", "redis", "--json")] * questions
+
+
+def test_an_answer_of_brew_without_a_job_is_an_error(
+    mac: layout.Layout, says: Answers, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    pour(mac, "sh.brew.redis")
+    says({"print": (113, "")})
+    monkeypatch.setattr(brew, "run", lambda *_, **__: subprocess.CompletedProcess(["brew"], 0, "[]\n"))
+    with pytest.raises(SupervisorError, match="`brew services info redis --json` names no job"):
+        brew_services.job("redis")
+
+
+@pytest.mark.parametrize(
+    ("python", "stored"),
+    [
+        (f"/opt/homebrew/Cellar/python@3.14/3.14.2_1/{FRAMEWORK}/bin/python3.14", OPT_PYTHON),
+        ("/opt/homebrew/Cellar/python@3.14/3.14.2/bin/python3.14", OPT_PYTHON),
+        (OPT_PYTHON, OPT_PYTHON),
+        (f"/Library/{FRAMEWORK}/bin/python3.14", f"/Library/{FRAMEWORK}/bin/python3.14"),
+    ],
+)
+def test_an_agent_names_no_version_of_a_keg(
+    mac: layout.Layout, monkeypatch: pytest.MonkeyPatch, python: str, stored: str
+) -> None:
+    monkeypatch.setattr(sys, "_base_executable", python)
+    assert plistlib.loads(launchd.render(service()).encode())["ProgramArguments"][0] == stored
 
 
 @pytest.mark.parametrize(
@@ -243,6 +310,7 @@ def test_a_formula_ends_in_its_own_time_and_is_looked_for_afterwards(
         says({"print": (0, RUNNING) if stays else (113, "")})
         return subprocess.CompletedProcess(["brew"], 0, "Warning: it takes long\n")
 
+    pour(mac, "sh.brew.redis")
     says({"print": (0, RUNNING)})
     monkeypatch.setattr(brew, "run", run)
     monkeypatch.setattr(processes, "running", lambda: iter([broker]))
