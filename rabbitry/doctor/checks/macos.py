@@ -1,4 +1,4 @@
-"""Troubles that occur only on macOS: Homebrew under sudo, unsafe forks, ports that macOS itself uses."""
+"""Troubles that occur only on macOS: Homebrew under sudo, child processes, ports that macOS itself uses."""
 
 from __future__ import annotations
 
@@ -7,6 +7,8 @@ from rabbitry.doctor.checks.host import foreign_listeners
 from rabbitry.stack.model import Stack
 
 UNSAFE = r"may have been in progress in another thread when fork\(\) was called"
+# The line of Celery before 5.7 that fails in a spawned child, as its traceback shows it.
+UNPREPARED = r"tasks, accept, hostname = _loc"
 # {name of a process: the program that users know}.
 PROGRAMS = {"ControlCe": "AirPlay Receiver", "ControlCenter": "AirPlay Receiver", "adb": "Android's adb"}
 
@@ -25,6 +27,15 @@ def fork_safety(stack: Stack, evidence: Evidence) -> Trouble | None:
     for worker in stack.app.workers:
         if log_line := evidence.last_line(worker.service, UNSAFE):
             return Trouble(f"macOS ends the processes of {worker.service} as they fork", (log_line,))
+    return None
+
+
+def spawned_children(stack: Stack, evidence: Evidence) -> Trouble | None:
+    """Every task of a worker fails, because Celery before 5.7 has not prepared its spawned children."""
+    for worker in stack.app.workers:
+        if log_line := evidence.last_line(worker.service, UNPREPARED):
+            wrong = f"the child processes of {worker.service} were spawned, and Celery gave them no tasks"
+            return Trouble(wrong, (log_line.strip(),))
     return None
 
 

@@ -14,24 +14,25 @@ from rabbitry.doctor.check import Evidence
 from rabbitry.doctor.checks import macos
 from tests.unit.stack_document import SECRETS, document, stack
 
-PLIST = "Library/LaunchDaemons/homebrew.mxcl.rabbitmq.plist"
-
 
 def evidence(**sections: Any) -> Evidence:
     return Evidence("localhost", 0.0, sections)
 
 
-def test_sudo_brew_services_is_seen_by_its_daemons_and_files(tmp_path: Path) -> None:
+@pytest.mark.parametrize("label", ["homebrew.mxcl.rabbitmq", "sh.brew.rabbitmq"])
+def test_sudo_brew_services_is_seen_by_its_daemons_and_files(tmp_path: Path, label: str) -> None:
+    plist = f"Library/LaunchDaemons/{label}.plist"
     prefix = tmp_path / "opt/homebrew"
     for path in (prefix / "Cellar/rabbitmq/4.1.3", prefix / "var/db/redis", prefix / "Cellar/jq"):
         path.mkdir(parents=True)
-    (tmp_path / PLIST).parent.mkdir(parents=True)
-    (tmp_path / PLIST).touch()
+    (tmp_path / plist).parent.mkdir(parents=True)
+    (tmp_path / plist).touch()
+    (tmp_path / plist).with_name("org.macports.redis.plist").touch()
     found = system.homebrew(prefix, tmp_path, os.getuid())
-    assert found["daemons"] == [str(tmp_path / PLIST)]
+    assert found["daemons"] == [str(tmp_path / plist)]
     assert found["root_owned"] == [str(prefix / "Cellar/rabbitmq"), str(prefix / "var/db/redis")]
     said = macos.brew_root_owned(stack(), evidence(system={"homebrew": found}))
-    assert said and PLIST in said.wrong and str(prefix / "var/db/redis") in said.evidence
+    assert said and plist in said.wrong and str(prefix / "var/db/redis") in said.evidence
     clean = system.homebrew(prefix, tmp_path / "other", os.getuid() + 1)
     assert clean == {"daemons": [], "root_owned": []}
     assert macos.brew_root_owned(stack(), evidence(system={"homebrew": clean})) is None
@@ -43,6 +44,15 @@ def test_a_child_that_forked_unsafely() -> None:
     found = macos.fork_safety(stack(), evidence(logs={"stack-worker-math": [f"{line} called."]}))
     assert found and "stack-worker-math" in found.wrong
     assert macos.fork_safety(stack(), evidence(logs={"stack-worker-math": ["ready."]})) is None
+
+
+def test_a_spawned_child_without_tasks() -> None:
+    error = "ValueError: not enough values to unpack (expected 3, got 0)"
+    lines = ["    tasks, accept, hostname = _loc", error]
+    found = macos.spawned_children(stack(), evidence(logs={"stack-worker-math": lines}))
+    assert found and "stack-worker-math" in found.wrong
+    # A task's own code may raise the same error.
+    assert macos.spawned_children(stack(), evidence(logs={"stack-worker-math": [error]})) is None
 
 
 @pytest.mark.parametrize(
