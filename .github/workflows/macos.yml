@@ -1,6 +1,10 @@
 # Not yet run: no Mac was at hand. tests/macos runs the same steps against stand-ins and says what they cannot show.
 name: macos
-on: [workflow_dispatch]  # yamllint disable-line rule:truthy
+on:  # yamllint disable-line rule:truthy
+  workflow_dispatch:
+  # Homebrew changes without a commit here.
+  schedule:
+    - cron: "17 4 * * 1"
 permissions:
   contents: read
 jobs:
@@ -8,20 +12,26 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        runner: [macos-15, macos-26]
+        runner: [macos-15, macos-26, macos-27]
+        celery: ["5.7"]
+        include:
+          - {runner: macos-26, celery: "5.6"}
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
       # The runner's user may use sudo without a password; nothing here does.
       - run: ./inv test --suite unit
+      - if: matrix.celery == '5.6'
+        run: |
+          printf 'stack_celery_set: "5.6"\nstack_queue_type: classic\n' >inventory/group_vars/local.yml
       - run: ./inv up --check
       - run: ./inv up
       - run: ./inv smoke
       - name: A second run changes nothing
         run: |
-          ./inv up
-          grep -E 'changed=0 ' "$(ls .state/local/log/*-site.log | tail -n 1)"
+          ./inv up --full
+          grep -E 'changed=0 ' "$(ls -t .state/local/log/*-site.log | head -n 1)"
       - run: ./inv status
       - name: The property lists are valid and loaded
         run: |
@@ -30,19 +40,25 @@ jobs:
           brew services info --json rabbitmq redis
       - name: A killed worker comes back
         run: |
-          pkill -KILL -f 'celery.*worker'
+          job=$(id -u)/rabbitry.stack-worker-default
+          launchctl kill KILL "gui/$job" || launchctl kill KILL "user/$job"
           sleep 15
           ./inv smoke
+      - name: No service names a version of a keg
+        run: |
+          if grep /Cellar/ ~/Library/LaunchAgents/rabbitry.*.plist; then exit 1; fi
+          if grep /Cellar/ "$(brew --prefix)"/var/rabbitry/venv/pyvenv.cfg; then exit 1; fi
       - run: ./inv restart
       - name: Nothing listens after down
         run: |
           ./inv down
-          ! lsof -nP -iTCP:5672 -iTCP:6379 -iTCP:5555 -iTCP:4369 -sTCP:LISTEN
+          # lsof ends with 1 unless it finds every port, so its output decides.
+          if lsof -nP -iTCP:5672 -iTCP:6379 -iTCP:5555 -iTCP:4369 -sTCP:LISTEN | grep .; then exit 1; fi
       - run: ./inv up
       - run: ./inv destroy --yes
       - name: Nothing of ours is left
         run: |
-          ! ls ~/Library/LaunchAgents | grep rabbitry
-          ! find "$(brew --prefix)/etc" "$(brew --prefix)/var" -maxdepth 3 -name '*rabbitry*' | grep .
+          if ls ~/Library/LaunchAgents | grep rabbitry; then exit 1; fi
+          if find "$(brew --prefix)/etc" "$(brew --prefix)/var" -maxdepth 3 -name '*rabbitry*' | grep .; then exit 1; fi
       - if: failure()
         run: tail -n 100 "$(brew --prefix)"/var/log/rabbitry/*.log .state/local/log/*.log
