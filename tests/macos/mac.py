@@ -1,38 +1,48 @@
-"""A test host that says it is a Mac: an ordinary user, the stand-ins, Debian's daemons to pour kegs from."""
+"""A test host that says it is a Mac: an ordinary user, the stand-ins, and servers to pour kegs from."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import plistlib
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from tests.support.checkout import Checkout
+from tests.macos import servers
+from tests.support.checkout import ORIGIN, Checkout
 from tests.support.docker import Result
 from tests.support.hosts import Host
+from tests.support.wait import wait_until
 
 STANDINS = Path(__file__).with_name("standins")
 LIBEXEC = "/usr/local/libexec/standins"
-PLATFORM = "/usr/lib/python3.13/platform.py"
+PYTHON = "3.13"
 HOME = "/Users/dev"
 CLONE = f"{HOME}/rabbitry"
 PREFIXES = {"arm64": "/opt/homebrew", "x86_64": "/usr/local"}
 # The screen belongs to who sits at it: by this Homebrew and we choose launchd's domain.
 SCREEN = "/dev/console"
-ENVIRONMENT = {"HOME": HOME, "USER": "dev", "LANG": "C.UTF-8", "PATH": "/usr/local/bin:/usr/bin:/bin"}
+# Homebrew 7 gives its services other labels than Homebrew 6 did.
+OLD_BREW, BREW = "6.0.0", "7.0.0"
 # Every Mac has the locale en_US.UTF-8.
 PREPARE = f"""set -e
 cp -r /usr/lib/locale/C.utf8 /usr/lib/locale/en_US.utf8
-apt-get install -y -qq --no-install-recommends rabbitmq-server redis-server >/dev/null 2>&1
+if [ -d {servers.FOLDER} ]; then
+  ln -s {servers.FOLDER} {LIBEXEC}/servers
+else
+  apt-get install -y -qq --no-install-recommends rabbitmq-server redis-server >/dev/null 2>&1
+fi
 useradd --create-home --home-dir {HOME} --shell /bin/bash --user-group dev
 install -d -o dev -g dev "$PREFIX" {HOME}/Library {HOME}/.cache
-for name in Cellar bin etc lib opt sbin share var var/db var/lib var/log var/run; do
+for name in Cellar Library bin etc lib opt sbin share var var/db var/lib var/log var/run; do
   install -d -o dev -g dev "$PREFIX/$name"
 done
 cp {LIBEXEC}/brew "$PREFIX/bin/brew" && chown dev:dev "$PREFIX/bin/brew"
 ln -sf {LIBEXEC}/launchctl /usr/bin/launchctl
 ln -sf {LIBEXEC}/sysctl /usr/sbin/sysctl
-cat {LIBEXEC}/platform_darwin.py >>{PLATFORM}
+cat {LIBEXEC}/platform_darwin.py >>/usr/lib/python{PYTHON}/platform.py
+cp {LIBEXEC}/sitecustomize.py /etc/python{PYTHON}/sitecustomize.py
+echo "$BREW" >"$PREFIX/Library/version" && chown dev:dev "$PREFIX/Library/version"
 echo "$MACHINE" >/etc/standin-machine
 if [ -d /root/.cache/uv ]; then cp -r /root/.cache/uv {HOME}/.cache/uv; fi
 chown -R dev:dev {HOME}
@@ -47,20 +57,39 @@ class Mac:
     prefix: str
 
     @classmethod
-    def start(cls, machine: str = "arm64") -> Mac:
-        host = Host.start("trixie", "noinit", label="mac", extra=("lsof", "procps"))
+    def start(
+        cls,
+        machine: str = "arm64",
+        brew: str = BREW,
+        clone: Callable[[Host], Checkout] = Checkout.clone_into,
+        owner: int | None = None,
+    ) -> Mac:
+        """A Mac with Homebrew's Python and a clone; `clone` says of which code, `owner` is as for a Host."""
+        # SYS_ADMIN lets `hostname` rename the container.
+        options = ["--cap-add", "SYS_ADMIN"]
+        if not servers.why_not():
+            options += ["-v", f"{servers.FOLDER}:{servers.FOLDER}:ro"]
+        extra = ("lsof", "procps")
+        host = Host.start("trixie", "noinit", label="mac", extra=extra, owner=owner, options=options)
         try:
             mac = cls(host, PREFIXES[machine])
             host.run(["mkdir", "-p", "/usr/local/libexec"])
             host.copy_in(STANDINS, LIBEXEC)
-            host.run(PREPARE, env={"PREFIX": mac.prefix, "MACHINE": machine}, seconds=240)
+            host.run(PREPARE, env={"PREFIX": mac.prefix, "MACHINE": machine, "BREW": brew}, seconds=240)
+            mac.run(f"brew install python@{PYTHON}")
             mac.sit_at_screen(True)
-            Checkout.clone_into(host)
-            host.run(f"git clone -q file:///srv/rabbitry {CLONE} && chown -R dev:dev {CLONE}")
+            clone(host)
+            host.run(f"git clone -q file://{ORIGIN} {CLONE} && chown -R dev:dev {CLONE}")
         except AssertionError:
             host.remove()
             raise
         return mac
+
+    @property
+    def environment(self) -> dict[str, str]:
+        """That of a terminal after `brew shellenv`."""
+        path = f"{self.prefix}/bin:{self.prefix}/sbin:/usr/bin:/bin"
+        return {"HOME": HOME, "USER": "dev", "LANG": "C.UTF-8", "PATH": path}
 
     def sit_at_screen(self, there: bool) -> None:
         """The user logs in at the screen, or is there by ssh only."""
@@ -68,17 +97,42 @@ class Mac:
 
     def run(self, command: str, *, seconds: float = 60, check: bool = True) -> Result:
         """Run a shell line as the user, at home."""
-        return self.host.run(command, user="dev", cwd=HOME, env=ENVIRONMENT, seconds=seconds, check=check)
+        return self.host.run(
+            command, user="dev", cwd=HOME, env=self.environment, seconds=seconds, check=check
+        )
 
     def inv(self, *words: str, seconds: float = 120, check: bool = True) -> Result:
         """Run `./inv WORDS` as the user."""
         return self.host.run(
-            ["./inv", *words], user="dev", cwd=CLONE, env=ENVIRONMENT, seconds=seconds, check=check
+            ["./inv", *words], user="dev", cwd=CLONE, env=self.environment, seconds=seconds, check=check
         )
 
     def changed(self, playbook: str = "site") -> int:
         """How many tasks of the newest run of `playbook` changed something."""
         return Checkout(self.host).changed(playbook=playbook, clone=CLONE)
+
+    def plist(self, label: str) -> dict[str, Any]:
+        """The property list of one of the user's agents."""
+        return dict(plistlib.loads(self.run(f"cat Library/LaunchAgents/{label}.plist").out.encode()))
+
+    def pid(self, label: str) -> str:
+        """The process of a job in whichever domain it is, "" when it has none."""
+        print_it = f"launchctl print $domain/$(id -u)/{label} 2>/dev/null"
+        lines = self.run(f"for domain in gui user; do {print_it}; done", check=False).out.splitlines()
+        return next((line.split()[-1] for line in lines if line.startswith("\tpid = ")), "")
+
+    def kill_and_wait(self, label: str) -> None:
+        """Kill a job's process, and wait until launchd has started another one."""
+        old = self.pid(label)
+        self.run(f"kill -KILL {old}")
+        wait_until(lambda: self.pid(label) not in ("", old), 60, f"{label} is back")
+
+    def naming_a_python_keg(self) -> list[str]:
+        """The stack's files and links that name Python by a path with a version in it."""
+        places = f"{HOME}/Library {self.prefix}/etc {self.prefix}/var/lib/rabbitry"
+        venv, keg = f"{self.prefix}/var/rabbitry/venv", "/Cellar/python"
+        search = f"grep -rIls {keg} {places} {venv}/pyvenv.cfg {venv}/bin/; find {venv}/ -lname '*{keg}*'"
+        return self.run(search).out.split()
 
     def snapshot(self) -> Mapping[str, Any]:
         """What is there of Homebrew's and the user's, apart from the checkout, and who listens."""

@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 import json
-import plistlib
+import re
 from collections.abc import Iterator
 from functools import cached_property
 from typing import Any, ClassVar
 
 import pytest
 
-from tests.macos.mac import CLONE, HOME, Mac
+from tests.macos import servers
+from tests.macos.mac import CLONE, HOME, PYTHON, Mac
 from tests.support.wait import wait_until
 
 PORTS = {"5672", "15672", "6379", "5555"}
 SERVICES = ("rabbitmq-server", "redis-server", "stack-worker-default", "stack-beat", "stack-flower")
 AGENTS = ("stack-worker-default", "stack-beat", "stack-flower")
+WORKER = "rabbitry.stack-worker-default"
 UP, SMOKE, QUICK = 480, 120, 240
 
 
@@ -32,17 +34,6 @@ class Flow:
 
     def ports(self) -> set[str]:
         return {line.rpartition(":")[2] for line in self.mac.snapshot()["ports"]}
-
-    def plist(self, name: str) -> dict[str, Any]:
-        text = self.mac.run(f"cat Library/LaunchAgents/{name}.plist").out
-        found: dict[str, Any] = plistlib.loads(text.encode())
-        return found
-
-    def pid(self, label: str) -> str:
-        """The process of a job in whichever domain it is, "" when it has none."""
-        print_it = f"launchctl print $domain/$(id -u)/{label} 2>/dev/null"
-        lines = self.mac.run(f"for domain in gui user; do {print_it}; done", check=False).out.splitlines()
-        return next((line.split()[-1] for line in lines if line.startswith("\tpid = ")), "")
 
 
 @pytest.fixture(scope="class")
@@ -80,6 +71,19 @@ class TestAppleSilicon:
         flow.mac.inv("up", seconds=UP)
         assert flow.ports() >= PORTS
 
+    def test_the_servers_are_newer_than_debians(self, flow: Flow) -> None:
+        if reason := servers.why_not():
+            pytest.skip(f"all other tests of the Mac run with Debian's servers: {reason}")
+        log = flow.mac.run(f"cat {flow.mac.prefix}/var/log/rabbitry/r*-server.log").out
+        rabbitmq = re.search(r"Starting RabbitMQ (\d+)\.(\d+)", log)
+        redis = re.search(r"Redis version=(\d+)\.(\d+)", log)
+        assert rabbitmq and tuple(map(int, rabbitmq.groups())) >= (4, 2)
+        assert redis and tuple(map(int, redis.groups())) >= (8, 8)
+
+    def test_the_children_of_a_worker_are_spawned(self, flow: Flow) -> None:
+        children = flow.mac.run(f"ps -ww -o args= --ppid {flow.mac.pid(WORKER)}").out
+        assert "billiard.spawn" in children
+
     def test_everything_listens_on_loopback_only(self, flow: Flow) -> None:
         assert [one for one in flow.mac.snapshot()["ports"] if not one.startswith("n127.0.0.1:")] == []
 
@@ -90,13 +94,13 @@ class TestAppleSilicon:
 
     def test_the_property_lists_are_as_launchd_wants_them(self, flow: Flow) -> None:
         modes = flow.mac.run("stat -c '%a %U' Library/LaunchAgents/*.plist").out.splitlines()
-        assert set(modes) == {"644 dev"} and len(modes) == 5
+        assert set(modes) == {"644 dev"} and len(modes) == 6
         for name in AGENTS:
-            job = flow.plist(f"rabbitry.{name}")
+            job = flow.mac.plist(f"rabbitry.{name}")
             assert job["RunAtLoad"] is True and job["KeepAlive"] is True and "UserName" not in job
             assert job["ProgramArguments"][2] == f"{flow.mac.prefix}/var/rabbitry/libexec/launch"
             assert "pw" not in json.dumps(job) and job["StandardOutPath"].endswith(f"rabbitry/{name}.log")
-        assert "KeepAlive" not in flow.plist("homebrew.mxcl.rabbitmq")
+        assert "KeepAlive" not in flow.mac.plist("sh.brew.rabbitmq")
 
     def test_smoke_is_green(self, flow: Flow) -> None:
         flow.mac.inv("smoke", seconds=SMOKE)
@@ -120,38 +124,76 @@ class TestAppleSilicon:
         for name in SERVICES:
             assert flow.mac.inv("logs", name, seconds=QUICK).out.strip(), name
 
-    def test_a_killed_worker_comes_back(self, flow: Flow) -> None:
-        old = flow.pid("rabbitry.stack-worker-default")
-        flow.mac.run(f"kill -KILL {old}")
-        wait_until(
-            lambda: flow.pid("rabbitry.stack-worker-default") not in ("", old), 60, "the worker is back"
-        )
+    def test_a_new_host_name_blames_nobody(self, flow: Flow) -> None:
+        worker = flow.mac.pid(WORKER)
+        flow.host.run("hostname dhcp-17.cafe.example")
+        # doctor lets a worker be silent for its first 20 seconds.
+        wait_until(lambda: int(flow.mac.run(f"ps -o etimes= -p {worker}").out) > 20, 60, "the worker is old")
+        assert "no trouble found" in flow.mac.inv("doctor", seconds=SMOKE).out
+        flow.mac.inv("status", seconds=QUICK)
+        flow.mac.inv("smoke", seconds=SMOKE)
+        flow.mac.inv("up", "--full", seconds=UP)
+        assert flow.mac.pid(WORKER) == worker
+
+    def test_a_stopped_worker_is_called_frozen(self, flow: Flow) -> None:
+        worker = flow.mac.pid(WORKER)
+        flow.mac.run(f"kill -STOP {worker}")
+        try:
+            assert "celery/worker_frozen" in flow.mac.inv("doctor", seconds=SMOKE, check=False).text
+        finally:
+            flow.mac.run(f"kill -CONT {worker}")
+
+    def test_large_logs_are_rotated_and_written_on(self, flow: Flow) -> None:
+        logs = [f"{flow.mac.prefix}/var/log/rabbitry/{name}.log" for name in ("stack-beat", "redis-server")]
+        flow.mac.run(f"yes 'a line of an earlier day' | head -n 500000 | tee -a {' '.join(logs)} >/dev/null")
+        wait_until(lambda: all(flow.host.exists(f"{log}.1") for log in logs), 120, "the logs are rotated")
+        wait_until(lambda: "rabbitry-tick" in flow.host.read(logs[0]), 60, "beat writes on")
+        assert all(len(flow.host.read(log)) < 2**20 for log in logs)
+
+    def test_a_killed_worker_comes_back_after_brew_has_upgraded_python(self, flow: Flow) -> None:
+        assert flow.mac.naming_a_python_keg() == []
+        flow.mac.run(f"brew upgrade python@{PYTHON}")
+        flow.mac.kill_and_wait(WORKER)
+        wait_until(lambda: flow.mac.inv("status", seconds=QUICK, check=False).rc == 0, UP, "all is well")
+
+    def test_after_brew_has_upgraded_everything_a_restart_is_enough(self, flow: Flow) -> None:
+        flow.mac.run("brew upgrade")
+        flow.mac.inv("restart", seconds=UP)
+        flow.mac.inv("smoke", seconds=SMOKE)
+        worker = flow.mac.pid(WORKER)
+        flow.mac.inv("up", "--full", seconds=UP)
+        assert flow.mac.pid(WORKER) == worker
 
     def test_restart_ends_with_a_working_stack(self, flow: Flow) -> None:
-        old = flow.pid("homebrew.mxcl.redis")
+        old = flow.mac.pid("sh.brew.redis")
         flow.mac.inv("restart", "redis-server", seconds=UP)
-        assert flow.pid("homebrew.mxcl.redis") not in ("", old)
+        assert flow.mac.pid("sh.brew.redis") not in ("", old)
 
     def test_down_leaves_nothing_listening_and_nothing_for_the_next_login(self, flow: Flow) -> None:
         flow.mac.inv("down", seconds=QUICK)
         assert flow.ports() == set()
         assert flow.mac.run("launchctl list").out.splitlines()[1:] == []
-        assert [flow.plist(f"rabbitry.{name}").get("Disabled") for name in AGENTS] == [True] * 3
-        assert flow.mac.run("ls Library/LaunchAgents").out.count("homebrew") == 0
+        assert [flow.mac.plist(f"rabbitry.{name}").get("Disabled") for name in AGENTS] == [True] * 3
+        assert flow.mac.run("ls Library/LaunchAgents").out.split() == sorted(
+            f"rabbitry.{name}.plist" for name in AGENTS
+        )
 
     def test_up_by_ssh_uses_the_domain_of_the_user(self, flow: Flow) -> None:
         flow.mac.sit_at_screen(False)
         flow.mac.inv("up", seconds=UP)
         assert flow.ports() >= PORTS
         flow.mac.run("launchctl print user/$(id -u)/rabbitry.stack-beat")
-        flow.mac.run("launchctl print user/$(id -u)/homebrew.mxcl.rabbitmq")
+        flow.mac.run("launchctl print user/$(id -u)/sh.brew.rabbitmq")
 
     def test_destroy_leaves_nothing(self, flow: Flow) -> None:
         # The user has logged in at the screen since: what ssh had started is found all the same.
         flow.mac.sit_at_screen(True)
         flow.mac.inv("destroy", "--yes", seconds=UP)
         after = flow.mac.snapshot()
-        assert sorted(set(after["paths"]) ^ set(flow.before["paths"])) == []
+        # brew has upgraded Python meanwhile, which gave its keg another name.
+        changed = set(after["paths"]) ^ set(flow.before["paths"])
+        assert sorted(path for path in changed if f"/Cellar/python@{PYTHON}/" not in path) == []
+        assert flow.mac.run("launchctl list").out.splitlines()[1:] == []
         assert after["ports"] == []
 
 

@@ -75,6 +75,8 @@ class Job:
         again = code != 0 if unless_well else bool(keep)
         self.wanted = self.wanted or (again and not self.leaving)
         self.due = self.began + self.plist.get("ThrottleInterval", DEFAULT_THROTTLE)
+        if "StartInterval" in self.plist and not self.wanted:
+            self.wanted, self.due = True, max(self.due, self.began + self.plist["StartInterval"])
 
     def stop(self) -> None:
         """Ask it to end; `tick` makes it after ExitTimeOut."""

@@ -1,9 +1,10 @@
-"""The kegs that the stand-in for Homebrew pours, out of Debian's packages, with what their formulae write."""
+"""The kegs that the stand-in for Homebrew pours, with what their formulae write."""
 
 from __future__ import annotations
 
 import json
 import plistlib
+import re
 import shutil
 import subprocess
 import sys
@@ -15,9 +16,14 @@ from typing import Any
 PREFIX = Path(sys.argv[0]).resolve().parent.parent
 CELLAR, OPT = PREFIX / "Cellar", PREFIX / "opt"
 ETC, VAR = PREFIX / "etc", PREFIX / "var"
-ERLANG = "erlang"
-NEEDS = {"rabbitmq": [ERLANG], "redis": [], ERLANG: []}
-DEBIAN = {"rabbitmq": "rabbitmq-server", "redis": "redis-server", ERLANG: "erlang-base"}
+RELEASE = PREFIX / "Library/version"
+# A link to the servers from conda-forge; without it the kegs are made of Debian's packages.
+CONDA = Path("/usr/local/libexec/standins/servers")
+SOURCE = CONDA.resolve() if CONDA.exists() else Path("/usr")
+MINOR = f"3.{sys.version_info.minor}"
+ERLANG, PYTHON = "erlang", f"python@{MINOR}"
+NEEDS = {"rabbitmq": [ERLANG], "redis": [], ERLANG: [], PYTHON: []}
+PACKAGES = {"rabbitmq": "rabbitmq-server", "redis": "redis-server", ERLANG: "erlang"}
 RABBITMQ_ENV = f"""CONFIG_FILE={ETC}/rabbitmq/rabbitmq
 NODE_IP_ADDRESS=127.0.0.1
 NODENAME=rabbit@localhost
@@ -34,10 +40,25 @@ dir {VAR}/db/redis/
 """
 
 
+class Refusal(Exception):
+    """What brew prints after `Error: `; it then ends with 1."""
+
+
+def labels(name: str) -> list[str]:
+    """The labels that this release of Homebrew knows for a formula, first the one that it writes."""
+    legacy = f"homebrew.mxcl.{name}"
+    return [legacy] if RELEASE.read_text().startswith("6.") else [f"sh.brew.{name}", legacy]
+
+
 def version(name: str) -> str:
-    """The upstream part of the version of Debian's package."""
+    """The upstream version of the package that the keg is made of."""
+    if name == PYTHON:
+        return sys.version.split()[0]
+    if CONDA.exists():
+        return next((SOURCE / "conda-meta").glob(f"{PACKAGES[name]}-[0-9]*.json")).name.split("-")[-2]
+    package = "erlang-base" if name == ERLANG else PACKAGES[name]
     shown = subprocess.run(
-        ["dpkg-query", "-W", "-f", "${Version}", DEBIAN[name]], capture_output=True, text=True, check=True
+        ["dpkg-query", "-W", "-f", "${Version}", package], capture_output=True, text=True, check=True
     ).stdout
     return shown.rpartition(":")[2].partition("-")[0].partition("+")[0]
 
@@ -46,11 +67,11 @@ def installed() -> list[str]:
     return sorted(path.name for path in CELLAR.iterdir()) if CELLAR.is_dir() else []
 
 
-def pour(name: str, on_request: bool) -> None:
+def pour(name: str, on_request: bool, revision: int = 0) -> None:
     for one in NEEDS[name]:
         if one not in installed():
             pour(one, False)
-    keg = CELLAR / name / version(name)
+    keg = CELLAR / name / (version(name) + (f"_{revision}" if revision else ""))
     print(f"==> Pouring {name}--{keg.name}.arm64_sequoia.bottle.tar.gz")
     keg.mkdir(parents=True)
     KEGS[name](keg)
@@ -72,19 +93,20 @@ def relink(path: Path, target: Path) -> None:
 
 def erlang(keg: Path) -> None:
     (keg / "bin").mkdir()
-    for program in Path("/usr/lib/erlang/bin").iterdir():
+    for program in (SOURCE / "lib/erlang/bin").iterdir():
         (keg / "bin" / program.name).symlink_to(program)
 
 
 def rabbitmq(keg: Path) -> None:
-    (source,) = Path("/usr/lib/rabbitmq/lib").glob("rabbitmq_server-*")
+    home = SOURCE / "lib/rabbitmq"
+    source = next(home.glob("lib/rabbitmq_server-*"), home)
     for part in ("plugins", "escript", "ebin"):
         if (source / part).exists():
             (keg / part).symlink_to(source / part)
     # Nothing around them sets a PATH: they find Erlang where their caller does.
     shutil.copytree(source / "sbin", keg / "sbin")
     for script in (keg / "sbin").iterdir():
-        text = script.read_text().replace("SYS_PREFIX=\n", f"SYS_PREFIX={PREFIX}\n")
+        text = re.sub(r"(?m)^SYS_PREFIX=.*", f"SYS_PREFIX={PREFIX}", script.read_text())
         text = text.replace(
             'RABBITMQ_HOME="$(rmq_realpath "${RABBITMQ_SCRIPTS_DIR}/..")"', f"RABBITMQ_HOME={keg}"
         )
@@ -106,7 +128,7 @@ def rabbitmq(keg: Path) -> None:
 def redis(keg: Path) -> None:
     (keg / "bin").mkdir()
     for name in ("redis-server", "redis-cli"):
-        (keg / "bin" / name).symlink_to(f"/usr/bin/{name}")
+        (keg / "bin" / name).symlink_to(SOURCE / "bin" / name)
     for folder in (VAR / "db/redis", VAR / "log", VAR / "run", ETC):
         folder.mkdir(parents=True, exist_ok=True)
     once(ETC / "redis.conf", REDIS_CONF)
@@ -121,7 +143,18 @@ def redis(keg: Path) -> None:
     )
 
 
-KEGS = {"rabbitmq": rabbitmq, "redis": redis, ERLANG: erlang}
+def python(keg: Path) -> None:
+    """Debian's Python as a framework: the program is a copy, so that its real path is below Cellar."""
+    home = keg / "Frameworks/Python.framework/Versions" / MINOR
+    program = home / f"bin/python{MINOR}"
+    program.parent.mkdir(parents=True)
+    shutil.copy(f"/usr/bin/python{MINOR}", program)
+    relink(home / f"lib/python{MINOR}", Path(f"/usr/lib/python{MINOR}"))
+    for name in ("python3", program.name):
+        relink(keg / "bin" / name, program)
+
+
+KEGS = {"rabbitmq": rabbitmq, "redis": redis, ERLANG: erlang, PYTHON: python}
 
 
 def once(path: Path, text: str) -> None:
@@ -132,7 +165,7 @@ def once(path: Path, text: str) -> None:
 
 
 def service(keg: Path, **more: Any) -> None:
-    label = f"homebrew.mxcl.{keg.parent.name}"
+    label = labels(keg.parent.name)[0]
     sessions = ["Aqua", "Background", "LoginWindow", "StandardIO", "System"]
     job = {"Label": label, "LimitLoadToSessionType": sessions, "RunAtLoad": True, **more}
     (keg / f"{label}.plist").write_bytes(plistlib.dumps(job))

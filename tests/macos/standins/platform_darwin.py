@@ -1,4 +1,4 @@
-"""Appended to Python's own module platform: this machine says that it is a Mac.
+"""Appended to Python's own module platform: this machine says that it is a Mac, and has no /proc.
 
 Whoever chooses binaries (pip, uv) is told the truth.
 """
@@ -16,3 +16,9 @@ if not any("pip" in _word or "get_interpreter_info" in _word for _word in getatt
 
     def mac_ver(*_: object) -> tuple[str, tuple[str, str, str], str]:
         return "15.1", ("", "", ""), machine()
+
+    def _refuse_proc(event: str, arguments: tuple[object, ...]) -> None:
+        if event in ("open", "os.listdir", "os.scandir") and f"{arguments[0]}/".startswith("/proc/"):
+            raise FileNotFoundError(2, "No such file or directory", arguments[0])
+
+    _sys.addaudithook(_refuse_proc)

@@ -1,0 +1,68 @@
+"""A newcomer's terminal on a Mac: Invoke from pip, the sample, then a tutorial's own tasks.py."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+
+from tests.macos.mac import HOME, Mac
+from tests.support.terminal import Shell
+
+TASKS = """\
+from celery import Celery
+
+app = Celery("tasks", broker="amqp://guest:guest@127.0.0.1:5672", backend="redis://127.0.0.1:6379/0")
+
+
+@app.task
+def add(x, y):
+    return x + y
+"""
+CALL = (
+    'invoke run --env mine -- python -c "import celery; from tasks import add;'
+    " print('Celery', celery.__version__, 'says', add.delay(2, 3).get(timeout=60))\""
+)
+# The inventory's lines for the sample; Celery 5.7 is the default.
+CHOICE = {"5.6": "{stack_celery_set: '5.6', stack_queue_type: classic}", "5.7": ""}
+UP = 600
+
+
+@pytest.fixture
+def mac() -> Iterator[Mac]:
+    started = Mac.start()
+    try:
+        started.host.run(["ln", "-s", HOME, "/home/dev"])  # where a Shell begins
+        yield started
+    finally:
+        started.host.remove()
+
+
+@pytest.mark.hosts
+@pytest.mark.long
+@pytest.mark.parametrize("celery", CHOICE)
+def test_from_pip_install_invoke_to_destroy(mac: Mac, celery: str) -> None:
+    mac.host.write(f"{HOME}/mine/tasks.py", TASKS)
+    mac.host.write(f"{HOME}/mine/requirements.txt", f"celery[redis]=={celery}.*\n")
+    mac.host.run(["chown", "-R", "dev:dev", f"{HOME}/mine"])
+    with Shell.of(mac.host, "dev") as shell:
+        shell.type(f"export PATH={mac.environment['PATH']}")
+        shell.type("python3 -m venv ~/tools && . ~/tools/bin/activate && pip install -q invoke", seconds=UP)
+        shell.type("cd ~/rabbitry")
+        if CHOICE[celery]:
+            shell.type(f'echo "{CHOICE[celery]}" >inventory/group_vars/local.yml')
+        shell.type("invoke up", seconds=UP)
+        shell.type("invoke smoke", seconds=UP)
+        assert f"\n{celery}." in shell.type("invoke run -- celery --version").text
+        shell.type("invoke destroy", answers=["y"], seconds=UP)
+
+        shell.type("invoke new app mine --source ~/mine")
+        shell.type("invoke up --env mine", seconds=UP)
+        said = shell.type(CALL).text
+        assert f"Celery {celery}." in said and "says 5\n" in said
+
+        shell.type("sed -i 's/x + y/x * y/' ~/mine/tasks.py")
+        shell.type("invoke deploy --env mine", seconds=UP)
+        assert "says 6\n" in shell.type(CALL).text
+        shell.type("invoke destroy --env mine", answers=["y"], seconds=UP)
+    assert mac.snapshot()["ports"] == [] and mac.run("launchctl list").out.splitlines()[1:] == []
