@@ -6,6 +6,7 @@ DOCUMENTATION:
   description: |-
     Return what `destroy` removes: {"schema": 1, "hosts": [{"name", "removed", "restored", "kept"}]}.
 
-    `hosts` are the hosts' variables, each with the module's result as `destroy_result`.
+    `hosts` are the hosts' variables, each with the module's result as `destroy_result`. Its `data` and
+    `env` are passed on too.
 EXAMPLES: |
   {{ hosts | rabbitry.stack.retired }}

@@ -9,7 +9,12 @@ from typing import Any
 from ansible.errors import AnsibleFilterError
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import stable_path
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import cluster, exported, objects
-from ansible_collections.rabbitry.stack.plugins.plugin_utils import host_reports, packed_modules
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import (
+    backup_key,
+    controller_files,
+    host_reports,
+    packed_modules,
+)
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import wiring
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import environment, programs
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import (
@@ -46,6 +51,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
         apps.apps_topology,
         apps.apps_consumer_timeout,
         apps.apps_tcp_keepalive,
+        backup_key.backup_recipient,
         brokers.broker_kind,
         celery_settings.celery_settings,
         celery_settings.celery_timeouts,
@@ -56,6 +62,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
         cluster_nodes.long_names,
         cluster_nodes.group_size,
         cluster_nodes.own_first,
+        controller_files.controller_files,
         description.stack_description,
         description.stack_hosts,
         environment.environment_file,
