@@ -13,6 +13,7 @@ from typing import Any
 import yaml
 
 from rabbitry.errors import Fault, StackError
+from rabbitry.hosts.yaml_limits import first_excess
 from rabbitry.stack.environment import Environment
 
 LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
@@ -55,7 +56,7 @@ def files(inventory: Path) -> list[Path]:
 
 
 def faults_in(path: Path) -> list[Fault]:
-    """The faults of one file: its encoding, its YAML, or values that are surely a mistake."""
+    """The faults of one file: its encoding, its YAML, its size, or values that are surely a mistake."""
     content = path.read_bytes()
     if content.startswith(ENCRYPTED):
         return []
@@ -65,6 +66,8 @@ def faults_in(path: Path) -> list[Fault]:
         return [_encoding(path, content, error)]
     if "\0" in text:
         return [_encoding(path, content, None)]
+    if excess := first_excess(text, LOADER):
+        return [_fault(path, *excess)]
     if path.suffix not in (".yml", ".yaml"):
         return []
     try:

@@ -1,0 +1,55 @@
+"""Finds YAML that nests or multiplies beyond what can be loaded, without loading it."""
+
+from __future__ import annotations
+
+import contextlib
+from dataclasses import dataclass
+from typing import Any
+
+import yaml
+
+DEEPEST = 50
+# How many values all aliases of a file may add. A text counts as one more for each hundred characters.
+MOST_REPEATED, CHARACTERS = 1_000_000, 100
+
+
+@dataclass
+class _Value:
+    """A value with its aliases written out: how many values it has, and how many levels."""
+
+    anchor: str | None
+    size: int = 1
+    levels: int = 0
+
+
+def first_excess(text: str, loader: Any) -> tuple[int, int, str] | None:
+    """(line, column, sentence) for the first place beyond a limit; None also for a text that is no YAML."""
+    unclosed: list[_Value] = [_Value(None)]
+    anchors: dict[str | None, _Value] = {}
+    repeated = 0
+    with contextlib.suppress(yaml.YAMLError):
+        for event in yaml.parse(text, Loader=loader):
+            value, why = None, ""
+            if isinstance(event, yaml.CollectionStartEvent):
+                unclosed.append(_Value(event.anchor, levels=1))
+            elif isinstance(event, yaml.CollectionEndEvent):
+                value = unclosed.pop()
+            elif isinstance(event, yaml.ScalarEvent):
+                value = _Value(event.anchor, 1 + len(event.value) // CHARACTERS)
+            elif isinstance(event, yaml.AliasEvent):
+                value = anchors.get(event.anchor, _Value(None))
+                repeated += value.size
+                if any(one.anchor == event.anchor for one in unclosed):
+                    why = f"the alias `*{event.anchor}` stands within its own value"
+            if value:
+                anchors[value.anchor] = value
+                unclosed[-1].size += value.size
+                unclosed[-1].levels = max(unclosed[-1].levels, value.levels + 1)
+            if len(unclosed) - 1 + (value.levels if value else 0) > DEEPEST:
+                why = f"values are nested more than {DEEPEST} deep"
+            if repeated > MOST_REPEATED:
+                why = f"aliases add more than {MOST_REPEATED:,} values to the file"
+            if why:
+                mark: Any = event.start_mark
+                return mark.line + 1, mark.column + 1, why
+    return None
