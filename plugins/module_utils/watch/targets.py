@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import base64
 import http.client
 import json
 import os
+import re
 import smtplib
 import ssl
 import subprocess
@@ -14,7 +16,7 @@ import urllib.request
 from collections.abc import Callable, Mapping
 from email.message import EmailMessage
 from pathlib import Path
-from urllib.parse import parse_qs, unquote, urlsplit
+from urllib.parse import unquote, urlsplit
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import programs
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.message import Message
@@ -23,6 +25,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch.message impor
 DEADLINE = 10.0
 # Apprise sends to its service itself, in a program that has to start first.
 APPRISE = ("/usr/bin/apprise", "/opt/homebrew/bin/apprise", "/usr/local/bin/apprise")
+THIS_HOST = ("127.0.0.1", "::1", "localhost")
+# The text of such an error would have a part of the address, which may be a password.
+UNUSABLE = "its address cannot be used: write special characters of a login as in a URL, `/` as `%2F`"
 
 
 class NotSent(Exception):
@@ -38,7 +43,9 @@ def send(target: str, message: Message) -> None:
         raise NotSent(f"`{kind}:` is not known") from None
     except urllib.error.HTTPError as error:
         raise NotSent(f"it answers {error.code}") from None
-    except (OSError, ValueError, http.client.HTTPException, smtplib.SMTPException) as error:
+    except (OSError, ValueError, http.client.HTTPException) as error:
+        if isinstance(error, (ValueError, http.client.InvalidURL)) and not isinstance(error, OSError):
+            raise NotSent(UNUSABLE) from None
         reason = getattr(error, "reason", error)
         raise NotSent(f"{type(error).__name__}: {reason}"[:200]) from None
 
@@ -56,7 +63,12 @@ def shown(target: str) -> str:
 def call(url: str, body: bytes = b"", kind: str = "text/plain; charset=utf-8") -> None:
     """Ask a web address, by POST when there is a body. Raises OSError, also for an error's status."""
     headers = {"User-Agent": "rabbitry-watch", **({"Content-Type": kind} if body else {})}
-    request = urllib.request.Request(url, data=body or None, headers=headers)
+    parts = urlsplit(url)
+    login, _, place = parts.netloc.rpartition("@")
+    request = urllib.request.Request(url.replace(parts.netloc, place, 1), data=body or None, headers=headers)
+    if login:
+        pair = f"{unquote(parts.username or '')}:{unquote(parts.password or '')}"
+        request.add_unredirected_header("Authorization", f"Basic {base64.b64encode(pair.encode()).decode()}")
     urllib.request.urlopen(request, timeout=DEADLINE).close()
 
 
@@ -68,16 +80,21 @@ def _mail(target: str, message: Message) -> None:
     """`mailto:ops@example.org`, by this host's mail server, or by one that `?via=` names.
 
     That is `smtp://user:password@mail.example.org:587`, where TLS begins when it is offered, or `smtps://`.
+    A password goes to another host without TLS only with `&tls=optional`.
     """
-    address = urlsplit(target)
-    options = {key: values[0] for key, values in parse_qs(address.query).items()}
-    server = urlsplit(options.get("via", "smtp://127.0.0.1:25"))
+    address, _, query = target.removeprefix("mailto:").partition("?")
+    # Nothing is decoded or split further yet: a password may have any character.
+    options = dict(one.partition("=")[::2] for one in re.split(r"&(?=\w+=)", query))
+    via = options.get("via") or "smtp://127.0.0.1:25"
+    scheme, _, rest = (via if "://" in via else unquote(via)).partition("://")
+    login, _, place = rest.rpartition("@")
+    server = urlsplit(f"//{place}")
     mail = EmailMessage()
-    mail["To"] = unquote(address.path)
-    mail["From"] = options.get("from", f"rabbitry@{message.document['host']}")
+    mail["To"] = unquote(address)
+    mail["From"] = unquote(options.get("from", "")) or f"rabbitry@{message.document['host']}"
     mail["Subject"] = message.subject
     mail.set_content(message.text)
-    host, is_safe = server.hostname or "", server.scheme == "smtps"
+    host, is_safe = server.hostname or "", scheme.lower() == "smtps"
     with (
         smtplib.SMTP_SSL(host, server.port or 465, timeout=DEADLINE, context=ssl.create_default_context())
         if is_safe
@@ -85,12 +102,29 @@ def _mail(target: str, message: Message) -> None:
     ) as session:
         session.ehlo()
         # The certificate of this host's own mail server is mostly one that nobody has signed.
-        if not is_safe and session.has_extn("starttls") and host not in ("127.0.0.1", "localhost"):
-            session.starttls(context=ssl.create_default_context())
-            session.ehlo()
-        if server.username:
-            session.login(unquote(server.username), unquote(server.password or ""))
+        if not is_safe and host not in THIS_HOST:
+            if session.has_extn("starttls"):
+                session.starttls(context=ssl.create_default_context())
+                session.ehlo()
+            elif login and options.get("tls") != "optional":
+                raise NotSent(
+                    "the mail server offers no TLS, and so gets no password: use `smtps://`, or add"
+                    " `&tls=optional` to send the password in clear"
+                )
+        if login:
+            _log_in(session, login)
         session.send_message(mail)
+
+
+def _log_in(session: smtplib.SMTP, login: str) -> None:
+    """Log in as `user:password`, both quoted as in a URL; or quoted twice, as release 1.0.0 needed them."""
+    user, password = map(unquote, login.partition(":")[::2])
+    try:
+        session.login(user, password)
+    except smtplib.SMTPAuthenticationError:
+        if (unquote(user), unquote(password)) == (user, password):
+            raise
+        session.login(unquote(user), unquote(password))
 
 
 def _apprise(url: str, message: Message) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import http.server
 import json
 import socket
@@ -11,6 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
+from urllib.parse import quote
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import courier, targets
@@ -32,6 +34,7 @@ class Web(http.server.ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Request)
         self.got: list[tuple[str, bytes]] = []
         self.status = 200
+        self.login: str | None = None
 
     @property
     def url(self) -> str:
@@ -43,6 +46,7 @@ class Request(http.server.BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         self.server.got.append((self.path, self.rfile.read(int(self.headers.get("Content-Length", 0)))))
+        self.server.login = self.headers.get("Authorization")
         self.send_response(self.server.status)
         self.end_headers()
 
@@ -51,17 +55,42 @@ class Request(http.server.BaseHTTPRequestHandler):
     def log_message(self, format: str, *arguments: object) -> None: ...
 
 
-class MailServer(socketserver.StreamRequestHandler):
-    """Speaks as much SMTP as a client without login needs."""
+class Mail(socketserver.ThreadingTCPServer):
+    """Keeps mails and the passwords that it was given; takes only `password`, and offers no TLS."""
+
+    def __init__(self) -> None:
+        super().__init__(("127.0.0.1", 0), MailSession)
+        self.got: list[str] = []
+        self.heard: list[str] = []
+        self.password = ""
+
+    def target(self, login: str = "") -> str:
+        return f"mailto:ops@example.org?via=smtp://{login}127.0.0.1:{self.server_address[1]}"
+
+
+class MailSession(socketserver.StreamRequestHandler):
+    server: Mail
 
     def handle(self) -> None:
         self.wfile.write(b"220 here\r\n")
-        while line := self.rfile.readline().upper():
-            if line.startswith(b"DATA"):
+        while words := self.rfile.readline().split():
+            verb = words[0].upper()
+            answer = {b"EHLO": b"250-here\r\n250 AUTH PLAIN", b"QUIT": b"221 bye"}.get(verb, b"250 fine")
+            if verb == b"AUTH":
+                self.server.heard.append(base64.b64decode(words[2]).decode().split("\0")[2])
+                answer = b"235 fine" if self.server.heard[-1] == self.server.password else b"535 no"
+            if verb == b"DATA":
                 self.wfile.write(b"354 go on\r\n")
-                lines = iter(self.rfile.readline, b".\r\n")
-                self.server.got.append(b"".join(lines).decode())  # type: ignore[attr-defined]
-            self.wfile.write(b"221 bye\r\n" if line.startswith(b"QUIT") else b"250 fine\r\n")
+                self.server.got.append(b"".join(iter(self.rfile.readline, b".\r\n")).decode())
+            self.wfile.write(answer + b"\r\n")
+
+
+@pytest.fixture
+def mail() -> Iterator[Mail]:
+    with Mail() as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        yield server
+        server.shutdown()
 
 
 @pytest.fixture
@@ -91,14 +120,68 @@ def test_slack_gets_its_own_form(web: Web, news: Message) -> None:
     assert [json.loads(body) for _, body in web.got] == [{"text": TEXT}]
 
 
-def test_mail_has_a_subject_and_the_text(news: Message) -> None:
-    with socketserver.TCPServer(("127.0.0.1", 0), MailServer) as server:
-        server.got = []  # type: ignore[attr-defined]
-        threading.Thread(target=server.handle_request, daemon=True).start()
-        targets.send(f"mailto:ops@example.org?via=smtp://127.0.0.1:{server.server_address[1]}", news)
-        (mail,) = server.got  # type: ignore[attr-defined]
-    assert "Subject: 1 trouble on web1 (local)" in mail and "To: ops@example.org" in mail
-    assert "./inv fix w" in mail
+def test_mail_has_a_subject_and_the_text(mail: Mail, news: Message) -> None:
+    targets.send(mail.target() + "&from=alerts+shop%40example.org", news)
+    (text,) = mail.got
+    assert "Subject: 1 trouble on web1 (local)" in text and "To: ops@example.org" in text
+    assert "From: alerts+shop@example.org" in text and "./inv fix w" in text
+
+
+@pytest.mark.parametrize(
+    ("written", "password"),
+    [
+        ("BKq7%2Fxyz9", "BKq7/xyz9"),
+        ("a%23b%3Fc%40d%26e%3D", "a#b?c@d&e="),
+        ("a+b/c#d?e@f&g:[==", "a+b/c#d?e@f&g:[=="),
+        ("a%252Fb", "a%2Fb"),
+        ("a%252Fb", "a/b"),  # as release 1.0.0 needed it
+    ],
+)
+def test_a_mail_password_arrives_as_it_is_meant(
+    mail: Mail, news: Message, written: str, password: str
+) -> None:
+    mail.password = password
+    targets.send(mail.target(f"me@example.org:{written}@") + "&from=me@example.org", news)
+    assert len(mail.got) == 1
+
+
+def test_a_server_that_is_quoted_as_a_whole_is_reached(mail: Mail, news: Message) -> None:
+    mail.password = "a/b"
+    address, _, server = mail.target("me:a%2Fb@").partition("=")
+    targets.send(f"{address}={quote(server, safe='')}", news)
+    assert mail.heard == ["a/b"] and mail.got
+
+
+def test_no_password_goes_to_another_host_in_clear(
+    mail: Mail, news: Message, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(targets, "THIS_HOST", ())
+    mail.password = "secret"
+    with pytest.raises(targets.NotSent, match="offers no TLS"):
+        targets.send(mail.target("me:secret@"), news)
+    assert mail.heard == []
+    targets.send(mail.target(), news)
+    targets.send(mail.target("me:secret@") + "&tls=optional", news)
+    assert len(mail.got) == 2
+
+
+@pytest.mark.parametrize(
+    "target",
+    [
+        "mailto:ops@example.org?via=smtp://me:secret",
+        "mailto:ops@example.org?via=smtp://me:secret&a=b@127.0.0.1",
+        "http://me:secret/more@127.0.0.1/",
+    ],
+)
+def test_an_address_that_cannot_be_read_is_not_printed(target: str, news: Message) -> None:
+    with pytest.raises(targets.NotSent, match="address cannot be used") as caught:
+        targets.send(target, news)
+    assert "secret" not in str(caught.value)
+
+
+def test_the_login_in_a_web_address_is_used(web: Web, news: Message) -> None:
+    targets.send(web.url.replace("//", "//me:a%2Fb@") + "/hook", news)
+    assert web.login == "Basic " + base64.b64encode(b"me:a/b").decode()
 
 
 def test_apprise_gets_its_address_in_a_file(
