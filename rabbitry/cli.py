@@ -157,7 +157,12 @@ class Command(Task[Any]):
     def _on_stack(self, env: str = "", inventory: str = "", on: str = "", **options: Any) -> int | None:
         if "json" in options:
             options["as_json"] = options.pop("json")
-        return self.function(find(env, inventory, on=on).select(), **options)
+        # Imported here, because `--list` and `--help` need none of it.
+        from rabbitry.hosts import guard
+
+        environment = find(env, inventory, on=on).select()
+        guard.check(environment, self.name)
+        return self.function(environment, **options)
 
 
 def _valued(one: Task[Any]) -> set[str]:

@@ -57,7 +57,7 @@ rollback = Command("rollback", "Put the release before the current one in use ag
 down = Command("down", "Stop all services; data stays, and `up` starts them again.")
 destroy = Command(
     "destroy",
-    "Remove everything that `up` brought, after a question; RabbitMQ's definitions are exported first.",
+    "Remove what `up` brought, after a question; applications' data and RabbitMQ's definitions are kept.",
 )
 fix = Command("fix", "Mend a trouble that `doctor` has named, after showing what that takes: ./inv fix SLUG")
 doctor = Command(
