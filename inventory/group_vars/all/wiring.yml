@@ -371,8 +371,9 @@ watch_bind: "{{ '127.0.0.1' if wiring_watch_address == '127.0.0.1' else stack_bi
 wiring_watch_address: "{{ stack_address if groups['monitoring'] | default([]) | difference([inventory_hostname]) else '127.0.0.1' }}"
 # On this machine Ansible's Python is that of an environment, which may go; what is behind it stays.
 wiring_python: >-
-  {{ ansible_playbook_python | ansible.builtin.realpath if wiring_local
-    else ((ansible_facts.rabbitry | default({})).python | default({})).executable | default('/usr/bin/python3') }}
+  {{ (ansible_playbook_python | ansible.builtin.realpath if wiring_local
+    else ((ansible_facts.rabbitry | default({})).python | default({})).executable | default('/usr/bin/python3'))
+    | rabbitry.stack.stable_path }}
 
 # The role monitoring.
 wiring_monitors: "{{ 'monitoring' in group_names and stack_metrics | bool }}"
