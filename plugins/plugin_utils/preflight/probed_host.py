@@ -18,6 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import (
     encryption,
     managed_logins,
     no_longer_declared,
+    open_ports,
     questions,
 )
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import Wanted
@@ -74,6 +75,12 @@ class ProbedHost:
             *between_hosts.judge_brokers(groups.get("brokers", []), host),
             *encryption.unencrypted(self.stack, groups, host),
         ]
+
+    def notes(self) -> list[Vars]:
+        """What a run that has work says about the host's open ports; a run without work may stay short."""
+        target, backends = self.target, len(self.target.groups.get("backends", []))
+        found = open_ports.notes(self.stack, self.role_variables[0], target.own_groups, target.host, backends)
+        return [one.as_dict() for one in found]
 
     def digest(self) -> str:
         """The digest of everything that decides what the roles do on this host."""
