@@ -137,7 +137,12 @@ class ActionModule(ActionBase):
             **result,
             **work,
             "changed": False,
-            "notes": [*warnings, *broker_change.unpromised(facts, stack, target.own_groups), *standing],
+            "notes": [
+                *warnings,
+                *host.notes(),
+                *broker_change.unpromised(facts, stack, target.own_groups),
+                *standing,
+            ],
             "warnings": warnings,
             "ansible_facts": host_facts(facts, work, engine),
         }

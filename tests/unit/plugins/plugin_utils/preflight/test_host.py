@@ -145,8 +145,17 @@ def test_trouble_on_the_host_is_refused(changes: dict[str, Any], message: str, h
     "changes",
     [
         {"listeners": [listener(5672, ours=True)]},
-        {"listeners": [listener(4369, "epmd"), listener(4369, "systemd", pid=1, address="0.0.0.0")]},
-        {"listeners": [listener(4369, "", pid=None, suspects=[{"pid": 5, "program": "epmd"}])]},
+        {
+            "listeners": [
+                listener(4369, "epmd", unit="epmd.service"),
+                listener(4369, "systemd", pid=1, address="0.0.0.0"),
+            ]
+        },
+        {
+            "listeners": [
+                listener(4369, "", pid=None, suspects=[{"pid": 5, "program": "epmd", "unit": "epmd.service"}])
+            ]
+        },
         {"listeners": [listener(5672, address="10.0.0.5"), listener(80)]},
         {"env": "local"},
         {"seal": {"env": "local", "digest": ""}, "disks": SMALL_DISK},
