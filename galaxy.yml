@@ -1,4 +1,3 @@
-# noqa: galaxy[no-repository] (it is not published anywhere yet)
 namespace: rabbitry
 name: stack
 version: 1.0.0
@@ -7,6 +6,8 @@ authors:
   - The Rabbitry authors
 description: Sets up and looks after a Celery stack with RabbitMQ, Redis, Celery workers, beat and Flower.
 license_file: LICENSE
+# Galaxy demands an address. This one is reserved for examples: replace it before the collection is published.
+repository: https://example.org/rabbitry
 tags:
   - celery
   - rabbitmq
@@ -15,8 +16,9 @@ tags:
   - application
   - tools
 dependencies: {}
-# Only what a playbook of somebody else can use. (`manifest` would name what gets in, and ask everybody who installs from git
-# for distlib.) Of inventory/ only the release's three files of group_vars/all may stay; a pattern cannot say `all but these`,
+# What a playbook of somebody else can use, and the pages that README links to. (`manifest` would name what gets in, and ask
+# everybody who installs from git for distlib.)
+# Of inventory/ only the release's three files of group_vars/all may stay; a pattern cannot say `all but these`,
 # so each line below leaves out the names that have another letter at one place.
 build_ignore:
   - .*
@@ -24,17 +26,18 @@ build_ignore:
   - "*vault*"
   - ansible.cfg
   - compose
-  - CONTRIBUTING.md
   - dist
-  - docs
-  - examples
+  - examples/*/.*
+  - examples/*.db
+  - examples/*.sqlite*
   - inv
   - pyproject.toml
   - rabbitry
   - roles/*/molecule
   - tasks.py
   - tests
-  - troubleshooting
+  - troubleshooting/*.json
+  - troubleshooting/*.yml
   - inventory/[!g]*
   - inventory/g[!r]*
   - inventory/gr[!o]*

@@ -25,6 +25,7 @@ INVENTORY = {f"inventory/group_vars/all/{name}.yml" for name in ("connection", "
 PRIVATE = "the-password-of-this-team"
 OWN = (
     *(".state/local/secrets/app", ".state/local/in-use.json", "compose/.env", "dist/old.txt"),
+    *("examples/website/app/.env", "examples/website/app/db.sqlite3"),
     *("inventory/shop.yml", "inventory/groups.yml", "inventory/host_vars/db1/vault.yml"),
     *("inventory/group_vars/shop.yml", "inventory/group_vars/local.yml", "inventory/group_vars/all.yml"),
     *(f"inventory/group_vars/all/{name}" for name in ("vault.yml", "common.yml", "staging.yml", "wide.yml")),
@@ -117,17 +118,43 @@ def test_the_source_archive_makes_the_same_wheel(used: Path, site: Path) -> None
         assert {name for name in wheel.namelist() if not name.endswith("/")} == names(site)
 
 
-def test_the_collection_has_the_allowed_folders(used: Path, tmp_path: Path) -> None:
+@pytest.fixture(scope="module")
+def found(used: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """What the collection's archive holds."""
+    tmp_path = tmp_path_factory.mktemp("galaxy")
     galaxy = str(Path(sys.executable).with_name("ansible-galaxy"))
     done = run(galaxy, "collection", "build", "--output-path", str(tmp_path), str(used), folder=used)
     assert done.returncode == 0, done.stdout + done.stderr
     (archive,) = tmp_path.glob("rabbitry-stack-*.tar.gz")
-    found = unpacked(archive, tmp_path / "collection")
+    return unpacked(archive, tmp_path / "collection")
+
+
+def test_the_collection_has_the_allowed_folders(found: Path) -> None:
     assert private(found) == []
     assert {name for name in names(found) if name.startswith("inventory/")} == INVENTORY
-    folders = {"inventory", "meta", "playbooks", "plugins", "roles"}
-    alone = {"CHANGELOG.md", "FILES.json", "LICENSE", "MANIFEST.json", "README.md"}
+    folders = {"inventory", "meta", "playbooks", "plugins", "roles", "docs", "examples", "troubleshooting"}
+    alone = {"CHANGELOG.md", "CONTRIBUTING.md", "FILES.json", "LICENSE", "MANIFEST.json", "README.md"}
     assert tops(names(found)) == folders | alone
+    assert [name for name in names(found) if name.endswith("/break.yml")] == []
+
+
+def test_the_links_of_the_collections_pages_lead_to_its_files(found: Path) -> None:
+    pages = [found / "README.md", *found.glob("roles/*/README.md")]
+    links = [
+        (page, one) for page in pages for one in re.findall(r"\]\((?!https?:|#)([^)#]+)", page.read_text())
+    ]
+    assert len(links) > len(pages)
+    assert [
+        f"{page.relative_to(found)}: {one}" for page, one in links if not (page.parent / one).exists()
+    ] == []
+
+
+def test_the_collection_has_what_galaxy_asks_for(found: Path) -> None:
+    assert json.loads((found / "MANIFEST.json").read_text())["collection_info"]["repository"]
+    for role in (found / "roles").iterdir():
+        assert yaml.safe_load((role / "meta/main.yml").read_text())["galaxy_info"]["description"], role.name
+    # Ansible takes the documentation of an action from the module of the same name.
+    assert names(found / "plugins/action") - names(found / "plugins/modules") == set()
 
 
 def test_an_installed_package_needs_what_the_checkout_needs() -> None:

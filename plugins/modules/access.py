@@ -1,0 +1,29 @@
+#!/usr/bin/python
+"""Documentation of the action `access`, which runs on the controller."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: access
+short_description: Test the login to a host and the right to become root there
+description:
+  - Runs the command C(true), which needs no Python on the host. A login that fails does not fail the task.
+  - An action plugin; it changes nothing.
+author: [Rabbitry (@rabbitry)]
+"""
+
+EXAMPLES = r"""
+- name: Test the access to the host
+  rabbitry.stack.access:
+  become: true
+  register: access_result
+"""
+
+RETURN = r"""
+access:
+  description:
+    - C(name), C(ssh) (the command that logs in, as a list), C(user) and C(state), which is C(entered),
+      C(password), C(wrong) or C(refused). Unless it is C(entered), also C(message) and C(hint).
+  type: dict
+  returned: always
+"""

@@ -1,0 +1,39 @@
+#!/usr/bin/python
+"""Documentation of the action `document`, which runs on the controller."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: document
+short_description: Write JSON and YAML documents on the controller
+description:
+  - Writes each document with the mode 0600, also in check mode.
+  - An action plugin; it changes no host.
+author: [Rabbitry (@rabbitry)]
+options:
+  directory:
+    description: Directory of the documents; a missing one is created with the mode 0700.
+    type: path
+    required: true
+  documents:
+    description: The data of each document by its path below O(directory). A path ending in C(.yml) gets YAML.
+    type: dict
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Write the names of the hosts
+  rabbitry.stack.document:
+    directory: "{{ stack_state_dir }}"
+    documents:
+      hosts.json: "{{ ansible_play_hosts }}"
+  run_once: true
+"""
+
+RETURN = r"""
+paths:
+  description: The files whose content has changed.
+  type: list
+  elements: str
+  returned: success
+"""
