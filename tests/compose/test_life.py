@@ -103,7 +103,10 @@ def test_down_waits_for_the_task_that_runs_and_up_finds_the_data(stack: Containe
 
 
 def test_destroy_leaves_nothing(stack: Contained) -> None:
+    stack.exec("stack-beat", "sh", "-c", "echo orders >/var/tmp/db.sqlite3")
     stack.inv("destroy", "--yes", seconds=180)
+    (kept,) = (stack.environment.state / "data").glob("*/app/db.sqlite3")
+    assert kept.read_text() == "orders\n"
     assert stack.left() == {}
     assert not (stack.environment.state / "compose").exists()
     assert list((stack.environment.state / "backup").glob("definitions-*.json"))

@@ -145,6 +145,16 @@ class TestOneHostBySudoWithAPassword:
         said = site.typed("restart", "stack-worker", "--env", "vps", answers=[ssh.PASSWORD], seconds=QUICK)
         assert "+ Restart stack-worker-default" in said.out and "queues carried a task" in said.out
 
+    def test_another_environment_is_refused_with_a_playbook_and_without(self, site: ssh.Site) -> None:
+        refusal = "host web1 has the stack of the environment `vps`, not of `staging`"
+        site.write("inventory/staging.yml", ssh.everything(["web1"], "ops"))
+        assert refusal in site.inv("destroy", "--yes", "--env", "staging", check=False).err
+        # As if it had been described before `vps` came to the host.
+        edit = """sed 's/"env": "vps"/"env": "staging"/' .state/vps/stack.json >.state/staging/stack.json"""
+        site.run(edit)
+        assert refusal in site.inv("run", "--env", "staging", "--", "true", check=False).err
+        site.run("rm -r inventory/staging.yml .state/staging")
+
     def test_modules_run_as_the_services_users(self, site: ssh.Site) -> None:
         site.write("as_users.yml", AS_USERS)
         play = [".venv/bin/ansible-playbook", "-i", "inventory/vps.yml", "as_users.yml"]

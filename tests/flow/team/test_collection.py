@@ -22,6 +22,7 @@ FOLDER = "/root/plain"
 PROGRAMS = "/opt/ansible/bin"
 # Whatever enters this host fails, without having called anybody.
 FOREIGN = "web1: {ansible_connection: none.of.ours}"
+OUR_WARNINGS = "Could not match supplied host pattern|is already in use|between the hosts"
 
 
 @pytest.fixture(scope="module")
@@ -45,6 +46,7 @@ def played(host: Host, playbook: str, *options: str, inventory: str = "inventory
     """Play it with plain Ansible: how many tasks changed something, by host."""
     command = [f"{PROGRAMS}/ansible-playbook", "-i", inventory, playbook, *options]
     done = host.run(command, cwd=FOLDER, seconds=UP, env=ENVIRONMENT)
+    assert [line for line in done.err.splitlines() if re.search(OUR_WARNINGS, line)] == []
     found = re.findall(r"^(\S+) +: ok=\d+ +changed=(\d+)", done.out.partition("PLAY RECAP")[2], re.M)
     return {name: int(count) for name, count in found}
 
@@ -57,6 +59,7 @@ class TestCollection:
         assert played(plain, "rabbitry.stack.site").keys() == {"localhost"}
         assert played(plain, "rabbitry.stack.site") == {"localhost": 0}
         assert plain.exists(f"{FOLDER}/.state/hosts/secrets/app")
+        assert ".state" not in plain.run("git init -q . && git add -A && git ls-files", cwd=FOLDER).out
 
     def test_it_leaves_nothing(self, plain: Host) -> None:
         played(plain, "rabbitry.stack.destroy")

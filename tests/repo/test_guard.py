@@ -1,0 +1,50 @@
+"""No playbook skips the step that asks whose stack a host has, and plain Ansible finds nothing to warn of."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.inventory.defaults import RUN_GROUPS
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import GROUPS
+
+from tests.support.repository import ROOT, files, load, text
+
+GUARD = Path("playbooks/steps/guard.yml")
+YAML = [path for path in files() if path.suffix == ".yml" and path.parts[0] == "playbooks"]
+PLAYS = [play for path in YAML if path.parent.name != "tasks" for play in load(path) if "hosts" in play]
+# It runs `true` to learn which hosts need a password for sudo, and the guard needs that password.
+LOGIN_TEST = Path("playbooks/access.yml")
+
+
+def first_play(path: Path) -> Path:
+    """The file that has the play with which a playbook begins, under no condition."""
+    first = load(path)[0]
+    imported = first.get("ansible.builtin.import_playbook")
+    return first_play(path.parent / imported) if imported and "when" not in first else path
+
+
+@pytest.mark.parametrize(
+    "path", [path for path in YAML if path.parent == Path("playbooks") and path != LOGIN_TEST], ids=str
+)
+def test_a_playbook_begins_with_the_guard(path: Path) -> None:
+    assert first_play(path) == GUARD, "begin it with `ansible.builtin.import_playbook: steps/guard.yml`"
+
+
+def test_the_login_test_does_nothing_else() -> None:
+    (play,) = load(LOGIN_TEST)
+    actions = [word for task in play["tasks"] for word in task if "." in word]
+    assert actions == ["rabbitry.stack.access", "rabbitry.stack.document"]
+
+
+def test_plays_name_no_group_that_an_inventory_lacks() -> None:
+    patterns = [play["hosts"] for play in PLAYS if "{{" not in play["hosts"]]
+    named = {name for pattern in patterns for name in re.findall(r"[a-z_]+", pattern)}
+    assert named - set(GROUPS) == set(RUN_GROUPS), "RUN_GROUPS in plugins/inventory/defaults.py"
+
+
+def test_no_loop_takes_the_name_of_a_variable_of_the_inventory() -> None:
+    taken = {name for path in (ROOT / "inventory/group_vars/all").glob("*.yml") for name in load(path) or ()}
+    loops = {(str(path), name) for path in YAML for name in re.findall(r"loop_var: (\w+)", text(path))}
+    assert loops and [loop for loop in sorted(loops) if loop[1] in taken] == []
