@@ -1,0 +1,327 @@
+"""All that Rabbitry changes in Celery, kombu, redis-py and redbeat inside the application's processes.
+
+Importing this file changes nothing. The loader calls `patch_client`, rabbitry_probe `patch_worker`, and
+rabbitry_redbeat applies `shared_lock`. RABBITRY_PATCHES_OFF names patches to leave out, or is `all`.
+Rabbitry's docs/celery-patches.md lists them.
+"""
+
+import json
+import logging
+import os
+import re
+from collections import Counter
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cache
+from importlib import import_module
+from pathlib import Path
+from pkgutil import resolve_name
+from types import SimpleNamespace
+from typing import Any
+from urllib.parse import urlsplit
+from uuid import uuid4
+
+SWITCH = "RABBITRY_PATCHES_OFF"
+LOOPBACK = ("127.0.0.1", "::1", "localhost")
+# As the policy of the stack's quorum queues has it (delivery-limit).
+DELIVERIES = 20
+# Seconds for which events of tasks gather.
+GATHERING = 0.2
+# Celery's own limit is 24, the events of eight tasks.
+EVENTS_PER_MESSAGE = 600
+
+logger = logging.getLogger(__name__)
+# The names of the patches that this process has.
+applied: set[str] = set()
+
+
+@dataclass(frozen=True)
+class Patch:
+    """A change for the versions of `package` from `since` up to, not including, `before`.
+
+    `targets` are the parts of other projects that the change relies on, as `module:name`.
+    """
+
+    change: Callable[..., None]
+    package: str
+    since: tuple[int, ...]
+    before: tuple[int, ...] | None
+    targets: tuple[str, ...]
+
+    @property
+    def name(self) -> str:
+        """What the switch, the log and the manual call the patch."""
+        return self.change.__name__
+
+    def apply(self, *subjects: Any) -> bool:
+        """Make the change, and return whether it was made. A failure is a warning in the log."""
+        if {self.name, "all"} & switched_off():
+            return False
+        try:
+            version = tuple(map(int, re.findall(r"\d+", import_module(self.package).__version__)[:3]))
+            if version < self.since or (self.before and version >= self.before):
+                return False
+            for target in self.targets:
+                resolve_name(target)
+            self.change(*subjects)
+        except Exception as error:
+            warn(
+                f"Rabbitry's patch `{self.name}` does not fit this {self.package} and is left out: {error}\n"
+                f"hint: write `{SWITCH}: {self.name}` in `stack_app_environment` to end this warning"
+            )
+            return False
+        applied.add(self.name)
+        return True
+
+
+PATCHES: dict[str, Patch] = {}
+
+
+def patch(
+    package: str, *targets: str, since: tuple[int, ...], before: tuple[int, ...] | None = None
+) -> Callable[[Callable[..., None]], Patch]:
+    """Make a patch of a function, whose docstring gives the reason. It changes nothing before its end."""
+
+    def register(change: Callable[..., None]) -> Patch:
+        return PATCHES.setdefault(change.__name__, Patch(change, package, since, before, targets))
+
+    return register
+
+
+@cache
+def warn(text: str) -> None:
+    """Log a warning, once in a process."""
+    logger.warning(text)
+
+
+def switched_off() -> set[str]:
+    """The names in the switch, whatever separates them."""
+    names = set(re.findall(r"\w+", os.environ.get(SWITCH, "").lower().replace("-", "_")))
+    for name in sorted(names - {*PATCHES, "all"}):
+        warn(f"{SWITCH} has `{name}`, which is no patch\nhint: write `all`, or some of {', '.join(PATCHES)}")
+    return names
+
+
+def patch_client() -> None:
+    """Apply what any program with a Celery application needs; on a stack of one host that is nothing."""
+    if may_be_a_cluster(os.environ.get("CELERY_BROKER_URL", "")) and refused_commands.name not in applied:
+        refused_commands.apply()
+    results = os.environ.get("CELERY_RESULT_BACKEND") or os.environ.get("RABBITRY_RESULT_BACKEND", "")
+    if results.startswith("sentinel://") and sentinel_port.name not in applied:
+        sentinel_port.apply()
+
+
+def may_be_a_cluster(url: str) -> bool:
+    """Whether a broker's URL is RabbitMQ's, and more than one address on loopback."""
+    try:
+        return url.startswith(("amqp", "pyamqp")) and (";" in url or urlsplit(url).hostname not in LOOPBACK)
+    except ValueError:
+        return False  # kombu says what is wrong with the URL
+
+
+def patch_worker(instance: Any, **_: object) -> None:
+    """Apply what a worker needs, and log the names; a receiver of the signal `celeryd_after_setup`."""
+    patch_client()
+    wanted = [delivery_limit, gathered_events]
+    if instance.app.connection_for_read().transport.driver_type == "amqp":
+        wanted += [unconfirmed_events, command_queue, delayed_delivery]
+        # The address on loopback may be a proxy before a cluster.
+        if refused_commands.name not in applied:
+            refused_commands.apply()
+    for one in wanted:
+        one.apply(instance)
+    logger.info("Rabbitry's patches in this worker: %s", ", ".join(sorted(applied)) or "none")
+
+
+@patch("kombu", "kombu.transport.pyamqp:Connection.Channel.basic_publish_confirm", since=(5, 2), before=(6,))
+def refused_commands() -> None:
+    """Send commands and events also while a node of the broker is down.
+
+    The clients of that node had their queues for those there. Since RabbitMQ 4.2 these stay until it is back,
+    and each message is refused because of them, although all others get it. Kombu would repeat a command
+    without end, and a worker that connects sends one before it takes tasks.
+
+    The setting `broker_transport` cannot do this: kombu forgets that class when it fails over to a node.
+    """
+    from amqp.exceptions import MessageNacked
+    from kombu.transport import pyamqp
+
+    class TolerantChannel(pyamqp.Connection.Channel):
+        def basic_publish_confirm(self, *args: Any, **options: Any) -> Any:
+            try:
+                return super().basic_publish_confirm(*args, **options)
+            except MessageNacked:
+                if not options.get("exchange", "").endswith((".pidbox", "celeryev")):
+                    raise
+
+    pyamqp.Connection.Channel = TolerantChannel
+
+
+@patch("redis", "redis.sentinel:Sentinel.discover_master", since=(3,))
+def sentinel_port() -> None:
+    """Connect to the port of Redis' master that fits the client.
+
+    The master has a port with TLS and one without while a stack changes over, and sentinels name only one.
+    """
+    from redis.sentinel import Sentinel
+
+    stack = json.loads(Path(__file__).with_name("stack_settings.json").read_text(encoding="utf-8"))
+    master = stack["settings"].get("result_backend_transport_options", {}).get("master_name")
+    usual = Sentinel.discover_master
+
+    def discover_master(self: Sentinel, service_name: str, *args: Any, **options: Any) -> Any:
+        found = usual(self, service_name, *args, **options)
+        return (
+            (found[0], stack["master_port"]) if service_name == master and "master_port" in stack else found
+        )
+
+    Sentinel.discover_master = discover_master
+
+
+@patch(
+    "celery",
+    *(f"celery.worker.request:Request.{name}" for name in ("reject", "message", "store_errors", "_context")),
+    since=(5, 2),
+    before=(6,),
+)
+def delivery_limit(worker: Any) -> None:
+    """Give a task back to the broker a limited number of times; one with its own `Request` keeps that.
+
+    A task that always kills its child would run for ever: Redis counts nothing, and since RabbitMQ 4.3 the
+    delivery limit does not count what a worker gives back by itself.
+    """
+    from celery.app.task import Task
+    from celery.utils.imports import symbol_by_name
+
+    is_redis = worker.app.connection_for_read().transport.driver_type == "redis"
+    # Redis has no dead letters either: {task: how often this worker gave it back}.
+    given_back: Counter[str] = Counter()
+
+    class LimitedRequest(symbol_by_name(Task.Request)):
+        def reject(self, requeue: bool = False, *args: Any, **options: Any) -> None:
+            """Give the message back, or to the dead letters. RabbitMQ counts in a header, since 4.3."""
+            if is_redis:
+                requeue = requeue and self.may_return()
+            before = self.message.headers.get("x-acquired-count") or 0
+            super().reject(requeue and before < DELIVERIES, *args, **options)
+
+        def may_return(self) -> bool:
+            """Count the task; one that came back too often fails, with its arguments in the log."""
+            given_back[self.id] += 1
+            if given_back[self.id] <= DELIVERIES:
+                return True
+            del given_back[self.id]
+            why = f"given up after {DELIVERIES} returns to the queue"
+            logger.error("Task %s[%s] %s: %s %s", self.name, self.id, why, self.argsrepr, self.kwargsrepr)
+            self.task.backend.mark_as_failure(
+                self.id, RuntimeError(why), request=self._context, store_result=self.store_errors
+            )
+            return False
+
+    Task.Request = LimitedRequest
+
+
+@patch("celery", since=(5, 2), before=(6,))
+def unconfirmed_events(worker: Any) -> None:
+    """Send a worker's events without asking the broker to confirm each.
+
+    Waiting for that, a thread of the pool `threads` reads what the broker sends to the worker's own loop,
+    which then takes no task any more. A monitor may miss an event; a task never depends on one.
+    """
+
+    class Unconfirmed(worker.app.events.Dispatcher):
+        def __init__(self, connection: Any = None, *args: Any, **options: Any) -> None:
+            # Only the worker passes this option, with a new connection. Any other may also carry tasks.
+            if "buffer_group" in options:
+                with suppress(AttributeError):
+                    # The first is for the channel that is opened next, the second for a new connection.
+                    connection.connection.confirm_publish = False
+                    connection.transport_options = {**connection.transport_options, "confirm_publish": False}
+            super().__init__(connection, *args, **options)
+
+    worker.app.events.Dispatcher = Unconfirmed
+
+
+@patch(
+    "celery",
+    "celery.events.dispatcher:EventDispatcher.flush",
+    "kombu.asynchronous:Hub.call_later",
+    since=(5, 2),
+    before=(6,),
+)
+def gathered_events(worker: Any) -> None:
+    """Send the events of tasks together, three of each task.
+
+    Celery sends them in the next turn of the worker's loop, which is after one or two tasks: those messages
+    cost as much as the tasks.
+    """
+    # The worker's own: `get_event_loop` has none any more once a connection was lost.
+    hub = worker.consumer.hub
+    on_close = hub.on_close if hub else None
+
+    class Gathering(worker.app.events.Dispatcher):
+        is_due = False
+
+        def __init__(self, *args: Any, **options: Any) -> None:
+            super().__init__(*args, **options)
+            if on_close is not None and getattr(self, "on_send_buffered", None):
+                self.on_send_buffered, self.buffer_limit = self.flush_soon, EVENTS_PER_MESSAGE
+                # A loop that ends runs no timer: Flower would show the last tasks as running for ever.
+                on_close.add(self.flush_due)
+
+        def flush_soon(self) -> None:
+            if not self.is_due:
+                self.is_due = True
+                hub.call_later(GATHERING, self.flush_due)
+
+        def flush_due(self, *_: object) -> None:
+            self.is_due = False
+            self.flush()
+
+    worker.app.events.Dispatcher = Gathering
+
+
+@patch("kombu", "kombu.pidbox:Mailbox.get_queue", since=(5, 2), before=(6,))
+def command_queue(worker: Any) -> None:
+    """Give a worker's queue for commands a new name with each connection.
+
+    RabbitMQ has the queue on one node alone. While that node is down nobody can declare its name again, and
+    the worker would end each time that it connects to another node.
+    """
+    mailbox = worker.app.control.mailbox
+    usual = mailbox.get_queue
+    mailbox.get_queue = lambda hostname, *args, **options: usual(f"{hostname}.{uuid4()}", *args, **options)
+
+
+@patch(
+    "celery",
+    "celery.worker.consumer.delayed_delivery:DelayedDelivery._validate_broker_urls",
+    since=(5, 5),
+    before=(6,),
+)
+def delayed_delivery(worker: Any) -> None:
+    """Declare the queues of countdown tasks only at the node that the worker is connected to.
+
+    Celery does it at each node, and tries one that is down for twenty seconds. Two of them take so long that
+    RabbitMQ closes the worker's own connection meanwhile, and the worker begins anew.
+    """
+    from celery.worker.consumer.delayed_delivery import DelayedDelivery
+
+    usual, consumer = DelayedDelivery._validate_broker_urls, worker.consumer
+
+    def connected_node(*args: Any, **options: Any) -> Any:
+        connection = getattr(consumer, "connection", None)
+        return {connection.as_uri(include_password=True)} if connection else usual(*args, **options)
+
+    DelayedDelivery._validate_broker_urls = connected_node
+
+
+@patch("redis", since=(3,))
+def shared_lock(lock: Any) -> None:
+    """Let another thread of beat extend redbeat's lock, while a broker's alarm holds up a message.
+
+    redis-py knows a lock's owner by the thread, unless the lock is made with `thread_local=False`, and
+    redbeat has no setting for that. The beats would lose the lock in turn.
+    """
+    lock.local = SimpleNamespace(token=lock.local.token)
