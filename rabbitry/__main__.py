@@ -2,12 +2,38 @@
 
 from __future__ import annotations
 
-from rabbitry import tasks
-from rabbitry.cli import start
+import platform
+import sys
+
+from rabbitry import installation, report
+from rabbitry.errors import StackError
+
+# uv ignores the upper bound of `requires-python`, so the command checks it.
+NEWEST_PYTHON = (3, 14)
+
+
+def too_new() -> StackError:
+    """The error for a Python in which the pinned Ansible crashes."""
+    newest = ".".join(map(str, NEWEST_PYTHON))
+    command, _, source = installation.mending(f"=={installation.version()}").rpartition(" install ")
+    source = source.removeprefix("--force ")
+    fetch = " --fetch-missing-python" if command == "pipx" else ""
+    return StackError(
+        f"Rabbitry is installed in Python {platform.python_version()} at {sys.prefix}, "
+        f"and its Ansible runs in {newest} at most",
+        f"{'pipx' if fetch else 'uv tool'} install --force --python {newest}{fetch} {source}",
+    )
 
 
 def main() -> None:
     """Run the verb on the command line for the team's folder around the current directory."""
+    if sys.version_info[:2] > NEWEST_PYTHON:
+        report.failure(too_new())
+        sys.exit(1)
+    # Imported after the check, since nothing says that the verbs' libraries work in a newer Python.
+    from rabbitry import tasks
+    from rabbitry.cli import start
+
     start(tasks)
 
 

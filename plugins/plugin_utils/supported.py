@@ -17,13 +17,17 @@ from typing import Any
 from ansible_collections.rabbitry.stack.plugins.module_utils.version import numbers
 
 TABLE: dict[str, Any] = json.loads(Path(__file__).with_suffix(".json").read_text(encoding="utf-8"))
-# What a row's `state` may be: the tests run it, its documentation promises what the stack needs, or it cannot
-# work and `note` says why.
-TESTED, EXPECTED, REFUSED = STATES = ("tested", "expected", "refused")
+# What a row's `state` may be: the tests run it, its documentation promises what the stack needs, it cannot
+# work and `note` says why, or it is newer than all that is known.
+TESTED, EXPECTED, REFUSED, UNKNOWN = STATES = ("tested", "expected", "refused", "unknown")
 
 
 def support(name: str, version: str) -> dict[str, str]:
-    """The row {from, state, note} of a release; the state is "" when nothing is known of it."""
+    """The row {from, state, note} of a release; the state is "" for a version that no row has, as `dev`."""
     release = numbers(version)
     rows = [row for row in TABLE["releases"][name] if release and numbers(row["from"]) <= release]
     return {"from": "", "state": "", "note": "", **(rows[-1] if rows else {})}
+
+
+# The series of Python that Rabbitry runs in, oldest first.
+PYTHONS = [f"3.{minor}" for minor in range(30) if support("Python", f"3.{minor}")["state"] in STATES[:2]]

@@ -20,6 +20,20 @@ from rabbitry.stack.environment import ROOT
 START, END = "<!-- spec:start -->", "<!-- spec:end -->"
 TABLE, RELEASES = "plugins/plugin_utils/supported.json", "docs/supported-releases.md"
 STATES = {"expected": "expected to work"}
+OTHER_SYSTEMS = """## Python
+
+`./inv` takes `python3` if its version is supported, else a `python3.N` on `PATH`, in `/opt/homebrew/bin` or
+in `~/.local/bin`. On a host Ansible looks for a supported `python3.N` first, unless
+`ansible_python_interpreter` names one. Without any, the error has the command that installs one.
+
+## Derived systems and WSL
+
+A system whose `ID_LIKE` names Debian, Ubuntu, RHEL or Fedora counts as the release that it is made of, and is
+at best expected to work: Linux Mint 22 as Ubuntu 24.04, Amazon Linux 2023 as RHEL 9.
+
+WSL counts as its distribution. It shuts down soon after its last terminal is closed, and workers, beat, the
+watcher and daily backups stop with it.
+"""
 HEAD = "| Variable | Type | Default | What it is |\n| --- | --- | --- | --- |"
 
 
@@ -62,22 +76,30 @@ def block(options: Mapping[str, Mapping[str, Any]]) -> str:
 def releases(table: Mapping[str, Any]) -> str:
     """The page of supported releases."""
     rows = [
-        f"| {name} | {'older' if row['from'] == '0' else row['from']} | "
+        f"| {name} | {_range(row['from'], following['from'] if following else '')} | "
         f"{', '.join(filter(None, (STATES.get(row['state'], row['state']), row.get('note'))))} |\n"
         for name, known in table["releases"].items()
-        for row in known
+        for row, following in zip(known, [*known[1:], None], strict=True)
     ]
     erlang = [f"| {one['rabbitmq']} | {one['oldest']} | {one['beyond']} |\n" for one in table["erlang"]]
     opens = [f"| {series} | {', '.join(older)} |\n" for series, older in table["opens"].items()]
     return (
         f"# Supported releases\n\nWritten by `./inv render` from [supported.json](../{TABLE}); edit that. "
-        "A row holds up to the next one of its name.\n\n"
-        f"| | from release | |\n| --- | --- | --- |\n{''.join(rows)}\n"
+        "An unknown release, and one whose version is no number, is not refused; `up` has a note for an "
+        "unknown system or server.\n\n"
+        f"| | releases | |\n| --- | --- | --- |\n{''.join(rows)}\n"
+        f"{OTHER_SYSTEMS}\n"
         "## Erlang of RabbitMQ\n\n"
         f"| RabbitMQ from | oldest Erlang | older than |\n| --- | --- | --- |\n{''.join(erlang)}\n"
         "## Data of RabbitMQ\n\nA series opens its own data and that of these; from others `./inv rebuild` "
         f"is the way.\n\n| series | opens the data of |\n| --- | --- |\n{''.join(opens)}"
     )
+
+
+def _range(first: str, beyond: str) -> str:
+    if not beyond:
+        return f"{first} and newer"
+    return f"before {beyond}" if first == "0" else f"from {first}, before {beyond}"
 
 
 def _rendered(readme: Path) -> str:

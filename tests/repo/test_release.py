@@ -8,7 +8,16 @@ import tomllib
 from tests.support.repository import ROOT, files, load, text
 
 # Housekeeping of tools: nobody looks for them by reading.
-UNMENTIONED = {".gitignore", ".github", "CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "README.md", "meta"}
+UNMENTIONED = {
+    ".gitattributes",
+    ".gitignore",
+    ".github",
+    "CHANGELOG.md",
+    "CONTRIBUTING.md",
+    "LICENSE",
+    "README.md",
+    "meta",
+}
 
 
 def test_versions_agree() -> None:

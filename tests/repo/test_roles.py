@@ -23,6 +23,8 @@ CODENAMES = {
     "Debian": {"bookworm": "12", "trixie": "13"},
     "Ubuntu": {"jammy": "22.04", "noble": "24.04"},
     "RHEL": {"8": "8", "9": "9", "10": "10"},
+    "Fedora": {"all": "43"},
+    "macOS": {"all": "15"},
 }
 
 
@@ -89,7 +91,7 @@ def test_no_role_speaks_of_another(role: str) -> None:
 def test_platforms_are_those_of_the_table(role: str) -> None:
     for platform in load(f"roles/{role}/meta/main.yml")["galaxy_info"]["platforms"]:
         name = {"EL": "RHEL"}.get(platform["name"], platform["name"])
-        known = CODENAMES.get(name, {"all": "999"})
+        known = CODENAMES[name]
         states = {one: support(name, known[one])["state"] for one in platform["versions"]}
         assert set(states.values()) <= {TESTED, EXPECTED}, f"{name}: {states}"
 

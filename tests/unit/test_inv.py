@@ -14,12 +14,12 @@ import pytest
 
 from rabbitry.stack.environment import ROOT
 
-TOOLS = ("sh", "dirname", "id", "cksum", "readlink", "cat", "sed", "mkdir", "rm", "ln", "cp", "apt-get")
+TOOLS = ("sh", "dirname", "id", "cksum", "readlink", "cat", "sed", "mkdir", "rm", "ln", "cp", "grep")
 
 # Answers as Python would; `-m venv …` leaves itself and a uv behind, everything is noted in $NOTES.
 PYTHON = f"""#!/bin/sh
 case "$*" in
-  *version_info*) exit "${{TOO_OLD:-0}}" ;;
+  *version_info*) echo "${{VERSION:-3.12}}" ;;
   *Darwin*) exit "${{INTEL:-0}}" ;;
   *ensurepip*) echo carried/pip; exit "${{NO_VENV:-0}}" ;;
   *fcntl*) exec {sys.executable} "$@" ;;
@@ -35,6 +35,10 @@ case "$*" in
   *) echo "verb ${{*##*/}}${{PYTHONHOME-}}${{PYTHONPATH-}}" ;;
 esac
 """
+# Knows the package $OFFERED.
+APT_CACHE = '#!/bin/sh\n[ "$2" = "$OFFERED" ] && echo "Version: 1" || exit 100\n'
+SUDO = "" if os.geteuid() == 0 else "sudo "
+UV = "curl -LsSf https://astral.sh/uv/install.sh | sh && ~/.local/bin/uv python install 3.14"
 
 
 class Checkout:
@@ -43,16 +47,22 @@ class Checkout:
     def __init__(self, root: Path, bin: Path) -> None:
         self.root, self.bin, self.notes = root, bin, root.parent / "notes"
         (root / ".config").mkdir(parents=True)
-        shutil.copy(ROOT / "inv", root)
+        # Homebrew's folder is one of the test's, so that a Mac's own does not count.
+        self.homebrew = root.parent / "homebrew"
+        script = (ROOT / "inv").read_text(encoding="utf-8").replace("/opt/homebrew/bin", str(self.homebrew))
+        (root / "inv").write_text(script, encoding="utf-8")
+        (root / "inv").chmod(0o755)
         for name in ("requirements-run.txt", "requirements-dev.txt"):
             shutil.copy(ROOT / ".config" / name, root / ".config")
         bin.mkdir()
         for tool in TOOLS:
             (bin / tool).symlink_to(shutil.which(tool) or "/bin/true")
         self.give("python3", PYTHON)
+        self.give("uname", "#!/bin/sh\necho Linux\n")
 
     def give(self, name: str, text: str) -> None:
-        """Put a program on the PATH."""
+        """Put a program on the PATH, or at the absolute path `name`."""
+        (self.bin / name).parent.mkdir(parents=True, exist_ok=True)
         (self.bin / name).write_text(text, encoding="utf-8")
         (self.bin / name).chmod(0o755)
 
@@ -171,23 +181,58 @@ def test_two_at_once_prepare_once(checkout: Checkout, tmp_path: Path) -> None:
 
 
 def test_a_python_without_venv_is_answered_with_the_package(checkout: Checkout) -> None:
-    code, out, err = checkout.run(NO_VENV="1")
-    sudo = "" if os.geteuid() == 0 else "sudo "
+    checkout.give("apt-get", "")
+    checkout.give("apt-cache", APT_CACHE)
+    code, out, err = checkout.run(NO_VENV="1", OFFERED="python3.12-venv")
     assert (code, out) == (1, "")
     assert err == (
         "error: `python3` cannot make an environment: its module venv or ensurepip is missing\n\n"
-        f"hint: {sudo}apt-get install python3-venv"
+        f"hint: {SUDO}apt-get install python3.12-venv"
     )
     assert not (checkout.root / ".venv").exists()
 
 
-@pytest.mark.parametrize("why", ["absent", "too old"])
-def test_no_python_is_answered_with_the_package(checkout: Checkout, why: str) -> None:
-    if why == "absent":
-        (checkout.bin / "python3").unlink()
-    code, _, err = checkout.run(**({"TOO_OLD": "1"} if why == "too old" else {}))
+@pytest.mark.parametrize("version", ["3.9", "3.1", "3.15", "4.0"])
+def test_a_python_of_another_version_is_named(checkout: Checkout, version: str) -> None:
+    code, _, err = checkout.run(VERSION=version)
     assert code == 1
-    assert err.startswith("error: no Python 3.11 or newer was found\n\nhint: ")
+    assert err == f"error: no Python 3.11 to 3.14 was found: `python3` is {version}\n\nhint: {UV}"
+
+
+@pytest.mark.parametrize("folder", ["bin", "homebrew", "home/.local/bin"])
+@pytest.mark.parametrize("version", ["3.9", "3.15"])
+def test_the_python_that_a_hint_installs_is_taken(
+    checkout: Checkout, tmp_path: Path, folder: str, version: str
+) -> None:
+    checkout.give("python3", f"#!/bin/sh\necho {version}\n")
+    checkout.give(str(tmp_path / folder / "python3.14"), PYTHON)
+    assert checkout.run("up", HOME=str(tmp_path / "home"))[:2] == (0, "verb tasks.py up")
+
+
+@pytest.mark.parametrize(
+    ("offered", "has_python", "hint"),
+    [
+        ("python3.13-venv", True, f"{SUDO}apt-get install python3.13-venv"),
+        ("python3.15-venv", True, UV),
+        ("", False, f"{SUDO}apt-get update && {SUDO}apt-get install python3-venv"),
+    ],
+)
+def test_apt_is_named_only_where_it_has_a_python_that_works(
+    checkout: Checkout, offered: str, has_python: bool, hint: str
+) -> None:
+    checkout.give("apt-get", "")
+    checkout.give("apt-cache", APT_CACHE)
+    if not has_python:
+        (checkout.bin / "python3").unlink()
+    assert checkout.run(VERSION="3.15", OFFERED=offered)[2].endswith(f"\n\nhint: {hint}")
+
+
+def test_a_fresh_mac_is_told_to_install_homebrew_unless_it_has_it(checkout: Checkout) -> None:
+    checkout.give("uname", "#!/bin/sh\necho Darwin\n")
+    install = f"{checkout.homebrew}/brew install python@3.14"
+    assert checkout.run(VERSION="3.9")[2].endswith(f'/install.sh)" && {install}')
+    checkout.give(str(checkout.homebrew / "brew"), "")
+    assert checkout.run(VERSION="3.9")[2].endswith(f"hint: {install}")
 
 
 def test_a_shim_that_does_not_run_is_passed_over(checkout: Checkout) -> None:

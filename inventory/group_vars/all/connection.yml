@@ -4,3 +4,16 @@
 ansible_become: "{{ not wiring_contained and wiring_layout.system != 'Darwin' }}"
 # Ansible does not understand how sudo-rs, Ubuntu's since 25.10, asks for a password: the one beside it asks as ever.
 ansible_sudo_exe: "{{ ansible_become_exe | default('$(command -v sudo.ws || echo sudo)') }}"
+# The Pythons that Ansible looks for on a host: those that work come before a `python3`, which may be too new or too old.
+# Homebrew is not on the PATH of a login by ssh.
+ansible_interpreter_python_fallback:
+  - python3.13
+  - python3.12
+  - python3.11
+  - python3.14
+  - /opt/homebrew/bin/python3.14
+  - /opt/homebrew/bin/python3.13
+  - /opt/homebrew/bin/python3.12
+  - /opt/homebrew/bin/python3.11
+  - /usr/bin/python3
+  - python3

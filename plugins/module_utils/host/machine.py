@@ -19,7 +19,11 @@ NO_LIMIT = 1 << 60
 
 
 def release(root: Path) -> dict[str, Any]:
-    """The operating system: {system, id, like: [..], version, codename, name, architecture}."""
+    """The operating system: {system, id, like: [..], version, codename, name, architecture}.
+
+    Linux also has `wsl`, and what tells the release that a derived system is made of: `base_codename` and
+    `debian_version`.
+    """
     system = platform.system()
     common: dict[str, Any] = {"system": system, "architecture": platform.machine()}
     if system == "Darwin":
@@ -44,7 +48,20 @@ def release(root: Path) -> dict[str, Any]:
         "version": values.get("VERSION_ID", ""),
         "codename": values.get("VERSION_CODENAME", ""),
         "name": values.get("PRETTY_NAME", values.get("NAME", system)),
+        "base_codename": values.get("UBUNTU_CODENAME") or values.get("DEBIAN_CODENAME", ""),
+        # Without the point release, which makes no other system.
+        "debian_version": _text(root / "etc/debian_version").partition(".")[0],
+        # Containers of Docker Desktop have WSL's kernel too, and are not shut down with it.
+        "wsl": "microsoft" in _text(root / "proc/sys/kernel/osrelease").lower()
+        and container(root) in ("", "wsl"),
     }
+
+
+def _text(path: Path) -> str:
+    try:
+        return path.read_text(encoding="utf-8", errors="replace").strip()
+    except OSError:
+        return ""
 
 
 def parse_release(text: str) -> dict[str, str]:

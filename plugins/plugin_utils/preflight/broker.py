@@ -10,6 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packages.upgrades i
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.erlang_cookie import refusal
 from ansible_collections.rabbitry.stack.plugins.module_utils.version import numbers
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.derivatives import base
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import celery_versions
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.rabbitmq_releases import upgrade_refusal
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import REFUSED, support
@@ -53,7 +54,8 @@ def judge_broker(
         return
     package = seen["packages"].get(SERVER, {})
     installed, candidate = package.get("installed", ""), package.get("candidate", "")
-    distributed = celery_versions.DISTRIBUTED.get((seen["os"]["id"], seen["os"]["version"]), "")
+    system = base(seen["os"])
+    distributed = celery_versions.DISTRIBUTED.get((system["id"], system["version"]), "")
     version = vendor_version or installed or candidate or distributed
     if (rebuilds or upgrades) and release(newer_packages(seen, vendor_version)):
         version = candidate

@@ -8,6 +8,7 @@ from typing import Any
 from ansible_collections.rabbitry.stack.plugins.module_utils.version import numbers
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.application import existing
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.derivatives import base
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import Wanted
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ports import WantedPort, held, overlap
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import variable_of
@@ -31,12 +32,14 @@ Facts = Mapping[str, Any]
 
 def judge_engine(engine: Facts, system: Facts, host: str) -> Iterator[Fault]:
     """Faults when Docker is not installed or does not answer, or compose is too old."""
+    system = base(system)
     if not engine["client"]:
         yield Fault(f"Docker is not installed on host {host}", docker_from(system))
         return
     if fault := engine["fault"]:
         yield Fault(f"Docker does not answer on host {host}: {fault}", answering(fault, system))
-    if numbers(engine["compose"]) < COMPOSE:
+    # A build from source calls itself `dev`.
+    if not engine["compose"] or () < numbers(engine["compose"]) < COMPOSE:
         version = f"has compose {engine['compose']}" if engine["compose"] else "has no `docker compose`"
         message = f"Docker on host {host} {version}, and the stack needs 2.20 or later"
         yield Fault(message, compose_from(system))

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import LINUX
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.derivatives import base
 
 # Ansible's fact `distribution` by the ID in os-release, where it is not just the capitalised ID.
 DISTRIBUTIONS = {
@@ -37,9 +38,9 @@ def family(system: Mapping[str, Any]) -> str:
     if system["system"] == "Darwin":
         return "Darwin"
     related = {system["id"], *system["like"]}
-    if "debian" in related:
+    if related & {"debian", "ubuntu"}:
         return "Debian"
-    return "RedHat" if related & {"rhel", "fedora"} else str(system["id"])
+    return "RedHat" if related & {"rhel", "centos", "fedora"} else str(system["id"])
 
 
 def host_facts(
@@ -50,7 +51,8 @@ def host_facts(
     With an `engine` (Docker's facts, for a stack in containers) they describe the containers, not the
     machine.
     """
-    system = seen["os"]
+    # The vendor's apt repositories are named after Debian's and Ubuntu's releases.
+    system = base(seen["os"]) if family(seen["os"]) == "Debian" else seen["os"]
     facts = {
         "os_family": family(system),
         "system": str(system["system"]),

@@ -1,36 +1,81 @@
-"""Checks that a host's Python is new enough for our modules, with the command that installs a newer one."""
+"""Checks that a host has a Python in which modules run, with the command that installs one."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+import shlex
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import PREFIXES
 from ansible_collections.rabbitry.stack.plugins.module_utils.version import numbers
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.macos import is_mac, layout_of
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import PYTHONS
 
-NEEDED = (3, 11)
-# (the command that installs a new enough Python, its path), by package manager.
+NEEDED, NEWEST = numbers(PYTHONS[0]), PYTHONS[-1]
+# (the command that installs a Python that works, its path), by package manager.
 BY_MANAGER = {
     "apt": ("sudo apt-get install python3.11 python3.11-venv", "/usr/bin/python3.11"),
     "dnf": ("sudo dnf install python3.12", "/usr/bin/python3.12"),
-    "": ("install Python 3.11 or newer", "/usr/local/bin/python3"),
+    "": (
+        "curl -LsSf https://astral.sh/uv/install.sh | sh && sudo env UV_PYTHON_INSTALL_DIR=/opt/python "
+        f"UV_PYTHON_BIN_DIR=/usr/local/bin ~/.local/bin/uv python install {NEWEST}",
+        f"/usr/local/bin/python{NEWEST}",
+    ),
 }
+HOMEBREW = PREFIXES["arm64"]
+# Prints `KEY VALUE` lines about a host's Pythons without needing one; $1 is the interpreter that was used.
+SURVEY = f"""
+echo "used $("$1" -c 'import platform; print(platform.python_version())' 2>/dev/null)"
+for version in {" ".join(PYTHONS)}; do
+  for python in python$version {HOMEBREW}/bin/python$version; do
+    "$python" -c '' 2>/dev/null && echo "works $(command -v "$python")"
+  done
+  apt-cache show "python$version-venv" 2>/dev/null | grep -q '^Version' && echo "apt $version"
+done
+command -v dnf >/dev/null && echo dnf yes
+[ -x {HOMEBREW}/bin/brew ] && echo brew yes
+echo end yes
+"""
 
 
 def judge_python(seen: Mapping[str, Any], host: str) -> Iterator[Fault]:
-    """A fault when the host's Python is too old."""
+    """A fault when the host's Python is too old. In one that is too new the probe does not run."""
     version, path = seen["python"]["version"], seen["python"]["executable"]
-    if numbers(version) < NEEDED:
-        command, interpreter = remedy(seen)
+    if () < numbers(version) < NEEDED:
         name = seen["os"]["name"] or seen["os"]["system"]
-        message = f"host {host} ({name}) has Python {version} at {path}: 3.11 or newer is needed"
-        hint = f"{command}   # then write `ansible_python_interpreter: {interpreter}` for {host}"
-        yield Fault(message, hint)
+        message = f"host {host} ({name}) has Python {version} at {path}: {PYTHONS[0]} or newer is needed"
+        by_manager = BY_MANAGER.get(seen["package_manager"], BY_MANAGER[""])
+        yield Fault(
+            message, _hint(*(_by_brew(layout_of(seen)["prefix"]) if is_mac(seen) else by_manager), host)
+        )
 
 
-def remedy(seen: Mapping[str, Any]) -> tuple[str, str]:
-    """The command that installs a new enough Python, and the path of its interpreter."""
-    if is_mac(seen):
-        return "brew install python@3.13", f"{layout_of(seen)['prefix']}/bin/python3.13"
-    return BY_MANAGER.get(seen["package_manager"], BY_MANAGER[""])
+def judge_failed_module(shell: Callable[[str], str], interpreter: str, host: str) -> Fault | None:
+    """The fault of a host's Python after a module has failed in `interpreter`; None when that Python works.
+
+    `shell` runs a command on the host and returns its output.
+    """
+    output = shell(shlex.join(["sh", "-c", SURVEY, "sh", interpreter]))
+    # Of several lines with one key the last counts, which is that of the newest Python.
+    found = dict(line.strip().partition(" ")[::2] for line in output.splitlines())
+    version = found.get("used", "")
+    if "end" not in found or NEEDED <= numbers(version)[:2] <= numbers(NEWEST):
+        return None
+    has = f"Python {version}" if version else "no Python"
+    message = f"host {host} has {has} at {interpreter}: {PYTHONS[0]} to {NEWEST} is needed"
+    if "works" in found:
+        return Fault(message, f"write `ansible_python_interpreter: {found['works']}` for {host}")
+    if "apt" in found:
+        python = f"python{found['apt']}"
+        return Fault(message, _hint(f"sudo apt-get install {python}-venv", f"/usr/bin/{python}", host))
+    remedy = _by_brew(HOMEBREW) if "brew" in found else BY_MANAGER["dnf" if "dnf" in found else ""]
+    return Fault(message, _hint(*remedy, host))
+
+
+def _by_brew(prefix: str) -> tuple[str, str]:
+    return f"{prefix}/bin/brew install python@{NEWEST}", f"{prefix}/bin/python{NEWEST}"
+
+
+def _hint(command: str, interpreter: str, host: str) -> str:
+    return f"{command}   # on that host; then write `ansible_python_interpreter: {interpreter}` for {host}"

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.derivatives import SYSTEMS, base
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.rabbitmq_vendor import (
     ERLANG_OF_DISTRIBUTION,
 )
@@ -14,43 +15,64 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import (
     REFUSED,
     TABLE,
     TESTED,
+    UNKNOWN,
     support,
 )
 
 Seen = Mapping[str, Any]
 
-# The name of a system in the table, by the ID in its os-release.
-SYSTEMS = {
-    "debian": "Debian",
-    "ubuntu": "Ubuntu",
-    **dict.fromkeys(("rhel", "centos", "rocky", "almalinux", "ol"), "RHEL"),
-    "fedora": "Fedora",
-    "macos": "macOS",
-}
-# Debian testing has only its codename in os-release: the number that it will get.
-TESTING = {"forky": "14"}
 # The names of the processor for which the vendor builds Erlang.
 AMD64 = ("x86_64", "amd64")
 # The version with which the table's first row of each system begins.
 OLDER = "0"
+# The name of a server in the table, by its package.
+SERVERS = {"rabbitmq-server": "RabbitMQ", "redis-server": "Redis", "valkey-server": "Valkey"}
 
 
 def judge_system(seen: Seen, host: str) -> tuple[list[Fault], list[str]]:
-    """A fault for an operating system that is not supported, a note for one that is only expected to work."""
-    system = seen["os"]
-    title = system["name"] or system["system"]
-    system_name = SYSTEMS.get(system["id"], "")
-    version = system["version"] or TESTING.get(system.get("codename", ""), "")
-    row = support(system_name, version) if system_name else {"state": "", "note": ""}
-    if row["state"] == TESTED:
+    """A fault for an operating system that is not supported; notes for one that is not tested, and WSL."""
+    faults, notes = _judge_release(seen, host)
+    if seen["os"].get("wsl"):
+        notes.append(
+            f"host {host} runs in WSL, which shuts down soon after its last terminal is closed: "
+            "workers, beat, the watcher and daily backups run only while one is open"
+        )
+    return faults, notes
+
+
+def _judge_release(seen: Seen, host: str) -> tuple[list[Fault], list[str]]:
+    system = base(seen["os"])
+    name = SYSTEMS.get(system["id"], "")
+    has = f"host {host} has {system['name'] or system['system']}"
+    if is_derived := system["id"] != seen["os"]["id"]:
+        has += f" (like {name} {system['version']}".rstrip() + ")"
+    row = support(name, system["version"]) if name else {"state": REFUSED, "note": ""}
+    if row["state"] == TESTED and not is_derived:
         return [], []
-    if row["state"] == EXPECTED:
-        return [], [f"host {host} has {title}, on which the stack is expected to work and was not yet run"]
+    if row["state"] in (TESTED, EXPECTED):
+        return [], [f"{has}, on which the stack is expected to work and was not yet run"]
+    if row["state"] != REFUSED:
+        return [], [f"{has}, an unknown release: the stack may not work on it"]
     why = f" ({row['note']})" if row["note"] else ""
-    message = f"host {host} has {title}, which is not supported{why}: {', '.join(oldest())} or newer are"
+    message = f"{has}, which is not supported{why}: {', '.join(oldest())} or newer are"
     if row.get("from") == OLDER and seen["seal"]:
         return [], [message]  # the stack was set up when the system was still supported
-    return [Fault(message, "sw_vers" if system_name == "macOS" else "cat /etc/os-release")], []
+    return [Fault(message, "sw_vers" if name == "macOS" else "cat /etc/os-release")], []
+
+
+def unknown_servers(seen: Seen, host: str, groups: Sequence[str], vendor_version: str) -> list[str]:
+    """A note for each server that the host has or will install in a release newer than all known ones."""
+    packages = seen["packages"]
+    has_valkey = packages.get("valkey-server", {}).get("installed")
+    used = {"brokers": "rabbitmq-server", "backends": "valkey-server" if has_valkey else "redis-server"}
+    notes = []
+    for package in (used[group] for group in used if group in groups):
+        versions, pinned = packages.get(package, {}), vendor_version if package == used["brokers"] else ""
+        version = pinned or versions.get("installed") or versions.get("candidate") or ""
+        if support(SERVERS[package], version)["state"] == UNKNOWN:
+            what = f"host {host} has or will install {SERVERS[package]} {version}"
+            notes.append(f"{what}, an unknown release: the stack may not work with it")
+    return notes
 
 
 def oldest() -> list[str]:
@@ -73,7 +95,7 @@ def judge_sources(seen: Seen, host: str, groups: tuple[str, ...], vendor: bool) 
             "write a host with Debian into `monitoring`, or leave that group out",
         )
     if "brokers" in groups and not packages.get("rabbitmq-server", {}).get("installed"):
-        yield from judge_broker_source(seen["os"], host, vendor)
+        yield from judge_broker_source(base(seen["os"]), host, vendor)
     redis = packages.get("redis-server", {})
     version = redis.get("installed") or redis.get("candidate") or ""
     row = support("Redis", version)

@@ -18,7 +18,9 @@ def erlang_range(version: str) -> tuple[str, str] | None:
 
 
 def erlang_mismatch(version: str, erlang: str) -> str:
-    """Why the release does not run on this Erlang, in one sentence; "" when it does."""
+    """Why the release does not run on this Erlang, in one sentence; "" when it does, or that is unknown."""
+    if not numbers(version) or numbers(version)[:2] > numbers(NEWEST):
+        return ""
     allowed = erlang_range(version)
     if allowed is None:
         return f"nothing is known of the Erlang that RabbitMQ {version} needs: 3.10 to {NEWEST} are known"

@@ -10,6 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import (
     STATES,
     TABLE,
     TESTED,
+    UNKNOWN,
     support,
 )
 
@@ -23,6 +24,9 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import (
         ("RabbitMQ", "4.0.5-6+deb13u2", TESTED),
         ("RabbitMQ", "4.4.1", EXPECTED),
         ("Redis", "5:6.0.16-1ubuntu1", REFUSED),
+        ("RabbitMQ", "5.0.0", UNKNOWN),
+        ("RabbitMQ", "dev", ""),
+        ("Python", "3.15.0rc1", REFUSED),
         ("Celery", "5.1.2", ""),
         ("Celery", "", ""),
     ],
@@ -37,6 +41,7 @@ def test_rows_are_in_order_and_a_refusal_has_its_reason(name: str) -> None:
     firsts = [numbers(row["from"]) for row in rows]
     assert firsts == sorted(set(firsts))
     assert {row["state"] for row in rows} <= set(STATES)
+    assert rows[-1]["state"] in (UNKNOWN, REFUSED), "nothing is promised for all future releases"
     assert all(row["note"] for row in rows if row["state"] == REFUSED)
 
 

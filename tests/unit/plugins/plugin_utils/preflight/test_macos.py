@@ -70,7 +70,7 @@ def test_valkey_keeps_redis_out() -> None:
 
 def test_an_old_python_has_brews_remedy() -> None:
     ((_, hint),) = faults(python={"version": "3.9.6", "executable": "/usr/bin/python3"})
-    assert hint.startswith("brew install python@")
+    assert hint.startswith("/opt/homebrew/bin/brew install python@")
 
 
 def test_a_stranger_is_moved_aside_below_the_prefix() -> None:

@@ -70,11 +70,7 @@ def test_a_name_is_asked_for_once() -> None:
         ("4.4.1", "29.0", ""),
         ("4.3.7", "29.0", ""),
         ("4.3.6", "29.0", "27.0 or newer, older than 29"),
-        (
-            "4.5.0",
-            "27.3.4",
-            "nothing is known of the Erlang that RabbitMQ 4.5.0 needs: 3.10 to 4.4 are known",
-        ),
+        ("4.5.0", "27.3.4", ""),
         ("3.9.27", "25.0", "nothing is known of the Erlang that RabbitMQ 3.9.27 needs"),
     ],
 )

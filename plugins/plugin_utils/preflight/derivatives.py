@@ -1,0 +1,68 @@
+"""Finds the release of Debian, Ubuntu, RHEL or Fedora that a derived system such as Linux Mint is made of."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.version import numbers
+
+# The name of a system in the table of supported releases, by the ID in its os-release.
+SYSTEMS = {
+    "debian": "Debian",
+    "ubuntu": "Ubuntu",
+    **dict.fromkeys(("rhel", "centos", "rocky", "almalinux", "ol"), "RHEL"),
+    "fedora": "Fedora",
+    "macos": "macOS",
+}
+# Releases by codename. Debian testing has only its codename in os-release.
+DEBIAN = {"stretch": "9", "buster": "10", "bullseye": "11", "bookworm": "12", "trixie": "13", "forky": "14"}
+UBUNTU = {
+    "xenial": "16.04",
+    "bionic": "18.04",
+    "focal": "20.04",
+    "jammy": "22.04",
+    "noble": "24.04",
+    "oracular": "24.10",
+    "plucky": "25.04",
+    "questing": "25.10",
+    "resolute": "26.04",
+}
+# The release of RHEL whose packages a release of Amazon Linux takes.
+AMAZON = {"2": "7", "2023": "9"}
+# Systems made of Fedora have its numbers, and some name RHEL in ID_LIKE too. Others count by years.
+FEDORA = range(30, 100)
+
+
+def base(system: Mapping[str, Any]) -> dict[str, Any]:
+    """The probe's `os` with the id, version and codename of the system that it is made of.
+
+    The version is "" when the base release cannot be told. A system without a known base stays as it is.
+    """
+    like, identity = system.get("like", ()), system["id"]
+    if identity == "debian":
+        return {**system, "version": system["version"] or DEBIAN.get(system.get("codename", ""), "")}
+    if identity in SYSTEMS:
+        return dict(system)
+    codename = system.get("base_codename") or system.get("codename", "")
+    # LMDE names Ubuntu in ID_LIKE in some releases, although it is made of Debian.
+    if "ubuntu" in like and codename not in DEBIAN:
+        return {**system, "id": "ubuntu", "version": UBUNTU.get(codename, ""), "codename": codename}
+    if {"debian", "ubuntu"} & {*like}:
+        return {**system, "id": "debian", **_debian(codename, system.get("debian_version", ""))}
+    if identity == "amzn":
+        return {**system, "id": "rhel", "version": AMAZON.get(system["version"], "")}
+    major = (*numbers(system["version"]), 0)[0]
+    if "fedora" in like and major in FEDORA:
+        return {**system, "id": "fedora"}
+    if {"rhel", "centos"} & {*like}:
+        return {**system, "id": "rhel", "version": system["version"] if major < FEDORA.start else ""}
+    return {**system, "id": "fedora", "version": ""} if "fedora" in like else dict(system)
+
+
+def _debian(codename: str, debian_version: str) -> dict[str, str]:
+    """Version and codename by os-release, or else by /etc/debian_version: `12.5` or `forky/sid`."""
+    told = debian_version.replace("/", ".").partition(".")[0]
+    if codename not in DEBIAN:
+        codename = next((name for name, number in DEBIAN.items() if told in (name, number)), codename)
+    return {"version": DEBIAN.get(codename, told if told.isdigit() else ""), "codename": codename}
