@@ -15,7 +15,7 @@ from rabbitry.hosts.ask import host_states
 from rabbitry.hosts.current import current
 from rabbitry.hosts.releases import SHORT, ReleaseHistory
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.health import Overview
+from rabbitry.stack.health import Overview, failed_writes
 from rabbitry.stack.model import COMPOSE, Stack
 from rabbitry.stack.page import Page
 
@@ -109,7 +109,7 @@ def _servers(overview: Overview) -> list[tuple[str, ...]]:
         saved = backend["persistence"]
         waiting = f"{saved['rdb_changes_since_last_save']} changes since the last save"
         used = f"{size(memory['used_memory'])}{limit} {memory['maxmemory_policy']}"
-        rows.append(("redis", "-", used, f"{waiting} ({saved['rdb_last_bgsave_status']})"))
+        rows.append(("redis", "-", used, f"{waiting} ({'err' if failed_writes(saved) else 'ok'})"))
     return rows
 
 

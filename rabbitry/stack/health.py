@@ -12,6 +12,13 @@ from rabbitry.stack.model import App, Host, Stack, Worker
 BROKER, BACKEND, EPMD = "rabbitmq-server", "redis-server", "rabbitry-epmd"
 # A service is in a crash loop after this many restarts, if its last process has run for fewer seconds.
 CRASHES, SHORT_LIFE = 2, 20.0
+# The fields of Redis' INFO that say whether it could write to its disk, and what it has written.
+WRITES = {"rdb_last_bgsave_status": "save", "aof_last_write_status": "append-only write"}
+
+
+def failed_writes(info: Mapping[str, Any]) -> list[str]:
+    """The fields of WRITES that show a failure; after any of them Redis refuses writes."""
+    return [name for name in WRITES if info.get(name) not in (None, "ok")]
 
 
 def is_crashing(service: Mapping[str, Any], now: float) -> bool:
@@ -149,7 +156,7 @@ class Overview:
                 f"{BROKER} raises its {alarm} alarm: publishers are blocked",
                 f"./inv doctor rabbitmq/resource_alarm{self.option}",
             )
-        if self.backend.get("persistence", {}).get("rdb_last_bgsave_status", "ok") != "ok":
+        if failed_writes(self.backend.get("persistence", {})):
             yield self._fault(f"{BACKEND} could not save its data", BACKEND)
         for name, flower in self.flowers.items():
             if flower.get("healthy") is False:

@@ -7,6 +7,7 @@ import re
 
 from rabbitry.doctor.check import Evidence, Trouble
 from rabbitry.doctor.checks.service import down, service_of
+from rabbitry.stack.health import WRITES, failed_writes
 from rabbitry.stack.model import Stack
 
 REDIS = "redis-server"
@@ -132,15 +133,15 @@ def rdb_permission(stack: Stack, evidence: Evidence) -> Trouble | None:
 def misconf(stack: Stack, evidence: Evidence) -> Trouble | None:
     """Redis refuses writes because its last save failed."""
     info = evidence.answers("redis").get("info", {})
-    for name, what in (("rdb_last_bgsave_status", "save"), ("aof_last_write_status", "append-only write")):
-        if info.get(name, "ok") != "ok":
-            log_line = evidence.last_line(
-                REDIS, "for saving:|Can't save in background|Error writing to the AOF|[Ss]hort write"
-            )
-            return Trouble(
-                f"Redis takes no writes: its last {what} failed ({name}:{info[name]})", (log_line,)
-            )
-    return None
+    if not (failed := failed_writes(info)):
+        return None
+    log_line = evidence.last_line(
+        REDIS, "for saving:|Can't save in background|Error writing to the AOF|[Ss]hort write"
+    )
+    name = failed[0]
+    return Trouble(
+        f"Redis takes no writes: its last {WRITES[name]} failed ({name}:{info[name]})", (log_line,)
+    )
 
 
 def overcommit(stack: Stack, evidence: Evidence) -> Trouble | None:

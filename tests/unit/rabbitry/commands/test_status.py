@@ -113,6 +113,7 @@ def test_consumers_are_counted_where_connections_cannot_be_seen() -> None:
         (("broker", "alarms"), ["memory"], "rabbitmq-server raises its memory alarm: publishers are blocked"),
         (("broker",), {"fault": "the management API is silent"}, "the management API is silent"),
         (("backend", "persistence", "rdb_last_bgsave_status"), "err", "redis-server could not save its data"),
+        (("backend", "persistence", "aof_last_write_status"), "err", "redis-server could not save its data"),
         (("flower", "stack-flower"), {"healthy": False}, "stack-flower says that it is not healthy"),
         (("broker", "queues"), [], "rabbitmq-server has no queue default"),
     ],
