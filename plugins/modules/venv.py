@@ -12,6 +12,8 @@ description:
   - An application's own lock file takes precedence. Packages that it lacks are taken from O(lock).
   - The digest depends on the lock files, the requirements and the version of Python. As long as it is the
     same, nothing is built.
+  - An environment with files that were changed or removed by hand is built again with the same versions, if
+    it is this one or the one in use. Its services are then due for a restart.
 options:
   owner:
     description: Name of the ledger that records the environment.
@@ -114,18 +116,25 @@ removed:
   type: list
   elements: str
   returned: always
+notes:
+  description: Changes made by hand that were undone, or could not be.
+  type: list
+  elements: dict
+  returned: always
 """
 
+import time
+from functools import cache
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.libraries import hint_for
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import side_by_side
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import manifest, repair, side_by_side
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import History
-from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import build
+from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import build, rebuild
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.build import Recipe, is_built
 
 ARGUMENTS = {
@@ -168,30 +177,51 @@ def converge(params: dict[str, Any], check: bool) -> dict[str, Any]:
     """
     home = Path(params["home"])
     if params["use"]:
-        return {"changed": False, "path": build.given(params["use"]), "digest": "", "removed": []}
+        return {
+            "changed": False,
+            "path": build.given(params["use"]),
+            "digest": "",
+            "removed": [],
+            "notes": [],
+        }
     environments = side_by_side.VersionedDirectory(home, "venv")
     recipe = Recipe.of(params)
     python, digest = recipe.python, recipe.digest
     old_digest = environments.linked("venv")
     built = is_built(environments, recipe)
-    changed = not built or (params["switch"] and old_digest != digest)
+    began = time.time()
+    complete = dict.fromkeys(filter(None, [repair.in_use(environments), digest if built else ""]))
+    # One of the recipe that is not `built` is removed below.
+    damage = {one: rebuild.damage(environments, one) for one in complete if built or one != digest}
+    is_switched = not built or (params["switch"] and old_digest != digest)
+    changed = is_switched or any(damage.values())
     result: dict[str, Any] = {
         "changed": changed,
         "path": str(environments.path(digest)),
         "digest": digest,
         "removed": [],
+        "notes": [],
     }
     if changed:
-        result["diff"] = {"before": f"venvs/{old_digest}\n", "after": f"venvs/{digest}\n"}
+        undone = [
+            f"{manifest.sentence(environments.path(one), found)}\n" for one, found in damage.items() if found
+        ]
+        result["diff"] = {"before": "".join([f"venvs/{old_digest}\n", *undone]), "after": f"venvs/{digest}\n"}
     if check:
         return result
-    if not built and (params["files"] or params["package"].endswith(".whl")) and not params["archive"]:
+    has_files = params["files"] or params["package"].endswith(".whl")
+    if (not built or any(damage.values())) and has_files and not params["archive"]:
         return {**result, "needed": True}
     ledger = Ledger(params["owner"])
+    for one in (one for one, found in damage.items() if not found):
+        rebuild.confirm(environments, one, began, ledger)
     if changed:
         with environments.locked(ledger):
+            program = cache(lambda: build.uv_for(params, home, python, ledger))
+            for one, found in ((one, found) for one, found in damage.items() if found):
+                result["notes"].append(rebuild.rebuild(environments, one, found, recipe, program(), ledger))
             if not is_built(environments, recipe):
-                build.build(environments, recipe, build.uv_for(params, home, python, ledger), ledger)
+                build.build(environments, recipe, program(), ledger)
             if params["switch"]:
                 side_by_side.switch(home, "venv", f"venvs/{digest}", ledger)
             used = {release.venv for release in History(home).used(params["keep"])}

@@ -6,13 +6,17 @@ import hashlib
 import json
 import os
 import re
+import stat
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import chain
 from pathlib import Path
+from subprocess import TimeoutExpired
 from typing import Any, NamedTuple
 
-from rabbitry.errors import StackError
-from rabbitry.hosts import programs, run_log
+from rabbitry import report
+from rabbitry.errors import Fault, StackError
+from rabbitry.hosts import run_log, sudo
 from rabbitry.hosts.inventory import runs_on
 from rabbitry.installation import COLLECTIONS, PRODUCT
 from rabbitry.report import Progress
@@ -24,17 +28,27 @@ PLUGINS = "ansible_collections.rabbitry.stack.plugins"
 TIMEOUT = 20.0
 # The parts of the release that decide how a host is set up.
 PARTS = ("inventory", "playbooks", "roles", "plugins")
-# Files above a project that its lock may be in.
-LOCKS = ("uv.lock", "poetry.lock", "pdm.lock", "pyproject.toml", "requirements.txt")
+# Files above a project that a run need not open: it only asks whether they exist, or git reads them.
+ABOVE = (
+    "uv.lock",
+    "poetry.lock",
+    "pdm.lock",
+    "pyproject.toml",
+    "requirements.txt",
+    ".gitignore",
+    ".git/info/exclude",
+)
 PASSED_OVER = ("__pycache__", ".git")
 MOST_FILES = 20_000
 # Names of environment variables in an inventory, and those that Ansible reads itself.
 VARIABLE = re.compile(r"\b[A-Z][A-Z0-9_]{2,}\b")
-# What an inventory reads from elsewhere: the time, and all lookups but these three.
+# What an inventory reads from elsewhere: the time, whether a path exists, and all lookups but these three.
 ELSEWHERE = re.compile(
-    r"\bnow *\(|\b(?:lookup|query|q) *\( *['\"](?!(?:ansible\.builtin\.)?(?:env|password|vars)\b)"
+    r"\bnow *\("
+    r"|\bis +(?:not +)?(?:ansible\.builtin\.)?(?:file|directory|exists|link|mount) *(?:}}|\)|else|and|or)"
+    r"|\b(?:lookup|query|q) *\( *['\"](?!(?:ansible\.builtin\.)?(?:env|password|vars)\b)"
 )
-# Its lookups read the environment's state, which is among the inputs.
+# Its lookups read files, which the run has listed.
 WIRING = "wiring.yml"
 
 
@@ -60,33 +74,39 @@ def is_unchanged(environment: Environment, progress: Progress, part: Part) -> bo
     if not are_inputs_unchanged(environment, part):
         return False
     with progress.step(part.phase) as phase, run_log.new(environment, "unchanged"):
-        unchanged = _is_as_recorded(environment, part)
-        phase.remark = "" if unchanged else "it has changed since the last run"
-    return unchanged
+        notes = _notes_if_as_recorded(environment, part)
+        phase.remark = "it has changed since the last run" if notes is None else ""
+    report.warnings(notes or ())
+    return notes is not None
 
 
 def are_inputs_unchanged(environment: Environment, part: Part) -> bool:
     """Whether everything on this machine that the last successful run read is as it was."""
     recorded = _recorded(environment)
     known = {recorded.get(key) for key in part.inputs} - {None, ""}
-    return bool(known) and inputs(environment, recorded["sources"]) in known
+    return bool(known) and inputs(environment, recorded) in known
 
 
-def _is_as_recorded(environment: Environment, part: Part) -> bool:
-    """Whether this part of the host is as the last successful run left it."""
+def _notes_if_as_recorded(environment: Environment, part: Part) -> list[Fault] | None:
+    """The warnings about this part of the host if it is as the last successful run left it; else None."""
     argv = ["env", f"PYTHONPATH={COLLECTIONS}", sys.executable, "-B", "-m", part.module]
-    question = json.dumps(_recorded(environment))
     try:
-        answer = programs.run(argv, root=True, stdin=question, timeout=TIMEOUT)
-    except StackError:
-        return False
-    return answer.code == 0 and answer.output.strip() == "true"
+        answer = sudo.run(argv, stdin=json.dumps(_recorded(environment)), timeout=TIMEOUT)
+    except StackError as error:
+        # What sudo refuses here, it would refuse to Ansible too.
+        if not isinstance(error.__cause__, TimeoutExpired):
+            raise
+        return None
+    lines = answer.output.splitlines()
+    if answer.code or lines[-1:] != ["true"]:
+        return None
+    return [Fault(**json.loads(line)) for line in lines[:-1]]
 
 
 def remember(environment: Environment, began: float, part: Part) -> None:
     """Note the inputs of a successful run that began at this time, unless they have changed since."""
     if recorded := _recorded(environment):
-        recorded[part.inputs[0]] = inputs(environment, recorded["sources"], began)
+        recorded[part.inputs[0]] = inputs(environment, recorded, began)
         path = environment.state / NAME
         temporary = path.with_suffix(".part")
         with os.fdopen(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as stream:
@@ -102,9 +122,10 @@ def _recorded(environment: Environment) -> dict[str, Any]:
     return recorded if recorded.get("schema") == 1 else {}
 
 
-def inputs(environment: Environment, sources: Sequence[str], before: float = 0.0) -> str:
+def inputs(environment: Environment, recorded: Mapping[str, Any], before: float = 0.0) -> str:
     """A digest of everything that `up` reads on this machine; "" when that cannot be told.
 
+    That is what the run has `recorded` as read, and what Ansible reads before its first task.
     With `before` it is "" too when a file was changed after that time.
     """
     total = hashlib.sha256()
@@ -120,12 +141,33 @@ def inputs(environment: Environment, sources: Sequence[str], before: float = 0.0
     known = environment.in_use, environment.state / "applications.json"
     for path in (*sorted((environment.state / "secrets").rglob("*")), *known):
         total.update(path.read_bytes() if path.is_file() else b"")
-    for count, path in enumerate(_files([PRODUCT / part for part in PARTS], sources)):
-        status = path.lstat()
-        if count >= MOST_FILES or (before and status.st_ctime >= before):
+    paths = chain(
+        _files([PRODUCT / part for part in PARTS], recorded["sources"]), map(Path, recorded.get("read", ()))
+    )
+    seen = set()
+    for path in paths:
+        if path in seen:
+            continue
+        seen.add(path)
+        state, changed = _state_of(path)
+        if len(seen) > MOST_FILES or (before and changed >= before):
             return ""
-        total.update(f"{path}\0{status.st_size}\0{status.st_mtime_ns}\0{status.st_mode}\n".encode())
+        total.update(f"{path}\0{state!r}\n".encode(errors="surrogateescape"))
     return total.hexdigest()
+
+
+def _state_of(path: Path) -> tuple[object, float]:
+    """(a value that changes with the content at a path, the time of a file's last change)."""
+    try:
+        status = path.stat()
+        if stat.S_ISDIR(status.st_mode):
+            return sorted({inner.name for inner in path.iterdir()}.difference(PASSED_OVER)), 0.0
+    except OSError as error:
+        return (error.errno, path.is_symlink() and path.readlink()), 0.0
+    if not stat.S_ISREG(status.st_mode):
+        return None, 0.0
+    # Unlike the time of modification, ctime cannot be kept by `cp -p`; a link may lead to another inode.
+    return (status.st_ino, status.st_size, status.st_ctime_ns), status.st_ctime
 
 
 def _files(release: Sequence[Path], sources: Sequence[str]) -> Iterator[Path]:
@@ -136,6 +178,6 @@ def _files(release: Sequence[Path], sources: Sequence[str]) -> Iterator[Path]:
             yield from (Path(folder, name) for name in sorted(found))
     for source in map(Path, sources):
         for above in source.parents:
-            yield from (above / name for name in LOCKS if (above / name).is_file())
+            yield from (above / name for name in ABOVE if (above / name).is_file())
             if (above / ".git").exists():
                 break

@@ -92,7 +92,7 @@ def _content_changes(question: Question) -> dict[str, Any]:
     username, password = question.login("admin")
     login = {"username": username, "password": password}
     verified = verify.verify(Path(question.docker["ledgers"]), login, question.login("redis")[1])
-    return {"drift": verified["drift"]}
+    return {"drift": verified["drift"], "additions": verified.get("additions", [])}
 
 
 # The sections for a stack in containers, which use Docker's answers in place of the host's supervisor.

@@ -109,6 +109,7 @@ def collect(params: Mapping[str, Any], check: bool = False) -> dict[str, Any]:
         "suspicions": [],
         "by_hand": [],
         "standing": [],
+        "additions": [],
         "undeclared": [],
         "seal": None,
         "env": "",

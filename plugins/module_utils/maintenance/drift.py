@@ -10,6 +10,8 @@ from typing import Any
 from ansible_collections.rabbitry.stack.plugins.module_utils import accounts, files
 from ansible_collections.rabbitry.stack.plugins.module_utils.accounts import account
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import managers
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import manifest, repair
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import VersionedDirectory
 from ansible_collections.rabbitry.stack.plugins.module_utils.shell_path import managed_block
 
 Entry = Mapping[str, Any]
@@ -88,7 +90,13 @@ def _service(entry: Entry) -> str | None:
 
 def _tree(entry: Entry) -> str | None:
     path = Path(str(entry.get("path") or entry["name"]))
-    return None if path.exists() else f"the {entry['kind']} `{path}` is gone"
+    if not path.exists():
+        return f"the {entry['kind']} `{path}` is gone"
+    versions = VersionedDirectory(path.parent.parent, entry["kind"])
+    if entry.get("digest") and repair.in_use(versions) == path.name:
+        shown = versions.home / repair.LINKS[versions.kind]
+        return manifest.sentence(shown, repair.damage(versions, path.name)) or None
+    return None
 
 
 CHECKS: dict[str, Callable[[Entry], str | None]] = {

@@ -9,7 +9,11 @@ from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import current_run, passwords, seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, LedgerError, load_all
-from ansible_collections.rabbitry.stack.plugins.module_utils.maintenance import intrusion, root_daemons
+from ansible_collections.rabbitry.stack.plugins.module_utils.maintenance import (
+    additions,
+    intrusion,
+    root_daemons,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.maintenance.drift import drift
 from ansible_collections.rabbitry.stack.plugins.module_utils.maintenance.ownership import Ownership
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import declared
@@ -43,6 +47,7 @@ def verify(root: Path, broker: Mapping[str, str] | None, redis_password: str = "
     standing: sentences about releases that were rolled back
     suspicions: signs of an intrusion as [{message, hint}]
     by_hand: programs that were started as root as [{message, hint, pid}]
+    additions: drop-ins, packages and accounts of Redis that were added by hand, as [{message, hint}]
     undeclared: descriptions of objects that only the broker has
 
     `broker` is {username, password} of an account that can read the definitions; without it they are not
@@ -63,8 +68,13 @@ def verify(root: Path, broker: Mapping[str, str] | None, redis_password: str = "
     differences += new_differences
     new_differences, suspicions = ownership_drift(ledgers, redis_password)
     differences += new_differences
+    entries = [entry for _, entry in pairs]
+    damaged = {one["name"] for one in differences}
+    added = [*additions.of_units(entries), *additions.of_environments(entries, damaged)]
     if redis_password:
-        differences += settings_drift(pairs, redis_password)
+        new_differences, accounts_of_redis = settings_drift(pairs, redis_password)
+        differences += new_differences
+        added += accounts_of_redis
     if broker:
         new_differences, undeclared = declared.drift(pairs, broker)
         differences += new_differences
@@ -83,8 +93,9 @@ def verify(root: Path, broker: Mapping[str, str] | None, redis_password: str = "
         "passwords": passwords.kept(root),
         "run": current_run.last(root) or None,
         "suspicions": suspicions,
-        "by_hand": root_daemons.daemons([entry for _, entry in pairs]),
-        "standing": history.standing([entry for _, entry in pairs]),
+        "by_hand": root_daemons.daemons(entries),
+        "standing": history.standing(entries),
+        "additions": added,
         "undeclared": undeclared,
     }
 
@@ -145,16 +156,20 @@ def service_drift(pairs: Sequence[tuple[str, Entry]], root: Path) -> tuple[list[
     return differences, sorted({services[name] for name, state in service_states.items() if state["running"]})
 
 
-def settings_drift(pairs: Sequence[tuple[str, Entry]], password: str) -> list[dict[str, Any]]:
-    """The settings of running Redis servers that differ from the declared ones."""
+def settings_drift(
+    pairs: Sequence[tuple[str, Entry]], password: str
+) -> tuple[list[dict[str, Any]], list[additions.Addition]]:
+    """(settings of running Redis servers that differ from the declared ones, their undeclared accounts)."""
     differences = []
+    added: list[additions.Addition] = []
     for owner, entry in (pair for pair in pairs if pair[1]["kind"] == "settings"):
         try:
-            changed = Server.of(entry, password).predict().changes
-            shown = ", ".join(f"`{setting.name} {setting.live}`" for setting in changed)
+            outcome = Server.of(entry, password).predict()
+            added += additions.of_redis(entry, [user.partition("`")[2][:-1] for user in outcome.undeclared])
+            shown = ", ".join(f"`{setting.name} {setting.live}`" for setting in outcome.changes)
             why = f"Redis runs with {shown}" if shown else ""
         except Refused as refused:
             why = str(refused)
         if why:
             differences.append({"owner": owner, "kind": "settings", "name": entry["name"], "why": why})
-    return differences
+    return differences, added

@@ -14,7 +14,14 @@ from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.masking import masked
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, database_files, history
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import (
+    archive,
+    database_files,
+    history,
+    manifest,
+    repair,
+    restore,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.commands import (
     Place,
     marks,
@@ -29,6 +36,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_che
     import_check,
     unconsumed,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.manifest import Manifest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import (
     VersionedDirectory,
     switch,
@@ -48,16 +56,56 @@ def environment_of(params: dict[str, Any]) -> Path:
     return Path(params["home"]) / (environment_link(params) or "venv")
 
 
-def unpack(releases: VersionedDirectory, params: dict[str, Any]) -> None:
+def unpack(releases: VersionedDirectory, params: dict[str, Any], ledger: Ledger) -> None:
     """Unpack the archive into the directory of the release, and compile its bytecode."""
     path = releases.path(params["digest"])
     releases.discard(params["digest"])
     archive.unpack(Path(params["archive"]), path, account(params["user"]).get("group", -1))
+    restore.record(releases, params["digest"], Path(params["archive"]), _expected(releases, params), ledger)
+    compile_bytecode(path, params)
+
+
+def compile_bytecode(path: Path, params: dict[str, Any]) -> None:
+    """Compile a release's modules, since its services cannot write to it."""
     python = environment_of(params) / "bin" / "python"
     if python.exists():
         # A file that does not compile may be a template; errors in real modules show in the import check.
         words = [str(python), "-m", "compileall", "-q", "-q", str(path)]
         subprocess.run(words, cwd="/", capture_output=True, umask=0o022, timeout=120, check=False)
+
+
+def _expected(releases: VersionedDirectory, params: dict[str, Any]) -> Manifest:
+    # Without an account of its own, as on a Mac, the application can write to its release.
+    is_writable = not account(params["user"]).get("user")
+    path = releases.path(params["digest"])
+    return restore.expected(Path(params["archive"]), path, params.get("data", ""), is_writable)
+
+
+def undo_changes(params: dict[str, Any], check: bool) -> tuple[list[str], list[dict[str, str]]]:
+    """Undo changes made by hand in the release in use, and in that of the source if the host has it.
+
+    Returns sentences on the changes, and the notes of their repair.
+    """
+    releases, digest = VersionedDirectory(Path(params["home"]), "release"), params["digest"]
+    complete = dict.fromkeys(one for one in (repair.in_use(releases), digest) if one and releases.note(one))
+    changes, notes, ledger = [], [], Ledger(params["owner"])
+    for one in complete:
+        is_new = one == digest and not restore.is_recorded(releases, one)
+        recorded = _expected(releases, params) if is_new else Manifest.read(releases.records(one))
+        if recorded is None:
+            continue
+        if found := recorded.differences(releases.path(one), added=True):
+            changes.append(manifest.sentence(releases.path(one), found))
+        if check:
+            continue
+        with releases.locked(ledger):
+            if is_new:
+                restore.record(releases, one, Path(params["archive"]), recorded, ledger)
+            notes += restore.restore(releases, one, account(params["user"]).get("group", -1), ledger)
+        if found:
+            compile_bytecode(releases.path(one), params)
+        ledger.save()
+    return changes, notes
 
 
 def trial_run(
@@ -78,6 +126,9 @@ def trial_run(
     if digest and imported.databases and params["data"]:
         data = Path(params["data"])
         database_files.keep(releases.path(digest), imported.databases, data, account(params["user"]))
+        if recorded := Manifest.read(releases.records(digest)):
+            restore.add_links(recorded, releases.path(digest), imported.databases)
+            recorded.save(releases.records(digest))
     if digest:
         usage = {"used": False} if note is None else {}
         tried = [*(note or {}).get("tried", []), trial][-10:]
@@ -106,6 +157,21 @@ def converge(params: dict[str, Any], check: bool) -> dict[str, Any]:
 
     With `"needed": True` in the result, the caller has to send the archive and call again.
     """
+    releases, digest = VersionedDirectory(Path(params["home"]), "release"), params["digest"]
+    is_there = releases.note(digest) is not None
+    is_lacking = not restore.is_recorded(releases, digest) if is_there else not check
+    if digest and is_lacking and not params["archive"]:
+        return {"changed": False, "needed": True}
+    changes, notes = undo_changes(params, check)
+    result = _install(params, check)
+    if changes:
+        diff = result.get("diff", {"before": "", "after": ""})
+        diff["before"] += "".join(f"{change}\n" for change in changes)
+        result |= {"changed": True, "diff": diff, "notes": [*notes, *result.get("notes", [])]}
+    return result
+
+
+def _install(params: dict[str, Any], check: bool) -> dict[str, Any]:
     home, digest = Path(params["home"]), params["digest"]
     releases = VersionedDirectory(home, "release")
     note = releases.note(digest) if digest else None
@@ -147,14 +213,12 @@ def converge(params: dict[str, Any], check: bool) -> dict[str, Any]:
         result["diff"] = {"before": _links(*old_links), "after": _links(*target_links, *shown)}
     if check:
         return result
-    if digest and note is None and not params["archive"]:
-        return {**result, "needed": True}
     check_programs(params["programs"], environment_of(params))
     ledger = Ledger(params["owner"])
     if result["changed"] or params["existing"] or not tried:
         with releases.locked(ledger):
             if digest and note is None:
-                unpack(releases, params)
+                unpack(releases, params, ledger)
             if not tried:
                 imported = trial_run(releases, params, note, trial)
                 consumed = params["queues"]

@@ -16,6 +16,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 
 NOTE = ".rabbitry.json"
+# The folder in the home with what is needed to undo changes made by hand.
+REPAIR = "repair"
 
 
 class VersionedDirectory:
@@ -28,6 +30,10 @@ class VersionedDirectory:
 
     def path(self, digest: str) -> Path:
         return self.root / digest
+
+    def records(self, digest: str) -> Path:
+        """The folder with the manifest of a subdirectory. Writing into that itself would restart services."""
+        return self.home / REPAIR / f"{self.kind}-{digest}"
 
     def note(self, digest: str) -> dict[str, Any] | None:
         """The note of a subdirectory; None when the subdirectory is not complete."""
@@ -49,8 +55,9 @@ class VersionedDirectory:
     def discard(self, digest: str) -> None:
         """Remove a subdirectory, its note first, so that the rest never counts as complete."""
         (self.path(digest) / NOTE).unlink(missing_ok=True)
-        if self.path(digest).exists():
-            shutil.rmtree(self.path(digest))
+        for path in (self.path(digest), self.records(digest)):
+            if path.exists():
+                shutil.rmtree(path)
 
     def remove(self, digest: str, ledger: Ledger) -> None:
         """Remove a subdirectory and its entry in the ledger."""

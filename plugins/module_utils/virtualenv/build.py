@@ -12,8 +12,9 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, repair
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.manifest import Manifest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import VersionedDirectory
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements, uv
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.install import PackageInstaller
@@ -87,17 +88,23 @@ def build(environments: VersionedDirectory, recipe: Recipe, program: uv.Uv, ledg
     path = environments.path(recipe.digest)
     environments.discard(recipe.digest)
     try:
-        program.run("venv", "--quiet", "--no-project", "--python", recipe.python, str(path))
-        path.chmod(0o755)
-        installer = PackageInstaller(path, program)
-        installer.install(recipe.lock, recipe.own, recipe.requirements, recipe.leading, recipe.install)
-        # uv leaves a lock file that every account can write to.
-        (path / ".lock").unlink(missing_ok=True)
-        _make_readable(path)
+        fill(path, recipe, program)
+        Manifest.of(path).save(repair.make_records(environments, recipe.digest, ledger))
     except BaseException:
         environments.discard(recipe.digest)
         raise
     environments.complete(recipe.digest, python=recipe.version)
+
+
+def fill(path: Path, recipe: Recipe, program: uv.Uv) -> None:
+    """Create an environment at `path`, and install the recipe's packages."""
+    program.run("venv", "--quiet", "--no-project", "--python", recipe.python, str(path))
+    path.chmod(0o755)
+    installer = PackageInstaller(path, program)
+    installer.install(recipe.lock, recipe.own, recipe.requirements, recipe.leading, recipe.install)
+    # uv leaves a lock file that every account can write to.
+    (path / ".lock").unlink(missing_ok=True)
+    _make_readable(path)
 
 
 def _make_readable(environment: Path) -> None:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 import os
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -27,10 +27,16 @@ SCHEMA = 1
 
 
 def record(
-    state: Path, asked: Mapping[str, Any], wanted: Wanted, digest: str, sources: Sequence[Application]
+    state: Path,
+    asked: Mapping[str, Any],
+    wanted: Wanted,
+    digest: str,
+    sources: Sequence[Application],
+    read: Iterable[str] = (),
 ) -> None:
     """Write NAME into the directory `state`: the probe's arguments, the needs of the stack and its digest.
 
+    `read` are the files and folders of this machine that the digest was made from.
     Nothing is written when an application comes from elsewhere than a directory of this machine, because only
     Ansible finds out whether that has changed.
     """
@@ -45,6 +51,7 @@ def record(
         "wanted": asdict(wanted),
         "digest": digest,
         "sources": [str(place) for place in places],
+        "read": list(read),
     }
     files.write(state / NAME, json.dumps(document, default=str).encode(), 0o600)
 
@@ -54,17 +61,26 @@ def forget(state: Path) -> None:
     (state / NAME).unlink(missing_ok=True)
 
 
-def is_unchanged(recorded: Mapping[str, Any]) -> bool:
-    """Whether this host is as `recorded`, with nothing that preflight would refuse or remark on."""
+def compare(recorded: Mapping[str, Any]) -> list[dict[str, str]] | None:
+    """Preflight's notes {message, hint} if this host is as `recorded` and has no fault; else None."""
     wanted = dict(recorded["wanted"])
     wanted["ports"] = tuple(WantedPort(**port) for port in wanted["ports"])
     seen = probe.collect(recorded["asked"])
     if seen["drift"] or seen["run"] or seen["standing"] or seen["managed"] or not seen["seal"]:
-        return False
+        return None
     faults, notes = judge(seen, Wanted(**wanted))
-    return not faults and not notes and bool(seen["seal"]["digest"] == recorded["digest"])
+    if faults or seen["seal"]["digest"] != recorded["digest"]:
+        return None
+    return [*({"message": note, "hint": ""} for note in notes), *additions(seen, wanted["host"])]
+
+
+def additions(seen: Mapping[str, Any], host: str) -> list[dict[str, str]]:
+    """A note {message, hint} for each thing that was added by hand; no run removes these."""
+    return [{**one, "message": f"host {host}: {one['message']}"} for one in seen.get("additions", ())]
 
 
 if __name__ == "__main__":
     os.umask(0o022)
-    print(json.dumps(is_unchanged(json.load(sys.stdin))))
+    found = compare(json.load(sys.stdin))
+    # The notes, and in the last line the verdict.
+    print(*map(json.dumps, [*(found or []), found is not None]), sep="\n")

@@ -64,6 +64,12 @@ def changed_by_hand(stack: Stack, evidence: Evidence) -> Trouble | None:
     return Trouble(changes[0], _first_lines(changes[1:]))
 
 
+def added_by_hand(stack: Stack, evidence: Evidence) -> Trouble | None:
+    """A drop-in, a package or an account of Redis was added that the inventory does not have."""
+    added = [one["message"] for one in evidence.section("facts").get("additions", ())]
+    return Trouble(added[0], _first_lines(added[1:])) if added else None
+
+
 def unfinished_run(stack: Stack, evidence: Evidence) -> Trouble | None:
     """The last `up` stopped halfway, so that some files, services or settings are not as it declares them."""
     changes = _changes(evidence)

@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import time
 from collections.abc import Callable
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from rabbitry import report
+from rabbitry.errors import StackError
 from rabbitry.hosts import programs, unchanged
 from rabbitry.hosts.unchanged import BROKER, HOST
 from rabbitry.stack.environment import Environment
@@ -29,6 +32,9 @@ def environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Environment:
         (team / "inventory/group_vars/local.yml", "stack_vhost: \"{{ lookup('env', 'SHOP_VHOST') }}\""),
         (team / "projects/shop/tasks.py", "app"),
         (team / "projects/uv.lock", "celery==5.7.0"),
+        (team / "keys/first", "the first key"),
+        (team / "keys/other", "the other key"),
+        (team / "wheels/a-1-py3-none-any.whl", "zip"),
         (team / ".state/local/secrets/app", "secret"),
         (team / ".state/local/secrets/certificates/ca.crt", "a CA"),
     ):
@@ -39,7 +45,9 @@ def environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Environment:
     monkeypatch.setenv("SHOP_VHOST", "shop")
     monkeypatch.setenv("ANSIBLE_TIMEOUT", "10")
     found = Environment("local", team / "inventory/local.yml", team)
-    recorded = {"schema": 1, "asked": {}, "sources": [str(team / "projects/shop")]}
+    (team / "key").symlink_to("keys/first")
+    read = [str(team / name) for name in ("key", "wheels", "looked-for.txt")]
+    recorded = {"schema": 1, "asked": {}, "sources": [str(team / "projects/shop")], "read": read}
     (found.state / unchanged.NAME).write_text(json.dumps(recorded))
     assert not unchanged.are_inputs_unchanged(found, HOST)
     unchanged.remember(found, time.time() + SOON, HOST)
@@ -63,6 +71,13 @@ def test_nothing_has_changed(environment: Environment) -> None:
         lambda team: (team / ".state/local/secrets/app").write_text("newest"),
         lambda team: (team / ".state/local/secrets/certificates/ca.crt").unlink(),
         lambda team: (team / "../release/roles/redis/tasks/main.yml").write_text("[{}]"),
+        lambda team: (team / "keys/first").write_text("the second key"),
+        lambda team: shutil.copy2(team / "keys/other", team / "keys/new").replace(team / "keys/first"),
+        lambda team: (team / "key").unlink() or (team / "key").symlink_to("keys/other"),
+        lambda team: (team / "keys/first").unlink(),
+        lambda team: (team / "wheels/a-2-py3-none-any.whl").touch(),
+        lambda team: (team / "looked-for.txt").touch(),
+        lambda team: (team / ".gitignore").write_text("*.csv"),
         lambda team: os.environ.update(SHOP_VHOST="other"),
         lambda team: os.environ.update(ANSIBLE_TIMEOUT="7"),
         lambda team: (team / ".state/local" / unchanged.NAME).write_text("{}"),
@@ -74,7 +89,13 @@ def test_each_input_counts(environment: Environment, change: Callable[[Path], ob
 
 
 @pytest.mark.parametrize(
-    "text", ["{{ lookup('file', '/etc/x') }}", '{{ query("pipe", "date") }}', "{{ now() }}"]
+    "text",
+    [
+        "{{ lookup('file', '/etc/x') }}",
+        '{{ query("pipe", "date") }}',
+        "{{ now() }}",
+        "{{ 1 if '/x' is file else 2 }}",
+    ],
 )
 def test_an_inventory_that_reads_from_elsewhere_is_left_to_ansible(
     environment: Environment, text: str
@@ -84,7 +105,7 @@ def test_an_inventory_that_reads_from_elsewhere_is_left_to_ansible(
     assert not unchanged.are_inputs_unchanged(environment, HOST)
 
 
-@pytest.mark.parametrize("edited", ["inventory/group_vars/local.yml", "projects/shop/tasks.py"])
+@pytest.mark.parametrize("edited", ["inventory/group_vars/local.yml", "projects/shop/tasks.py", "key"])
 def test_what_was_edited_during_the_run_is_not_taken_for_its_input(
     environment: Environment, edited: str
 ) -> None:
@@ -126,6 +147,31 @@ def test_ansible_is_left_out_where_the_host_has_not_changed(
         asked.append(argv[-1])
         return programs.Answer(0, f"{answer}\n", "")
 
-    monkeypatch.setattr(unchanged.programs, "run", run)
+    monkeypatch.setattr(unchanged.sudo, "run", run)
     assert unchanged.is_unchanged(environment, report.Progress(), part) is is_left_out
     assert asked == ([part.module] if runs_on == "hosts" else [])
+
+
+def test_warnings_about_an_unchanged_host_are_printed(
+    environment: Environment, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    environment.stack.touch()
+    monkeypatch.setattr(unchanged, "runs_on", lambda _: "hosts")
+    output = '{"message": "Redis has the account `bob`", "hint": "redis-cli"}\ntrue\n'
+    monkeypatch.setattr(unchanged.sudo, "run", lambda *_, **__: programs.Answer(0, output, ""))
+    assert unchanged.is_unchanged(environment, report.Progress(), HOST)
+    assert "warning: Redis has the account `bob`" in capsys.readouterr().err
+
+
+def test_a_slow_host_is_left_to_ansible_and_a_refusal_of_sudo_is_not(
+    environment: Environment, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    environment.stack.touch()
+    monkeypatch.setattr(unchanged, "runs_on", lambda _: "hosts")
+    monkeypatch.setattr(
+        unchanged.sudo, "run", lambda *_, **__: programs.run(["tail", "-f", os.devnull], timeout=0.01)
+    )
+    assert not unchanged.is_unchanged(environment, report.Progress(), HOST)
+    monkeypatch.setattr(unchanged.sudo, "run", Mock(side_effect=StackError("sudo does not let")))
+    with pytest.raises(StackError, match="sudo does not let"):
+        unchanged.is_unchanged(environment, report.Progress(), HOST)

@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+import os
+import shutil
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, install
+from ansible_collections.rabbitry.stack.plugins.module_utils.maintenance.drift import drift
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, install, repair
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import Imported
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import NOTE
 
 
 class Home:
@@ -138,3 +142,142 @@ def test_commands_of_a_directory_of_the_host_s_own_run_before_it_is_led_to(home:
     home.converge(existing=str(place))
     assert not home.converge(existing=str(place), switch=False, commands=["touch ran"])["changed"]
     assert not (place / "ran").exists()
+
+
+def tree(path: Path) -> dict[str, object]:
+    """The contents, targets and modes of a release's files."""
+    found = (one for one in path.rglob("*") if one.name != NOTE)
+    return {
+        str(one.relative_to(path)): one.readlink()
+        if one.is_symlink()
+        else (one.is_file() and one.read_bytes(), one.stat().st_mode)
+        for one in found
+    }
+
+
+def drifts(home: Home) -> list[str]:
+    entries = Ledger("celery_app", home.root / "ledger").entries
+    return [why for entry in entries if entry["kind"] == "release" and (why := drift(entry))]
+
+
+def edit_unseen(path: Path) -> None:
+    """Change a file, and keep its size and its time."""
+    path.write_text("rate = 2")
+    os.utime(path, (archive.EPOCH, archive.EPOCH))
+
+
+@pytest.fixture
+def shop(home: Home, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """The release in use of an application that has an account of its own, and one service."""
+    monkeypatch.setattr(install, "account", lambda _: {"user": os.getuid() or 1, "group": -1})
+    (home.root / "app/billing").mkdir()
+    (home.root / "app/billing/rates.py").write_text("rate = 1")
+    (home.root / "app/start").write_text("#!/bin/sh")
+    (home.root / "app/start").chmod(0o755)
+    (home.root / "app/latest").symlink_to("billing/rates.py")
+    ledger = Ledger("celery_worker", home.root / "ledger")
+    ledger.record("service", "stack-worker-a", watch=[f"{home.path}/current"])
+    ledger.record("service", "redis-server", watch=["/etc/redis"])
+    ledger.save()
+    home.converge()
+    return (home.path / "current").resolve()
+
+
+@pytest.fixture(autouse=True)
+def outdated(monkeypatch: pytest.MonkeyPatch) -> set[str]:
+    """The services that were made due for a restart."""
+    names: set[str] = set()
+    monkeypatch.setattr(repair.started_with, "forget", names.add)
+    return names
+
+
+@pytest.mark.parametrize("has_records", [True, False], ids=["today", "1.0.0"])
+@pytest.mark.parametrize(
+    ("change", "named", "kept"),
+    [
+        (lambda shop: (shop / "shop.py").write_text("# at night"), "shop.py` has other content", "shop.py"),
+        (lambda shop: edit_unseen(shop / "billing/rates.py"), "rates.py` has other", "billing/rates.py"),
+        (lambda shop: (shop / "celery.py").touch(), "celery.py` was added", "celery.py"),
+        (lambda shop: shutil.copytree(shop / "billing", shop / "old"), "old` was added", "old/rates.py"),
+        (lambda shop: shutil.rmtree(shop / "billing"), "billing` is gone", ""),
+        (lambda shop: (shop / "start").chmod(0o644), "start` has other", "start"),
+        (lambda shop: (shop / "latest").unlink() or (shop / "latest").mkdir(), "latest` has other", "latest"),
+        (
+            lambda shop: shutil.rmtree(shop / "billing") or (shop / "billing").touch(),
+            "billing` has",
+            "billing",
+        ),
+    ],
+)
+def test_a_change_by_hand_is_named_copied_and_undone(
+    home: Home, shop: Path, outdated: set[str], change: Any, named: str, kept: str, has_records: bool
+) -> None:
+    before = tree(shop)
+    change(shop)
+    changed = tree(shop)
+    if has_records:
+        assert [named in why for why in drifts(home)] == [True]
+    else:
+        shutil.rmtree(home.path / "repair")
+    predicted = home.converge(check=True)
+    assert predicted["changed"] and named in predicted["diff"]["before"] and tree(shop) == changed
+    answer = home.converge()
+    assert answer["changed"] and named in answer["notes"][0]["message"]
+    assert tree(shop) == before and drifts(home) == [] and outdated == {"stack-worker-a"}
+    copies = list(home.path.glob("repair/replaced/*"))
+    assert [tree(copy)[kept] for copy in copies] == ([changed[kept]] if kept else [])
+    assert not home.converge()["changed"]
+
+
+def test_a_release_without_records_gets_them_and_is_not_touched(
+    home: Home, shop: Path, outdated: set[str]
+) -> None:
+    shutil.rmtree(home.path / "repair")
+    (shop / "__pycache__").mkdir()
+    before = shop.stat().st_ctime_ns
+    assert not home.converge(check=True)["changed"] and not (home.path / "repair").exists()
+    assert not home.converge()["changed"]
+    assert shop.stat().st_ctime_ns == before and not outdated
+    (shop / "shop.py").unlink()
+    assert drifts(home) == [f"`{home.path}/current/shop.py` is gone"]
+
+
+def test_the_release_in_use_is_repaired_although_the_source_has_another(home: Home, shop: Path) -> None:
+    (shop / "shop.py").write_text("# at night")
+    (home.root / "app/new.py").touch()
+    assert "shop.py` has other content" in home.converge(switch=False)["notes"][0]["message"]
+    assert (shop / "shop.py").read_text() == ""
+
+
+@pytest.mark.parametrize("has_records", [True, False], ids=["today", "1.0.0"])
+def test_the_link_to_an_sqlite_file_is_a_part_of_the_release(
+    home: Home, shop: Path, monkeypatch: pytest.MonkeyPatch, has_records: bool
+) -> None:
+    monkeypatch.setattr(install, "import_check", lambda *_: Imported(databases=["var/db.sqlite3"]))
+    (home.root / "app/new.py").touch()
+    data = str(home.root / "data")
+    home.converge(data=data)
+    if not has_records:
+        shutil.rmtree(home.path / "repair")
+    assert not home.converge(data=data)["changed"] and drifts(home) == []
+    shutil.rmtree(home.path / "current/var")
+    home.converge(data=data)
+    assert (home.path / "current/var/db.sqlite3").readlink() == Path(data, "var-db.sqlite3")
+
+
+def test_an_application_that_can_write_to_its_release_keeps_its_files(home: Home) -> None:
+    (home.root / "app/state.json").write_text("{}")
+    home.converge()
+    for name in ("state.json", "upload.png", "shop.py"):
+        (home.path / "current" / name).write_text("written")
+    home.converge()
+    texts = [(home.path / "current" / name).read_text() for name in ("state.json", "upload.png", "shop.py")]
+    assert texts == ["written", "written", ""]
+
+
+def test_records_go_with_their_release(home: Home) -> None:
+    for number in range(4):
+        (home.root / "app/shop.py").write_text(f"# {number}")
+        home.converge(keep=2)
+    kept = {f"release-{path.name}" for path in home.path.glob("releases/*")}
+    assert {path.name for path in home.path.glob("repair/*")} == kept and len(kept) == 2

@@ -64,6 +64,6 @@ def test_modes_do_not_come_from_the_cache_of_uv(params, tmp_path, monkeypatch, c
         module.chmod(cached)
 
     monkeypatch.setattr(build.PackageInstaller, "install", install)
-    build.build(Mock(path=lambda _: environment), Recipe.of(params), Mock(run=lambda *_: ""), Mock())
+    build.fill(environment, Recipe.of(params), Mock(run=lambda *_: ""))
     assert module.stat().st_mode & 0o777 == expected
     assert outside.stat().st_mode & 0o777 == 0o700, "a link is not followed"

@@ -43,7 +43,7 @@ def test_a_host_is_compared_with_the_last_run(
         unchanged.probe, "collect", lambda arguments: asked.append(arguments) or {**SETTLED, **seen}
     )
     document = recorded(tmp_path, SHOP)
-    assert document is not None and unchanged.is_unchanged(document) is same
+    assert document is not None and unchanged.compare(document) == ([] if same else None)
     assert asked == [{"disks": []}]
 
 
@@ -54,3 +54,12 @@ def test_a_host_is_compared_with_the_last_run(
 def test_an_application_from_elsewhere_is_left_to_ansible(tmp_path: Path, source: Application) -> None:
     assert recorded(tmp_path, SHOP)
     assert recorded(tmp_path, SHOP, source) is None
+
+
+def test_notes_are_repeated_without_a_run_of_ansible(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    added = {"message": "`override.conf` changes the service", "hint": "sudo mv"}
+    seen = {**SETTLED, "os": {**SEEN["os"], "version": "99"}, "additions": [added]}
+    monkeypatch.setattr(unchanged.probe, "collect", lambda _: seen)
+    release, addition = unchanged.compare(recorded(tmp_path, SHOP))
+    assert "an unknown release" in release["message"]
+    assert addition == {**added, "message": f"host web1: {added['message']}"}

@@ -1,0 +1,133 @@
+"""Records the files of a release or an environment, and finds those that were changed since."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import stat
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import NamedTuple
+
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import NOTE
+
+NAME = "files.json"
+SCHEMA = 1
+FILE, PROGRAM, LINK, DIRECTORY = "file", "program", "link", "directory"
+CHANGED, GONE, ADDED = "has other content", "is gone", "was added"
+CODE = (".py", ".so", ".pth")
+# Seconds by which the times of files may lag behind the clock.
+LAG = 0.05
+
+
+class Item(NamedTuple):
+    """What lies at a path; `content` is a file's SHA-256 or a link's target."""
+
+    kind: str
+    size: int = 0
+    content: str = ""
+
+
+class Difference(NamedTuple):
+    """A path below the directory, and CHANGED, GONE or ADDED."""
+
+    name: str
+    how: str
+
+
+@dataclass
+class Manifest:
+    """The items of a directory by their paths in it, which were last found right at the time `verified`.
+
+    With `only_code` the application can write to the directory, so other files are its own business.
+    """
+
+    items: dict[str, Item] = field(default_factory=dict)
+    verified: float = 0.0
+    only_code: bool = False
+
+    @classmethod
+    def of(cls, directory: Path) -> Manifest:
+        """The manifest of a directory as it is now."""
+        began = time.time()
+        return cls({name: item_at(directory / name) for name in _names(directory)}, began)
+
+    @classmethod
+    def read(cls, folder: Path) -> Manifest | None:
+        """The manifest that was saved in `folder`; None when it is missing or damaged."""
+        try:
+            document = json.loads((folder / NAME).read_bytes())
+            items = {name: Item(*item) for name, item in document["items"].items()}
+            manifest = cls(items, float(document["verified"]), bool(document["only_code"]))
+        except (OSError, ValueError, KeyError, TypeError, AttributeError):
+            return None
+        return manifest if document.get("schema") == SCHEMA else None
+
+    def save(self, folder: Path) -> None:
+        """Write the manifest for its owner alone: it has checksums of files such as `.env`."""
+        document = {"schema": SCHEMA, "verified": self.verified, "only_code": self.only_code}
+        files.write(folder / NAME, json.dumps({**document, "items": self.items}).encode(), 0o600)
+
+    def differences(self, directory: Path, *, added: bool) -> list[Difference]:
+        """How the directory differs, with the `added` paths or without; of a whole folder only its name."""
+        root = f"{directory}/"
+        found = [
+            Difference(name, how)
+            for name, item in self.items.items()
+            if (how := self._differs(root + name, item))
+        ]
+        found += (
+            [Difference(name, ADDED) for name in _names(directory) if name not in self.items] if added else []
+        )
+        if self.only_code:
+            found = [one for one in found if one.name.endswith(CODE)]
+        names = {one.name for one in found}
+        return sorted(one for one in found if not names.intersection(map(str, Path(one.name).parents)))
+
+    def _differs(self, path: str, item: Item) -> str:
+        try:
+            status = os.lstat(path)
+        except (FileNotFoundError, NotADirectoryError):
+            return GONE
+        if item.kind not in (FILE, PROGRAM):
+            return "" if item_at(Path(path)) == item else CHANGED
+        if not stat.S_ISREG(status.st_mode) or status.st_size != item.size:
+            return CHANGED
+        if item.kind == PROGRAM and not status.st_mode & stat.S_IXUSR:
+            return CHANGED
+        # uv links a package's files into each new environment, which changes their ctime in all others.
+        changed = status.st_mtime if status.st_nlink > 1 else status.st_ctime
+        return "" if changed < self.verified - LAG or item_at(Path(path)).content == item.content else CHANGED
+
+
+def item_at(path: Path) -> Item:
+    """What lies at a path; a link is not followed."""
+    status = path.lstat()
+    if stat.S_ISLNK(status.st_mode):
+        return Item(LINK, content=str(path.readlink()))
+    if not stat.S_ISREG(status.st_mode):
+        return Item(DIRECTORY if stat.S_ISDIR(status.st_mode) else "special")
+    with path.open("rb") as stream:
+        checksum = hashlib.file_digest(stream, "sha256").hexdigest()
+    return Item(PROGRAM if status.st_mode & stat.S_IXUSR else FILE, status.st_size, checksum)
+
+
+def _names(directory: Path, above: str = "") -> Iterator[str]:
+    """All paths below a directory, without bytecode and the directory's note."""
+    with os.scandir(directory / above) as entries:
+        for entry in entries:
+            name = above + entry.name
+            if entry.name != "__pycache__" and name != NOTE:
+                yield name
+                if entry.is_dir(follow_symlinks=False):
+                    yield from _names(directory, f"{name}/")
+
+
+def sentence(directory: Path, differences: list[Difference], most: int = 5) -> str:
+    """The first differences of a directory in one sentence."""
+    named = [f"`{directory / one.name}` {one.how}" for one in differences[:most]]
+    return ", ".join(named) + (f", and {len(differences) - most} more" if len(differences) > most else "")

@@ -1,0 +1,91 @@
+"""What the repairs of a release and of an environment share: records, copies of edits, and the restart."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import tempfile
+import time
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, load_all
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import manifest
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.manifest import Difference, Manifest
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import (
+    REPAIR,
+    VersionedDirectory,
+)
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import started_with
+
+# The link to the directory in use, by its kind.
+LINKS = {"release": "current", "venv": "venv"}
+
+
+def in_use(versions: VersionedDirectory) -> str:
+    """The digest of the complete directory that is in use; "" when the link leads elsewhere."""
+    link = LINKS[versions.kind]
+    digest = versions.linked(link)
+    is_ours = digest and (versions.home / link).resolve() == versions.path(digest).resolve()
+    return digest if is_ours and versions.note(digest) is not None else ""
+
+
+def damage(versions: VersionedDirectory, digest: str) -> list[Difference]:
+    """What was changed in a release or an environment; nothing without a manifest.
+
+    Packages that were added to an environment do not count: the application may need them.
+    """
+    recorded = Manifest.read(versions.records(digest))
+    return recorded.differences(versions.path(digest), added=versions.kind == "release") if recorded else []
+
+
+def make_records(versions: VersionedDirectory, digest: str, ledger: Ledger) -> Path:
+    """The folder for the records of a release or an environment, created if it is missing."""
+    root = versions.home / REPAIR
+    files.make_directories(versions.home)
+    root.mkdir(mode=0o700, exist_ok=True)
+    ledger.record("release", str(root), path=str(root), created=True)
+    versions.records(digest).mkdir(mode=0o700, exist_ok=True)
+    return versions.records(digest)
+
+
+def set_aside(
+    versions: VersionedDirectory, digest: str, differences: list[Difference], ledger: Ledger
+) -> dict[str, str]:
+    """Copy changed and added files to a new folder; returns the note {message, hint} about the repair."""
+    path = versions.path(digest)
+    message = f"undid changes made by hand: {manifest.sentence(path, differences)}"
+    names = [one.name for one in differences if one.how != manifest.GONE]
+    if not names:
+        return {"message": message, "hint": ""}
+    root = make_records(versions, digest, ledger).with_name("replaced")
+    root.mkdir(mode=0o700, exist_ok=True)
+    folder = Path(tempfile.mkdtemp(prefix=time.strftime("%Y%m%d-%H%M%S-"), dir=root))
+    for name in names:
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        _copy(path / name, folder / name)
+    return {"message": message, "hint": f"sudo ls -R {folder}   # on the host: the files as they were found"}
+
+
+def _copy(source: Path, target: Path) -> None:
+    """Copy a file, link or folder; sockets, pipes and devices have no content to keep."""
+    if source.is_symlink() or source.is_file():
+        shutil.copy2(source, target, follow_symlinks=False)
+    elif source.is_dir():
+        target.mkdir()
+        for inner in source.iterdir():
+            _copy(inner, target / inner.name)
+
+
+def outdate_services(versions: VersionedDirectory, digest: str, ledger: Ledger) -> None:
+    """If the directory is in use, make its services due for a restart: they may have loaded changed code.
+
+    A process without a record of its start is outdated by a watched directory that changed after that start.
+    """
+    if in_use(versions) != digest:
+        return
+    link = str(versions.home / LINKS[versions.kind])
+    os.utime(versions.path(digest))
+    for entry in (entry for one in load_all(ledger.root) for entry in one.entries):
+        if entry["kind"] == "service" and link in entry.get("watch", ()):
+            started_with.forget(entry["name"])

@@ -1,0 +1,103 @@
+"""Keeps the archive of each release on the host, and puts back from it what was changed by hand."""
+
+from __future__ import annotations
+
+import shutil
+import tarfile
+import tempfile
+import time
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, manifest, repair
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.manifest import Item, Manifest
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import VersionedDirectory
+
+ARCHIVE = "source.tar.gz"
+
+
+def is_recorded(releases: VersionedDirectory, digest: str) -> bool:
+    """Whether the host has a release's archive and manifest, which Rabbitry 1.0.0 did not keep."""
+    folder = releases.records(digest)
+    return (folder / ARCHIVE).is_file() and Manifest.read(folder) is not None
+
+
+def expected(packed: Path, release: Path, data: str, is_writable: bool) -> Manifest:
+    """The manifest of a release by its archive, with its links to SQLite files in the directory `data`."""
+    items = {}
+    with tarfile.open(packed, mode="r:gz") as members:
+        for member in members:
+            if stream := members.extractfile(member) if member.isreg() else None:
+                kind = manifest.PROGRAM if member.mode & 0o100 else manifest.FILE
+                items[member.name] = Item(kind, member.size, files.digest(stream.read()))
+            elif member.issym():
+                items[member.name] = Item(manifest.LINK, content=str(Path(member.linkname)))
+            else:
+                items[member.name] = Item(manifest.DIRECTORY)
+    recorded = Manifest(items, only_code=is_writable)
+    links = (path for path in release.rglob("*") if data and path.is_symlink())
+    add_links(
+        recorded,
+        release,
+        [str(one.relative_to(release)) for one in links if one.readlink().parent == Path(data)],
+    )
+    return recorded
+
+
+def add_links(recorded: Manifest, release: Path, names: list[str]) -> None:
+    """Add links that `database_files.keep` has made, and the folders above them."""
+    for name in names:
+        recorded.items |= {
+            str(above): Item(manifest.DIRECTORY)
+            for above in Path(name).parents[:-1]
+            if str(above) not in recorded.items
+        }
+        recorded.items[name] = manifest.item_at(release / name)
+
+
+def record(
+    releases: VersionedDirectory, digest: str, packed: Path, recorded: Manifest, ledger: Ledger
+) -> None:
+    """Keep the archive and the manifest of a release."""
+    folder = repair.make_records(releases, digest, ledger)
+    files.write(folder / ARCHIVE, packed.read_bytes(), 0o600)
+    recorded.save(folder)
+
+
+def restore(releases: VersionedDirectory, digest: str, group: int, ledger: Ledger) -> list[dict[str, str]]:
+    """Make a release as its manifest says; returns a note if it differed. `group` may read closed files."""
+    folder, path = releases.records(digest), releases.path(digest)
+    recorded, began = Manifest.read(folder), time.time()
+    if recorded is None or not (folder / ARCHIVE).is_file():
+        return []
+    notes = []
+    if differences := recorded.differences(path, added=True):
+        notes.append(repair.set_aside(releases, digest, differences, ledger))
+        # Beside the release, so that files are replaced in one step.
+        with tempfile.TemporaryDirectory(prefix=".", dir=releases.root) as temporary:
+            original = Path(temporary) / "release"
+            archive.unpack(folder / ARCHIVE, original, group)
+            for name, item in recorded.items.items():
+                if item.kind == manifest.LINK and Path(item.content).is_absolute():
+                    files.make_directories((original / name).parent)
+                    (original / name).unlink(missing_ok=True)
+                    (original / name).symlink_to(item.content)
+            repair.outdate_services(releases, digest, ledger)
+            for one in differences:
+                _replace(path / one.name, None if one.how == manifest.ADDED else original / one.name)
+        repair.outdate_services(releases, digest, ledger)
+    recorded.verified = began
+    recorded.save(folder)
+    return notes
+
+
+def _replace(path: Path, original: Path | None) -> None:
+    """Put `original` in the place of `path`, or remove `path` without one."""
+    if path.is_dir() and not path.is_symlink():
+        shutil.rmtree(path)
+    elif original is None or (original.is_dir() and not original.is_symlink()):
+        path.unlink(missing_ok=True)
+    if original is not None:
+        files.make_directories(path.parent)
+        original.replace(path)

@@ -1,0 +1,77 @@
+"""Compares the packages in an environment with what was installed there."""
+
+from __future__ import annotations
+
+import csv
+from base64 import urlsafe_b64decode
+from collections.abc import Iterator
+from os.path import normpath
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import manifest
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.manifest import Difference, Manifest
+from ansible_collections.rabbitry.stack.plugins.module_utils.version import numbers
+from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements
+
+SITE = "lib/python3*/site-packages"
+# What stands for a package, or for code that Python runs, at the top of site-packages.
+PACKAGES = (".dist-info", ".egg-info", ".egg-link", ".pth", ".py")
+
+
+def locked(environment: Path) -> str:
+    """The text of the lock that an environment was built with; "" when it is gone."""
+    try:
+        return (environment / "lock.txt").read_text(encoding="utf-8")
+    except (OSError, ValueError):
+        return ""
+
+
+def added(environment: Path, recorded: Manifest) -> list[Path]:
+    """Packages and modules that were put into an environment after it was built."""
+    found = (path for path in environment.glob(f"{SITE}/*") if path.name.endswith(PACKAGES))
+    return sorted(path for path in found if str(path.relative_to(environment)) not in recorded.items)
+
+
+def by_own_records(environment: Path) -> list[Difference]:
+    """What differs in an environment without a manifest, by its lock and by each package's RECORD."""
+    # Two packages may bring the same file, and the one that was installed last counts.
+    checksums: dict[str, set[str]] = {}
+    for _, name, checksum in _records(environment):
+        checksums.setdefault(name, set()).add(checksum)
+    found = []
+    for name, allowed in checksums.items():
+        if not (environment / name).is_file():
+            found.append(Difference(name, manifest.GONE))
+        elif manifest.item_at((environment / name).resolve()).content not in allowed:
+            found.append(Difference(name, manifest.CHANGED))
+    installed = requirements.installed(environment)
+    for line in requirements.lines(locked(environment)):
+        # A line with a marker may be for other platforms.
+        if line.version and ";" not in line.text and not _is_version(installed.get(line.name), line.version):
+            found.append(Difference(f"{line.name}=={line.version}", manifest.GONE))
+    return sorted(found)
+
+
+def _is_version(installed: str | None, pinned: str) -> bool:
+    """Whether an installed version fits a pin; `1.0` fits `1.0.0` and `1.0+cpu`."""
+    if installed is None:
+        return False
+    release, wanted = numbers(installed), numbers(pinned)
+    return (*release, 0, 0, 0)[:3] == (*wanted, 0, 0, 0)[:3]
+
+
+def owners(environment: Path, names: set[str]) -> list[str]:
+    """The packages that have brought these files."""
+    return sorted({package for package, name, _ in _records(environment) if name in names})
+
+
+def _records(environment: Path) -> Iterator[tuple[str, str, str]]:
+    """(package, path in the environment, SHA-256) of each installed file that has a checksum."""
+    for record in environment.glob(f"{SITE}/*.dist-info/RECORD"):
+        site, package = record.parents[1].relative_to(environment), record.parent.name.partition("-")[0]
+        for row in csv.reader(record.read_text(encoding="utf-8", errors="replace").splitlines()):
+            if len(row) == 3 and row[1].startswith("sha256=") and "__pycache__" not in row[0]:
+                text = row[1].removeprefix("sha256=").rstrip("=")
+                # Some build tools write the checksum in hexadecimal digits.
+                checksum = text if len(text) != 43 else urlsafe_b64decode(f"{text}=").hex()
+                yield package, normpath(site / row[0]), checksum

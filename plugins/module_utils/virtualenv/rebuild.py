@@ -1,0 +1,113 @@
+"""Builds an environment again whose packages were changed by hand, while its services go on running."""
+
+from __future__ import annotations
+
+import shutil
+import time
+from dataclasses import replace
+
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import manifest, repair
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.manifest import Difference, Manifest
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import (
+    NOTE,
+    VersionedDirectory,
+)
+from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import build, contents, uv
+from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.build import Recipe
+
+
+def damage(environments: VersionedDirectory, digest: str) -> list[Difference]:
+    """The changed and missing files of a complete environment, also of one that Rabbitry 1.0.0 has built."""
+    if Manifest.read(environments.records(digest)) is None:
+        return contents.by_own_records(environments.path(digest))
+    return repair.damage(environments, digest)
+
+
+def confirm(environments: VersionedDirectory, digest: str, began: float, ledger: Ledger) -> None:
+    """Record that an environment had no damage at the time `began`."""
+    recorded = Manifest.read(environments.records(digest)) or Manifest.of(environments.path(digest))
+    replace(recorded, verified=began).save(repair.make_records(environments, digest, ledger))
+
+
+def rebuild(
+    environments: VersionedDirectory,
+    digest: str,
+    differences: list[Difference],
+    recipe: Recipe,
+    program: uv.Uv,
+    ledger: Ledger,
+) -> dict[str, str]:
+    """Replace the environment `digest` by a new one with the same versions; returns a note about that.
+
+    If that fails, the environment stays as it is. That is a DeploymentError for the environment of `recipe`,
+    and only a note for another one, which must not hinder its own replacement.
+    """
+    try:
+        return _rebuild(environments, digest, differences, recipe, program, ledger)
+    except DeploymentError as error:
+        if digest == recipe.digest:
+            raise
+        changes = manifest.sentence(environments.path(digest), differences)
+        return {
+            "message": f"{changes}, and that environment cannot be built again: {error}",
+            "hint": "./inv deploy",
+        }
+
+
+def _rebuild(
+    environments: VersionedDirectory,
+    digest: str,
+    differences: list[Difference],
+    recipe: Recipe,
+    program: uv.Uv,
+    ledger: Ledger,
+) -> dict[str, str]:
+    path, recorded = environments.path(digest), Manifest.read(environments.records(digest))
+    # An edit of a file that is linked to uv's cache has changed the cache too.
+    changed = {one.name for one in differences if one.how == manifest.CHANGED}
+    if shared := contents.owners(path, {name for name in changed if (path / name).lstat().st_nlink > 1}):
+        program.run("cache", "clean", "--quiet", *shared)
+    # The path is in the scripts. With the same length it can be replaced there.
+    new = path.with_name(f".{digest[1:]}")
+    shutil.rmtree(new, ignore_errors=True)
+    try:
+        build.fill(new, _same_versions(environments, digest, recipe), program)
+        for script in (new / "bin").iterdir():
+            if not script.is_symlink() and script.is_file() and bytes(new) in (text := script.read_bytes()):
+                files.write(script, text.replace(bytes(new), bytes(path)), script.stat().st_mode & 0o777)
+        rebuilt = Manifest.of(new)
+        packages = {name for name in (recorded or Manifest.of(path)).items if name.endswith(".dist-info")}
+        if recipe.digest != digest and (lacking := sorted(packages - rebuilt.items.keys())):
+            raise DeploymentError(f"its lock does not name `{lacking[0].rpartition('/')[2]}`")
+        additions = [
+            one for one in (recorded or rebuilt).differences(path, added=True) if one.how == manifest.ADDED
+        ]
+        note = repair.set_aside(environments, digest, sorted({*differences, *additions}), ledger)
+        # With its time, by which old environments are removed.
+        shutil.copy2(path / NOTE, new / NOTE)
+        repair.outdate_services(environments, digest, ledger)
+        old = path.rename(path.with_name(f".{digest}.{time.time_ns()}"))
+        new.rename(path)
+    except BaseException:
+        shutil.rmtree(new, ignore_errors=True)
+        raise
+    rebuilt.save(repair.make_records(environments, digest, ledger))
+    repair.outdate_services(environments, digest, ledger)
+    shutil.rmtree(old)
+    return note
+
+
+def _same_versions(environments: VersionedDirectory, digest: str, recipe: Recipe) -> Recipe:
+    """The recipe that gives an environment the versions which it was built with."""
+    lock = contents.locked(environments.path(digest))
+    if recipe.digest == digest:
+        is_resolved = not recipe.own and (recipe.requirements or recipe.install)
+        return replace(recipe, lock=lock) if is_resolved and lock else recipe
+    if not lock:
+        raise DeploymentError("its lock is gone")
+    version = (environments.note(digest) or {}).get("python", recipe.version)
+    python = recipe.python if version == recipe.version else uv.find_python(version)[0]
+    return Recipe(lock="", requirements="", python=python, version=version, own=lock)

@@ -1,0 +1,39 @@
+"""Notes which files and folders of the controller a task reads, by Python's audit events.
+
+So the list is whole, whatever reads them: a lookup, a filter, or the code that follows `-r` in requirements.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Any
+
+# What does not decide how a host is set up: Python's own files, and those of the kernel.
+PASSED_OVER = (f"{sys.prefix}/lib", f"{sys.base_prefix}/lib", "/proc", "/sys")
+
+
+def noted() -> set[str]:
+    """A set that gets each path which this process reads, or tries to read, from now on."""
+    paths: set[str] = set()
+
+    def hear(event: str, arguments: tuple[Any, ...]) -> None:
+        is_read = event in ("os.scandir", "os.listdir") or (
+            event == "open" and arguments[2] & (os.O_ACCMODE | os.O_DIRECTORY) == os.O_RDONLY
+        )
+        if is_read and isinstance(arguments[0], (str, bytes, os.PathLike)):
+            paths.add(os.fsdecode(arguments[0]))
+
+    sys.addaudithook(hear)
+    return paths
+
+
+def inputs(paths: Iterable[str], without: Iterable[str | Path]) -> list[str]:
+    """The absolute paths of those that are neither Python's own nor below a folder in `without`."""
+    folders = tuple(
+        f"{form(one)}/" for one in (*PASSED_OVER, *without) for form in (os.path.abspath, os.path.realpath)
+    )
+    found = {str(Path(path).absolute()) for path in list(paths) if "__pycache__" not in path}
+    return sorted(path for path in found if not f"{path}/".startswith(folders))

@@ -1,0 +1,14 @@
+# Removes the drop-in of break.yml.
+- name: Remove the drop-in
+  hosts: workers
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Remove its file
+      ansible.builtin.file:
+        path: /etc/systemd/system/stack-worker-default.service.d/override.conf
+        state: absent
+
+    - name: Load what is left
+      ansible.builtin.systemd_service:
+        daemon_reload: true
