@@ -87,6 +87,8 @@ def edit(home: Home) -> None:
     """Write into a file, which also changes it in uv's cache."""
     path = home.package / "__init__.py"
     path.write_text(path.read_text().replace("1.0", "6.6"))
+    # Python takes bytecode for valid after an edit of the same size in the same second.
+    shutil.rmtree(home.package / "__pycache__")
 
 
 @pytest.mark.parametrize("has_records", [True, False], ids=["today", "1.0.0"])
