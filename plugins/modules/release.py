@@ -134,7 +134,7 @@ queues:
   returned: success
 notes:
   description: Settings of the application that have no effect, and queues without a worker, if it was
-    imported in this run.
+    imported in this run; changes made by hand that were undone.
   type: list
   elements: dict
   returned: changed

@@ -34,12 +34,14 @@ def deploy(environment: Environment, app: str = "", *, list: bool = False, as_js
     with report.progress() as progress:
         try:
             extra = {"rabbitry_app": stack.app.name, "rabbitry_run": run}
-            ansible.run("deploy", environment, extra=extra, listen=progress.hear)
+            notes = ansible.run("deploy", environment, extra=extra, listen=progress.hear).notes
             prove(environment, stack, progress, partial(_waiting, environment, stack))
         except StackError as error:
             raise _undone(environment, stack, run, error, progress) from error
     releases.print_change(before, releases.histories(environment, stack))
     report.line(f"\nback   ./inv rollback{environment.option}")
+    # Warnings that ask for a deployment were about the time before this one.
+    report.warnings(note for note in notes if note.hint != "./inv deploy")
 
 
 def _waiting(environment: Environment, stack: Stack) -> str:

@@ -11,7 +11,6 @@ import sys
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain
 from pathlib import Path
-from subprocess import TimeoutExpired
 from typing import Any, NamedTuple
 
 from rabbitry import report
@@ -90,12 +89,12 @@ def are_inputs_unchanged(environment: Environment, part: Part) -> bool:
 def _notes_if_as_recorded(environment: Environment, part: Part) -> list[Fault] | None:
     """The warnings about this part of the host if it is as the last successful run left it; else None."""
     argv = ["env", f"PYTHONPATH={COLLECTIONS}", sys.executable, "-B", "-m", part.module]
+    # What sudo refuses here it would refuse to Ansible too, so that error ends the verb.
+    if sudo.is_needed():
+        sudo.run(["true"])
     try:
         answer = sudo.run(argv, stdin=json.dumps(_recorded(environment)), timeout=TIMEOUT)
-    except StackError as error:
-        # What sudo refuses here, it would refuse to Ansible too.
-        if not isinstance(error.__cause__, TimeoutExpired):
-            raise
+    except StackError:
         return None
     lines = answer.output.splitlines()
     if answer.code or lines[-1:] != ["true"]:

@@ -91,7 +91,7 @@ def _service(entry: Entry) -> str | None:
 def _tree(entry: Entry) -> str | None:
     path = Path(str(entry.get("path") or entry["name"]))
     if not path.exists():
-        return f"the {entry['kind']} `{path}` is gone"
+        return f"the {entry['kind'] if entry.get('digest') else 'directory'} `{path}` is gone"
     versions = VersionedDirectory(path.parent.parent, entry["kind"])
     if entry.get("digest") and repair.in_use(versions) == path.name:
         shown = versions.home / repair.LINKS[versions.kind]

@@ -9,6 +9,7 @@ import time
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, load_all
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import manifest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.manifest import Difference, Manifest
@@ -40,11 +41,19 @@ def damage(versions: VersionedDirectory, digest: str) -> list[Difference]:
 
 
 def make_records(versions: VersionedDirectory, digest: str, ledger: Ledger) -> Path:
-    """The folder for the records of a release or an environment, created if it is missing."""
+    """The folder for the records of a release or an environment, for the owner alone; created if missing."""
     root = versions.home / REPAIR
     files.make_directories(versions.home)
     root.mkdir(mode=0o700, exist_ok=True)
-    ledger.record("release", str(root), path=str(root), created=True)
+    status = root.stat()
+    if files.mode_of(status) != "0700" or status.st_uid != os.geteuid():
+        # After a `chmod -R` or `chown -R` of the home: the archives have files such as `.env`.
+        for path in (path for path in (root, *root.rglob("*")) if not path.is_symlink()):
+            os.chown(path, os.geteuid(), os.getegid())
+            path.chmod(0o700 if path.is_dir() else 0o600)
+    ledger.record("directory", str(root), mode="0700", **HERE.owner, created=True)
+    # `destroy` removes entries of this kind with all their content.
+    ledger.record("venv", str(root), path=str(root), created=True)
     versions.records(digest).mkdir(mode=0o700, exist_ok=True)
     return versions.records(digest)
 

@@ -88,7 +88,7 @@ def restore(releases: VersionedDirectory, digest: str, group: int, ledger: Ledge
                 _replace(path / one.name, None if one.how == manifest.ADDED else original / one.name)
         repair.outdate_services(releases, digest, ledger)
     recorded.verified = began
-    recorded.save(folder)
+    recorded.save(repair.make_records(releases, digest, ledger))
     return notes
 
 

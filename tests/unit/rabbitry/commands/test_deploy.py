@@ -40,7 +40,7 @@ class Site:
         self.ready: dict[str, int] = {}
         self.said = ""
 
-    def run(self, playbook: str, environment: Environment, **options: Any) -> None:
+    def run(self, playbook: str, environment: Environment, **options: Any) -> ansible.Run:
         extra = options["extra"]
         self.ran.append((playbook, extra))
         if playbook == "deploy":
@@ -53,6 +53,8 @@ class Site:
         else:
             for name, pair in extra["rabbitry_pairs"].items():
                 self.told[name] = told(*self.told[name]["uses"], use(pair, "rollback", extra["rabbitry_run"]))
+        notes = Fault("undid changes made by hand"), Fault("stays at release", "./inv deploy")
+        return ansible.Run(playbook, 0.0, (), Path("log"), notes)
 
     def host_states(self, *_: Any) -> dict[str, Any]:
         queues = [{"vhost": "app", "name": name, "ready": ready} for name, ready in self.ready.items()]
@@ -109,7 +111,9 @@ def test_a_deployment_tells_what_was_and_is_in_use(
 ) -> None:
     deploy.deploy(environment)
     assert site.ran == [("deploy", MINE)]
-    assert "web2  aaaaaaaa  bbbbbbbb" in capsys.readouterr().out
+    out, err = capsys.readouterr()
+    assert "web2  aaaaaaaa  bbbbbbbb" in out
+    assert "warning: undid changes made by hand" in err and "stays at release" not in err
 
 
 def test_another_application_is_named(environment: Environment, site: Site) -> None:

@@ -42,6 +42,7 @@ def environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Environment:
         path.write_text(text)
     (team / ".git").mkdir()
     monkeypatch.setattr(unchanged, "PRODUCT", release)
+    monkeypatch.setattr(unchanged.sudo, "is_needed", lambda: False)
     monkeypatch.setenv("SHOP_VHOST", "shop")
     monkeypatch.setenv("ANSIBLE_TIMEOUT", "10")
     found = Environment("local", team / "inventory/local.yml", team)
@@ -173,5 +174,6 @@ def test_a_slow_host_is_left_to_ansible_and_a_refusal_of_sudo_is_not(
     )
     assert not unchanged.is_unchanged(environment, report.Progress(), HOST)
     monkeypatch.setattr(unchanged.sudo, "run", Mock(side_effect=StackError("sudo does not let")))
+    monkeypatch.setattr(unchanged.sudo, "is_needed", lambda: True)
     with pytest.raises(StackError, match="sudo does not let"):
         unchanged.is_unchanged(environment, report.Progress(), HOST)

@@ -281,3 +281,12 @@ def test_records_go_with_their_release(home: Home) -> None:
         home.converge(keep=2)
     kept = {f"release-{path.name}" for path in home.path.glob("releases/*")}
     assert {path.name for path in home.path.glob("repair/*")} == kept and len(kept) == 2
+
+
+def test_records_are_closed_again_after_a_chmod_of_the_home(home: Home) -> None:
+    home.converge()
+    records = [home.path / "repair", *home.path.glob("repair/**/*")]
+    for path in records:
+        path.chmod(0o777)
+    home.converge()
+    assert [path for path in records if path.stat().st_mode & 0o077] == []
