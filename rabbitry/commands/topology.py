@@ -13,8 +13,10 @@ from typing import Any
 
 from rabbitry import report
 from rabbitry.errors import Fault, StackError
-from rabbitry.hosts import ansible, unchanged
+from rabbitry.hosts import ansible, ssh_tunnel, unchanged
+from rabbitry.probes import broker_effect
 from rabbitry.report import Progress
+from rabbitry.stack import secrets
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.health import BROKER
 from rabbitry.stack.model import Stack
@@ -87,8 +89,9 @@ class Plan:
 def topology(environment: Environment, *, plan: bool = False, as_json: bool = False) -> int:
     """Show how RabbitMQ's objects differ from the inventory, and apply the differences.
 
-    The exit code is 1 when RabbitMQ cannot change one of the objects. StackError for changes that need `up`:
-    a missing broker, or the password of an account that the stack's own services use.
+    The exit code is 1 when RabbitMQ cannot change one of the objects, or when policies or bindings lose or
+    double tasks afterwards. StackError for changes that need `up`: a missing broker, or the password of an
+    account that the stack's own services use.
 
     --plan: only show how the broker differs from the inventory
     --json: print the differences as JSON
@@ -106,15 +109,34 @@ def topology(environment: Environment, *, plan: bool = False, as_json: bool = Fa
     else:
         _show(plans, f"./inv topology --plan --json{environment.option}")
     refused = any(one.refused for one in plans)
-    if plan or refused or not any(one.work for one in plans):
+    has_work = any(one.work for one in plans)
+    if refused or (plan and has_work):
         return int(refused)
-    _refuse(environment, plans)
+    if has_work:
+        _refuse(environment, plans)
+        _apply(environment)
+    faults = _effects(environment)
+    if faults and not plan:
+        raise StackError.of(faults)
+    report.warnings(faults)
+    return 0
+
+
+def _apply(environment: Environment) -> None:
     began = time.time()
     with report.progress() as progress:
         ansible.run("topology", environment, listen=progress.hear)
     environment.mark_described()
     unchanged.remember(environment, began, unchanged.BROKER)
-    return 0
+
+
+def _effects(environment: Environment) -> list[Fault]:
+    """What is wrong with the policies and bindings in effect, whoever declared them."""
+    if not environment.stack.exists():
+        return []
+    stack = Stack.load(environment.stack)
+    with ssh_tunnel.addresses(environment, stack) as addresses:
+        return broker_effect.faults(stack, secrets.read(environment), addresses)
 
 
 def look(environment: Environment, progress: Progress) -> list[Plan]:

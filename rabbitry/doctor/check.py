@@ -137,6 +137,8 @@ class Trouble:
     """The service that has the trouble, if the check's slug does not say it."""
     lines: str = ""
     """Lines for the inventory that mend the trouble, if the entry's fix does not."""
+    command: str = ""
+    """The command that mends the trouble, if it depends on what was found."""
 
     def __post_init__(self) -> None:
         """Leave out empty lines, which stand for lines that a log does not have."""

@@ -102,7 +102,7 @@ def _host(
         findings += [
             Finding(
                 slug, host, trouble.wrong, trouble.evidence, entry.why,
-                _lines(trouble, option) or _remedy(stack, entry, host, option), entry.page,
+                _lines(trouble, option) or trouble.command or _remedy(stack, entry, host, option), entry.page,
                 entry.severity, trouble.own, trouble.service, by_hand=bool(trouble.lines),
             )
             for trouble in troubles

@@ -6,9 +6,10 @@ import contextlib
 import time
 from collections.abc import Callable, Mapping
 
-from rabbitry.errors import StackError
+from rabbitry import report
+from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import services, ssh_tunnel
-from rabbitry.probes import redis_queues
+from rabbitry.probes import broker_effect, redis_queues
 from rabbitry.probes.blame import explain, no_answer, services_of
 from rabbitry.probes.clients import Clients
 from rabbitry.probes.http import Refused
@@ -31,16 +32,34 @@ def prove(
     """Return when a task has run on every queue; StackError with the last log lines of the faulty service.
 
     If a task fails, `excuse` is called: when it returns a text, that is shown instead of the error.
+    Policies and bindings that lose or double tasks are warnings: they may be another administrator's.
     """
+    warnings: list[Fault] = []
+    try:
+        _prove(environment, stack, progress, excuse, warnings)
+    finally:
+        report.warnings(warnings)
+
+
+def _prove(
+    environment: Environment,
+    stack: Stack,
+    progress: Progress,
+    excuse: Callable[[], str],
+    warnings: list[Fault],
+) -> None:
     with progress.step("Proof") as phase:
         try:
             with ssh_tunnel.addresses(environment, stack) as addresses:
                 passwords = secrets.read(environment)
-                kept = [
-                    promise
-                    for app_stack in stack.per_app()
-                    for promise in prove_queues(app_stack, passwords, DEADLINE, addresses)
-                ]
+                try:
+                    kept = [
+                        promise
+                        for app_stack in stack.per_app()
+                        for promise in prove_queues(app_stack, passwords, DEADLINE, addresses)
+                    ]
+                finally:
+                    warnings += broker_effect.faults(stack, passwords, addresses)
         except StackError as error:
             if reason := excuse():
                 phase.remark = reason

@@ -8,10 +8,12 @@ import pika
 import pytest
 from pika.adapters.blocking_connection import BlockingChannel
 
+from rabbitry.probes import broker_effect
 from rabbitry.probes.blame import blaming
 from rabbitry.probes.clients import Clients
 from rabbitry.probes.promise import Broken
 from rabbitry.probes.wait import Deadline, until
+from rabbitry.stack import task_routes
 from rabbitry.stack.health import incomplete_queues, missing_nodes
 from rabbitry.stack.model import Stack
 
@@ -87,6 +89,22 @@ def _route(
             arrived[message[2].decode()] += letter
         channel.queue_delete(queue)
     return [(key, arrived[key], want) for key, want in expected.items()]
+
+
+@pytest.mark.promise(needs=("management",))
+def test_bindings_lead_each_task_to_one_queue(clients: Clients, stack: Stack) -> None:
+    with blaming("rabbitmq-server", stack.where(stack.endpoints.management)):
+        objects = broker_effect.read(clients)
+    if faults := task_routes.judge(stack, objects):
+        raise Broken(faults[0].message, service="rabbitmq-server", hint=faults[0].hint)
+
+
+@pytest.mark.promise(needs=("management",))
+def test_the_policy_of_each_queue_keeps_dead_letters(clients: Clients, stack: Stack) -> None:
+    with blaming("rabbitmq-server", stack.where(stack.endpoints.management)):
+        objects = broker_effect.read(clients)
+    if faults := broker_effect.policy_faults(stack, objects):
+        raise Broken(faults[0].message, service="rabbitmq-server", hint=faults[0].hint)
 
 
 @pytest.mark.promise(needs=("amqp",), own="rabbitmq-server")

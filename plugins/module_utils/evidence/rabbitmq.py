@@ -167,6 +167,8 @@ QUESTIONS = {
     "connections": "/api/connections",
     "consumers": "/api/consumers",
 }
+# Statistics are seconds old; without them the list of queues names the policy that applies now.
+OBJECTS = {"queues": "?disable_stats=true", "policies": "", "bindings": ""}
 
 
 def endpoints(question: Question) -> Mapping[str, Any]:
@@ -180,7 +182,8 @@ def collect(question: Question) -> dict[str, Any] | None:
 
     Each queue also has its number of "consumers", and "dead_letters": whether its messages are dead letters,
     which need no consumer. Both results also have "node", see `collect_node`, and "login" {application: see
-    `login`}. Of a broker that somebody else runs these two are all. None on a host without a broker.
+    `login`}, and "objects", see `objects`. Of a broker that somebody else runs these three are all. None on a
+    host without a broker.
     """
     if not question.reaches("rabbitmq-server"):
         return None
@@ -195,6 +198,7 @@ def collect(question: Question) -> dict[str, Any] | None:
             one.app["name"]: login(*amqp_address, *one.login("app"), vhost=one.app["vhost"], context=context)
             for one in question.each()
         },
+        "objects": objects(question),
     }
     if not is_ours:
         return node_and_logins
@@ -213,6 +217,25 @@ def collect(question: Question) -> dict[str, Any] | None:
     for user in answers["users"]:
         user.pop("password_hash", None)
     return {**node_and_logins, **answers}
+
+
+def objects(question: Question) -> dict[str, dict[str, Any]]:
+    """{application: {"queues", "policies", "bindings"} of its virtual host}, as far as the API tells them.
+
+    All nodes have the same, so only the host of the stack's own address asks.
+    """
+    end = question.stack["endpoints"]["management"]
+    found: dict[str, dict[str, Any]] = {}
+    if not end or end["on"] != question.host:
+        return found
+    api = question.management(end, "monitor", TIMEOUT)
+    with suppress(ApiError):
+        for app in question.stack["apps"]:
+            vhost = quote(app["vhost"], safe="")
+            found[app["name"]] = {
+                kind: api.request("GET", f"/api/{kind}/{vhost}{query}") for kind, query in OBJECTS.items()
+            }
+    return found
 
 
 def _takes_dead_letters(

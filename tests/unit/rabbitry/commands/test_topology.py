@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from rabbitry.commands import topology
-from rabbitry.errors import StackError
+from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.ansible import Run
 from rabbitry.stack.environment import Environment
 from tests.unit.stack_document import document
@@ -36,6 +36,7 @@ class Site:
     def __init__(self, environment: Environment, *entries: dict[str, Any], answers: bool = True) -> None:
         self.environment = environment
         self.ran: list[str] = []
+        self.effects: list[Fault] = []
         plain = [{"message": "", "hint": "", **one} for one in entries]
         self.answer = {"answers": answers, "plan": plain, "recorded": True, "undeclared": []}
 
@@ -54,6 +55,7 @@ def environment(tmp_path: Path) -> Environment:
 
 def run(monkeypatch: pytest.MonkeyPatch, site: Site, **options: bool) -> int:
     monkeypatch.setattr("rabbitry.hosts.ansible.run", site.run)
+    monkeypatch.setattr(topology, "_effects", lambda _: site.effects)
     return topology.topology(site.environment, **options)
 
 
@@ -157,3 +159,12 @@ def test_programs_get_it_as_json(
     run(monkeypatch, Site(environment, ADD), plan=True, as_json=True)
     (found,) = json.loads(capsys.readouterr().out)
     assert (found["host"], found["answers"], found["plan"][0]["what"]) == ("web1", True, ADD["what"])
+
+
+@pytest.mark.parametrize("entries", [(), (ADD,)])
+def test_a_policy_that_loses_tasks_fails_the_run_whatever_was_declared(monkeypatch, environment, entries):
+    site = Site(environment, *entries)
+    site.effects = [Fault("the policy `cap` wins")]
+    assert run(monkeypatch, site, plan=True) == 0
+    with pytest.raises(StackError, match="`cap` wins"):
+        run(monkeypatch, site)

@@ -1,0 +1,70 @@
+"""The queues, policies and bindings that a running RabbitMQ has in one virtual host."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+# Queues that a message names; the others are counted.
+MOST_NAMED = 3
+
+
+@dataclass(frozen=True)
+class Queue:
+    """`policy` is the name of the policy that the broker applies, "" for none or when it does not say."""
+
+    name: str
+    type: str
+    arguments: Mapping[str, Any]
+    policy: str
+
+
+@dataclass(frozen=True)
+class Policy:
+    name: str
+    pattern: str
+    apply_to: str
+    priority: int
+    definition: Mapping[str, Any]
+
+
+@dataclass(frozen=True)
+class Binding:
+    """`kind` is `queue` or `exchange`, that of the destination. `id` ends its path in the management API."""
+
+    source: str
+    kind: str
+    destination: str
+    key: str
+    id: str
+
+
+@dataclass(frozen=True)
+class BrokerObjects:
+    queues: Mapping[str, Queue]
+    policies: tuple[Policy, ...]
+    bindings: tuple[Binding, ...]
+
+    @classmethod
+    def from_answers(cls, answers: Mapping[str, Sequence[Mapping[str, Any]]]) -> BrokerObjects:
+        """The objects in the management API's lists {"queues", "policies", "bindings"}."""
+        queues = [
+            Queue(
+                one["name"], one.get("type", "classic"), one.get("arguments") or {}, one.get("policy") or ""
+            )
+            for one in answers["queues"]
+        ]
+        policies = [
+            Policy(one["name"], one["pattern"], one["apply-to"], one["priority"], one["definition"])
+            for one in answers["policies"]
+        ]
+        keys = ("source", "destination_type", "destination", "routing_key", "properties_key")
+        bindings = [Binding(*(one[key] for key in keys)) for one in answers["bindings"] if one["source"]]
+        return cls({one.name: one for one in queues}, tuple(policies), tuple(bindings))
+
+
+def named(queues: Sequence[str]) -> str:
+    """Queues in a sentence."""
+    more = f" and {len(queues) - MOST_NAMED} more" if len(queues) > MOST_NAMED else ""
+    return f"the queue{'s' * (len(queues) > 1)} {', '.join(f'`{one}`' for one in queues[:MOST_NAMED])}{more}"
