@@ -40,6 +40,7 @@ class ActionModule(ActionBase):
         plan: list[dict[str, Any]] = []
         if plans:
             plan = [{"action": "add", "what": what} for what in answer["changes"]]
+            plan += [{"action": "remove", "what": what} for what in answer["removed"]]
             plan += [{"action": "refuse", "what": "", **fault.as_dict()} for fault in faults]
         failure = refusal(faults) if faults and not plans else {}
         told = {"plan": plan, "changed": False} if plans else {}

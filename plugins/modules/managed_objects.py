@@ -54,6 +54,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 changes: {description: Objects that were declared., type: list, elements: str, returned: success}
+removed: {description: Bindings that declared ones replaced., type: list, elements: str, returned: success}
 missing:
   description: Queues and exchanges that do not exist, and that the accounts may not declare.
   type: list
@@ -102,19 +103,23 @@ def run(module: AnsibleModule) -> dict[str, Any]:
     """Do the module's work and return its result."""
     params, check = module.params, module.check_mode
     wanted, outcome = document(params["definitions"]), managed.Outcome()
+    user, password = params["api_username"], params["api_password"]
+    api = Management(params["api"], user, password, 10, params["ca"]) if params["api"] else None
     for login in params["logins"]:
         own = {
             kind: [one for one in entries if one.get("vhost") == login["vhost"]]
             for kind, entries in wanted.items()
         }
+        bound = managed.bindings(api, login["vhost"])
+        if api:
+            api.close()  # the server would close the idle connection meanwhile
         with connect(params, login) as broker:
-            managed.declare(broker, own, outcome, check)
-    user, password = params["api_username"], params["api_password"]
-    api = Management(params["api"], user, password, 10, params["ca"]) if params["api"] else None
+            managed.declare(broker, own, outcome, check, bound)
     managed.set_policies(api, wanted["policies"], outcome, check)
     return {
-        "changed": bool(outcome.added),
+        "changed": bool(outcome.added or outcome.removed),
         "changes": outcome.added,
+        "removed": outcome.removed,
         "missing": outcome.missing,
         "differs": outcome.differs,
         "unseen": outcome.unseen if wanted["policies"] else "",

@@ -37,7 +37,7 @@ def used_queues(app: Any) -> dict[str, dict[str, Any]]:
     """The queues that the application declares or sends tasks to, the default queue first.
 
     Returns {queue: {"task", "arguments", "durable", "auto_delete"}}, where "task" is the first task that is
-    sent to the queue, "" for a queue that is only declared.
+    sent to the queue, "" for a queue that is only declared. "keys" are its other routing keys, if any.
     """
     from kombu import Queue
     from kombu.transport.base import to_rabbitmq_queue_arguments
@@ -67,6 +67,8 @@ def used_queues(app: Any) -> dict[str, dict[str, Any]]:
         arguments = to_rabbitmq_queue_arguments(dict(queue.queue_arguments or {}), **limits)
         flags = {"durable": bool(queue.durable), "auto_delete": bool(queue.auto_delete)}
         queues[name] = {"task": task, "arguments": arguments, **flags}
+        if keys := {one.routing_key for one in (queue, *queue.bindings)} - {name, "", None}:
+            queues[name]["keys"] = sorted(keys)
     return queues
 
 

@@ -105,6 +105,11 @@ class Connection:
         names = (entry["destination"], entry["source"], entry["routing_key"])
         self.call(method, b"\0\0" + b"".join(map(_short, names)) + b"\0" + _table(entry["arguments"]))
 
+    def unbind(self, entry: Mapping[str, Any]) -> None:
+        """Delete a binding of a queue; one that is not there is no error."""
+        names = (entry["destination"], entry["source"], entry["routing_key"])
+        self.call((50, 50), b"\0\0" + b"".join(map(_short, names)) + _table(entry["arguments"]))
+
     def call(self, method: Method, arguments: bytes) -> bytes:
         """Call a method on the channel; returns the arguments of its answer. Raises AmqpError."""
         if not self._has_channel:

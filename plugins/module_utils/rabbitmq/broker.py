@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import shlex
 from collections.abc import Callable, Mapping
 from pathlib import PurePath
@@ -106,6 +107,9 @@ class Broker:
             name = quote(change.identity[0], safe="")
             if change.kind == "vhosts" and change.before and change.after:
                 self._request("PUT", f"/api/vhosts/{name}", change.after)
+            elif change.kind == "bindings" and change.after is None:
+                for path in binding_paths(self, change.identity):
+                    self.delete(path)
             elif change.kind == "users" and change.after is None:
                 self.delete(f"/api/users/{name}")
             elif change.kind == "users" and change.before and change.after:
@@ -189,6 +193,18 @@ class Broker:
         is_about_rights = isinstance(error, ManagementError) and error.status in (401, 403)
         hint = "rabbitmqctl list_users" if is_about_rights else "rabbitmq-diagnostics log_tail"
         return BrokerError(" ".join(message.split()), hint)
+
+
+def binding_paths(broker: Broker, binding: Identity) -> list[str]:
+    """Return the API's path of the binding with this routing key and these arguments."""
+    vhost, source, to, destination = (quote(part, safe="") for part in binding[:4])
+    between = f"/api/bindings/{vhost}/e/{source}/{to[0]}/{destination}"
+    key, arguments = binding[4], json.loads(binding[5])
+    return [
+        f"{between}/{quote(found['properties_key'], safe='')}"
+        for found in broker.get(between)
+        if found["routing_key"] == key and found["arguments"] == arguments
+    ]
 
 
 def _path(*names: str) -> str:

@@ -241,7 +241,7 @@ FORGET = """
 
 def refusal(release: str) -> str:
     """Why a single node of this release cannot be recovered, "" when it can."""
-    if numbers(release)[:2] >= SINCE:
+    if not () < numbers(release)[:2] < SINCE:
         return ""
     return (
         f"RabbitMQ {release} cannot remove the lost members of a quorum queue: "

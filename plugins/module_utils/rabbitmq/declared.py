@@ -42,6 +42,8 @@ def drift(
                 undeclared += definitions.undeclared(entry["names"], exported)
                 if definitions.digest(exported, entry["names"]) != entry["digest"]:
                     why = "the broker's definitions differ from the declared ones"
+                elif definitions.has_replaced_bindings(entry["names"], exported):
+                    why = "the broker has bindings for countdown tasks that the declared ones replace"
         except ApiError as error:
             why = f"the broker's {entry['kind']} cannot be read: {error}"
         if why:

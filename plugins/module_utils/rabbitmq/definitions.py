@@ -11,6 +11,7 @@ from typing import Any
 from urllib.parse import quote
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import masking
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import countdown_keys
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import (
     IDENTITY,
     LIMITS,
@@ -54,8 +55,8 @@ class Change:
 def compare(declared: Fields, exported: Fields, removed_users: tuple[str, ...] = ("guest",)) -> list[Change]:
     """Return the changes that bring the broker to what is declared, and delete ``removed_users``.
 
-    Undeclared objects are not changed, except for limits of declared users and virtual hosts. Passwords are
-    compared by hashing with the stored salt.
+    Undeclared objects are not changed, except for limits of declared users and virtual hosts, and for
+    bindings that declared ones replace. Passwords are compared by hashing with the stored salt.
     """
     wanted, actual = objects(document(declared)), objects(exported)
     passwords = {user["name"]: user["password"] for user in declared.get("users") or []}
@@ -76,6 +77,10 @@ def compare(declared: Fields, exported: Fields, removed_users: tuple[str, ...] =
         Change("parameters", one, facts, None)
         for one, facts in actual["parameters"].items()
         if is_limits(one, wanted) and one not in wanted["parameters"]
+    ]
+    changes += [
+        Change("bindings", one, {}, None)
+        for one in sorted(countdown_keys.replaced(wanted["bindings"]) & actual["bindings"].keys())
     ]
     for name in removed_users:
         if (name,) in actual["users"] and (name,) not in wanted["users"]:
@@ -136,6 +141,12 @@ def digest(exported: Fields, declared_names: Names) -> str:
     }
     text = json.dumps([view, ("guest",) in actual["users"]], sort_keys=True, separators=(",", ":"))
     return hashlib.sha256(text.encode()).hexdigest()
+
+
+def has_replaced_bindings(declared_names: Names, exported: Fields) -> bool:
+    """Whether the broker has bindings that declared ones replace, as a worker started by hand makes them."""
+    declared = {tuple(one) for one in declared_names.get("bindings", ())}
+    return bool(countdown_keys.replaced(declared) & objects(exported)["bindings"].keys())
 
 
 def shown(kind: str, facts: Fields) -> Fields:
@@ -298,6 +309,8 @@ def _undeclared_objects(wanted: Mapping[str, Collection[Identity]], exported: Fi
     actual = objects(exported)
     undeclared_by_kind = {kind: {one for one in actual[kind] if one not in wanted[kind]} for kind in actual}
     undeclared_by_kind["users"].discard(("guest",))
+    # `compare` deletes them, after those that replace them were declared.
+    undeclared_by_kind["bindings"] -= countdown_keys.replaced(wanted["bindings"])
     return [
         Change(kind, one, shown(kind, actual[kind][one]), None)
         for kind in ORDER

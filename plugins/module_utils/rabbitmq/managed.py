@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import json
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from urllib.parse import quote
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import amqp, management_api
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import (
+    amqp,
+    countdown_keys,
+    management_api,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import (
     Fields,
+    Identity,
     describe,
     identity,
 )
@@ -19,12 +25,13 @@ BY_AMQP, BY_API = ("exchanges", "queues", "bindings"), "policies"
 
 @dataclass
 class Outcome:
-    """What was declared, or would be; what `may_not` be, by kind; and {object: how it `differs`}.
+    """What was declared and removed, or would be; what `may_not` be, by kind; and {object: how it `differs`}.
 
     `unseen` says why nobody could look at the policies, "" when somebody did.
     """
 
     added: list[str] = field(default_factory=list)
+    removed: list[str] = field(default_factory=list)
     may_not: dict[str, list[Fields]] = field(default_factory=dict)
     differs: dict[str, str] = field(default_factory=dict)
     unseen: str = ""
@@ -45,11 +52,16 @@ def named(kind: str, entry: Fields) -> str:
 
 
 def declare(
-    broker: amqp.Connection, wanted: Mapping[str, Sequence[Fields]], outcome: Outcome, check: bool
+    broker: amqp.Connection,
+    wanted: Mapping[str, Sequence[Fields]],
+    outcome: Outcome,
+    check: bool,
+    bound: set[Identity] | None = None,
 ) -> None:
     """Declare the exchanges, queues and bindings of one virtual host; with `check` only look.
 
-    An object that is there is declared again, which changes nothing and tells whether it is the same.
+    An object that is there is declared again, which changes nothing and tells whether it is the same. AMQP
+    does not tell which bindings there are: `bound` are these, None when they are unknown.
     """
     for kind, is_there, add in (
         ("exchanges", broker.has_exchange, broker.declare_exchange),
@@ -70,13 +82,54 @@ def declare(
                 continue
             if not exists:
                 outcome.added.append(named(kind, entry))
-    for entry in wanted["bindings"] if not (check or outcome.missing) else ():
-        try:
-            broker.bind(entry)
-        except amqp.AmqpError as error:
-            if error.code != amqp.REFUSED:
-                raise
+    if not outcome.missing:
+        _bind(broker, wanted["bindings"], outcome, check, bound)
+
+
+def _bind(
+    broker: amqp.Connection,
+    wanted: Sequence[Fields],
+    outcome: Outcome,
+    check: bool,
+    bound: set[Identity] | None,
+) -> None:
+    """Declare the bindings, then delete those that they replace."""
+    by_identity = {identity("bindings", entry): entry for entry in wanted}
+    for one, entry in by_identity.items():
+        if bound is not None and one in bound:
+            continue
+        if not (check or _is_permitted(broker.bind, entry)):
             outcome.refuse("bindings", entry)
+        elif bound is not None:
+            outcome.added.append(describe("bindings", one))
+    obsolete = countdown_keys.replaced(by_identity)
+    # Without the list only kombu's own are deleted: an exact binding that is left over does no harm.
+    found = obsolete & bound if bound is not None else {one for one in obsolete if one[4].startswith("#.")}
+    for one in sorted(found) if "bindings" not in outcome.may_not else ():
+        _, source, _, queue, key, arguments = one
+        old = {"source": source, "destination": queue, "routing_key": key, "arguments": json.loads(arguments)}
+        if (check or _is_permitted(broker.unbind, old)) and bound is not None:
+            outcome.removed.append(describe("bindings", one))
+
+
+def _is_permitted(change: Callable[[Fields], None], entry: Fields) -> bool:
+    """Make a change; False when the account may not."""
+    try:
+        change(entry)
+    except amqp.AmqpError as error:
+        if error.code != amqp.REFUSED:
+            raise
+        return False
+    return True
+
+
+def bindings(api: management_api.Management | None, vhost: str) -> set[Identity] | None:
+    """The bindings of a virtual host; None when the management API does not tell them."""
+    try:
+        listed = api.request("GET", f"/api/bindings/{quote(vhost, safe='')}") if api else None
+    except management_api.ApiError:
+        return None
+    return None if listed is None else {identity("bindings", one) for one in listed}
 
 
 def set_policies(

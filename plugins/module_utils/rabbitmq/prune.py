@@ -1,14 +1,13 @@
-"""Deletes undeclared objects from a broker, except for those with messages or clients."""
+"""Deletes undeclared objects from a broker, except for those that are in use."""
 
 from __future__ import annotations
 
-import json
 import time
 from collections.abc import Iterable
 from typing import Any
 from urllib.parse import quote
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import Broker
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import Broker, binding_paths
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.definitions import Change
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import (
     OPERATOR,
@@ -17,6 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects im
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.queue_totals import COUNT_AGE, queues
 
+BINDINGS = "/api/bindings"
 CONSUMERS = "/api/consumers"
 CONNECTIONS = "/api/connections"
 
@@ -48,6 +48,31 @@ class Pruning:
         ]
         self.kept = [f"{one}, which {why}" for one, why in reasons if why]
         self.changes = [one for one, why in reasons if not why]
+        if any(one.kind == "exchanges" for one in self.changes):
+            self._keep_used_exchanges()
+
+    def _keep_used_exchanges(self) -> None:
+        """Keep exchanges that lead to something that stays; RabbitMQ refuses to delete them.
+
+        An exchange that leads to another one is deleted after that one.
+        """
+        # Unlike the export, this list has the bindings of exclusive queues.
+        targets: dict[Identity, set[tuple[str, Identity]]] = {}
+        for one in self._broker.get(BINDINGS):
+            target = f"{one['destination_type']}s", (one["vhost"], one["destination"])
+            targets.setdefault((one["vhost"], one["source"]), set()).add(target)
+        waiting = [one for one in self.changes if one.kind == "exchanges"]
+        first = self.changes.index(waiting[0])
+        gone = {(one.kind, one.identity) for one in self.changes if one.kind == "queues"}
+        unused: list[Change] = []
+        while free := [one for one in waiting if targets.get(one.identity, set()) <= gone]:
+            unused += free
+            gone |= {(one.kind, one.identity) for one in free}
+            waiting = [one for one in waiting if (one.kind, one.identity) not in gone]
+        for exchange in waiting:
+            kind, (_, name) = min(targets[exchange.identity] - gone)
+            self.kept.append(f"{exchange}, which is bound to the {kind.removesuffix('s')} `{name}`")
+        self.changes[first : first + len(unused) + len(waiting)] = unused
 
     def carry_out(self, declared: dict[str, list[Fields]]) -> None:
         """Delete the objects; ``declared`` is the document of declared definitions."""
@@ -100,18 +125,6 @@ class Pruning:
         # Quorum queues and streams do not support these conditions.
         is_classic = change.before and change.before.get("arguments", {}).get("x-queue-type") == "classic"
         return [f"{path}?if-empty=true&if-unused=true" if change.kind == "queues" and is_classic else path]
-
-
-def binding_paths(broker: Broker, binding: Identity) -> list[str]:
-    """Return the API's path of the binding with this routing key and these arguments."""
-    vhost, source, to, destination = (quote(part, safe="") for part in binding[:4])
-    between = f"/api/bindings/{vhost}/e/{source}/{to[0]}/{destination}"
-    key, arguments = binding[4], json.loads(binding[5])
-    return [
-        f"{between}/{quote(found['properties_key'], safe='')}"
-        for found in broker.get(between)
-        if found["routing_key"] == key and found["arguments"] == arguments
-    ]
 
 
 def _is_visible(change: Change, visible_vhosts: set[str]) -> bool:

@@ -8,7 +8,11 @@ import time
 from collections.abc import Collection, Iterable
 from urllib.parse import quote
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import Broker, BrokerError
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import (
+    Broker,
+    BrokerError,
+    binding_paths,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.definitions import Change, conflicts
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import (
     Fields,
@@ -19,7 +23,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects im
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.prune import (
     CONNECTIONS,
     CONSUMERS,
-    binding_paths,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.queue_totals import COUNT_AGE, TOTALS
 

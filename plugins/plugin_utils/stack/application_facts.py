@@ -36,7 +36,7 @@ def remember_queues(state: str, app: Mapping[str, Any], queues: Mapping[str, Any
     """
 
     def is_as_declared(name: str, queue: Mapping[str, Any]) -> bool:
-        is_plain = queue["durable"] and not queue["auto_delete"]
+        is_plain = queue["durable"] and not queue["auto_delete"] and not queue.get("keys")
         return (
             name in app["queues"] and is_plain and queue["arguments"] == {"x-queue-type": app["queue_type"]}
         )

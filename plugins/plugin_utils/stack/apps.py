@@ -8,7 +8,10 @@ from typing import Any
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import rabbitmq_entries
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.brokers import LAST_DATABASE
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_settings import celery_timeouts
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_topology import celery_topology
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_topology import (
+    celery_topology,
+    exact_keys,
+)
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versions import SETS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_workers import WITHOUT_HEARTBEAT
 
@@ -137,7 +140,8 @@ def completed(app: Mapping[str, Any], facts: Mapping[str, Any]) -> App:
     """The application with its Celery set, queues and workers; facts from its code stand in for missing ones.
 
     ``own_set`` and ``own_queues`` are true when the inventory leaves these to the application's code;
-    ``declared`` are the properties of the queues that this code declares.
+    ``declared`` are the properties of the queues that this code declares, ``exact_keys`` the routing keys
+    that must be bound exactly.
     """
     celery_set = app["celery_set"] or facts.get("celery_set") or NEWEST
     queue_type = app["queue_type"] or SETS.get(celery_set, SETS[NEWEST])["queue_type"]
@@ -151,15 +155,17 @@ def completed(app: Mapping[str, Any], facts: Mapping[str, Any]) -> App:
     own_queues, workers = facts.get("queues") or {}, app["workers"]
     if app["queues"] is None or workers is None:
         # The value was invalid, which preflight reports.
-        return {**app, "declared": {}}
+        return {**app, "declared": {}, "exact_keys": []}
     named = [queue for worker in workers for queue in worker.get("queues") or []]
     is_open = any(not worker.get("queues") for worker in workers)
     queues = app["queues"] or list(dict.fromkeys([*(own_queues or ["default"] * is_open), *named]))
     # A worker without queues consumes those that no other worker names.
     unassigned = [queue for queue in queues if queue not in named] or queues
+    keys = [*queues, *(key for queue in own_queues.values() for key in queue.get("keys", ()))]
     return {
         **app,
         "queues": queues,
+        "exact_keys": exact_keys([key for key in keys if isinstance(key, str)]),
         "declared": {
             name: {key: queue[key] for key in ("arguments", "durable", "auto_delete")}
             for name, queue in own_queues.items()
@@ -256,7 +262,7 @@ def apps_topology(applications: Iterable[Mapping[str, Any]]) -> dict[str, list[A
 
     Raises ValueError for what ``celery_topology`` refuses.
     """
-    keys = ("queues", "vhost", "exchange", "queue_type", "declared")
+    keys = ("queues", "vhost", "exchange", "queue_type", "declared", "exact_keys")
     parts = [celery_topology(*(app[key] for key in keys)) for app in applications]
     return {kind: [one for part in parts for one in part[kind]] for kind in parts[0]}
 

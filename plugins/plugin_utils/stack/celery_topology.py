@@ -6,6 +6,8 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import countdown_keys
+
 Definition = dict[str, Any]
 
 QUEUE_TYPES = ("quorum", "classic")
@@ -27,6 +29,7 @@ def celery_topology(
     exchange: str,
     queue_type: str = "quorum",
     own: Mapping[str, Definition] | None = None,
+    exact: Sequence[str] = (),
 ) -> dict[str, list[Definition]]:
     """Return ``{exchanges, queues, bindings, policies}`` for the application queues ``queues`` of one vhost.
 
@@ -37,7 +40,8 @@ def celery_topology(
     redelivered too often, to the queue ``<exchange>.dead``; the queue of beat's ticks has no such policy.
     Another policy lets dead letters be looked at; its priority lets a user's own policy for them win.
     Quorum queues also get kombu's native delayed delivery, declared here because a countdown published
-    before the first worker started is lost otherwise; Celery does not use it with classic queues.
+    before the first worker started is lost otherwise; Celery does not use it with classic queues. A name that
+    ends another queue's, or is among the routing keys ``exact``, is bound so that it matches no longer one.
     Raises ValueError for an unknown queue type, a repeated or a reserved queue name.
     """
     dead = f"{exchange}.dead"
@@ -52,13 +56,15 @@ def celery_topology(
     topology.bind(exchange, TICK_QUEUE, TICK_QUEUE)
     if queue_type == "quorum":
         _delay_levels(topology)
+    exact = [*exact, *exact_keys(queues)]
     for name in queues:
         topology.queue(name)
         topology.parts["queues"][-1] |= (own or {}).get(name, {})
         topology.bind(exchange, name, name)
         if queue_type == "quorum":
             topology.bind(DELIVERY_EXCHANGE, exchange, f"#.{name}", to="exchange")
-            topology.bind(exchange, name, f"#.{name}")
+            for key in countdown_keys.exact(name) if name in exact else [f"#.{name}"]:
+                topology.bind(exchange, name, key)
     kinds = {name: type_of(own[name]) if own and name in own else queue_type for name in queues}
     for kind in dict.fromkeys(kinds.values()):
         # RabbitMQ ignores a whole policy for a classic queue when one of its keys is for quorum queues only.
@@ -67,6 +73,11 @@ def celery_topology(
     if queue_type == "quorum":
         topology.policy(dead, [dead], {"delivery-limit": LOOKS}, priority=-1)
     return topology.parts
+
+
+def exact_keys(keys: Sequence[str]) -> list[str]:
+    """Those of an application's routing keys that kombu's bindings would confuse with another one."""
+    return countdown_keys.ambiguous([*keys, TICK_QUEUE])
 
 
 def type_of(queue: Definition) -> str:

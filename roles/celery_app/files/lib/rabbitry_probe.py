@@ -9,7 +9,9 @@ from datetime import datetime
 from functools import cache, partial
 from pathlib import Path
 from typing import Any
+from urllib.parse import unquote
 
+import billiard
 from celery import Celery, Task, shared_task
 from celery.app.backends import by_url
 from celery.app.events import Events
@@ -122,6 +124,18 @@ def take_ticks(instance: Any, **_: object) -> None:
 celeryd_after_setup.connect(take_ticks)
 
 
+def announce_spawn(**_: object) -> None:
+    """Tell the pool's children that they are new interpreters, where billiard spawns them, as on macOS.
+
+    Celery before 5.7 knows that only by this variable; without it every task fails.
+    """
+    if billiard.get_start_method() != "fork":
+        os.environ["FORKED_BY_MULTIPROCESSING"] = "1"
+
+
+celeryd_after_setup.connect(announce_spawn)
+
+
 def sign_connections(instance: Any, conf: Any, **_: object) -> None:
     """Give a worker's connections to Redis its name, by which `./inv status` knows who waits for tasks."""
     options = conf.broker_transport_options
@@ -168,6 +182,48 @@ def declare_delays_once() -> None:
 
 
 declare_delays_once()
+
+
+def bind_exactly(connection: Any, queue: str, exchange: Exchange, key: str) -> None:
+    """Bind a queue for countdown tasks with this routing key and no other, as the stack does."""
+    patterns = [one for times in range(1, 5) if len((one := "*." * 28 * times + key).encode()) <= 255]
+    loose, delivery = f"#.{key}", "celery_delayed_delivery"
+    with connection.channel() as channel:
+        if exchange.type == "topic":
+            channel.exchange_bind(exchange.name, delivery, loose)
+            bind, unbind, ends = channel.queue_bind, channel.queue_unbind, (queue, exchange.name)
+        else:  # a fanout exchange looks at no key, so the step before it must
+            channel.queue_bind(queue, exchange.name, loose)
+            bind, unbind, ends = channel.exchange_bind, channel.exchange_unbind, (exchange.name, delivery)
+        for pattern in patterns:
+            bind(*ends, pattern)
+        unbind(*ends, loose)
+
+
+def bind_ambiguous_keys_exactly(keys: list[str]) -> None:
+    """Keep a worker from binding these keys as `#.KEY`, by which `mails` gets the tasks of `bulk.mails` too.
+
+    Celery 5.5 to 5.7 does that with each connection, and has no setting for it. Without such keys nothing of
+    Celery is replaced.
+    """
+    try:
+        from celery.worker.consumer import delayed_delivery
+    except ImportError:
+        return  # Celery before 5.5
+    usual = delayed_delivery.bind_queue_to_native_delayed_delivery_exchange
+
+    def bind(connection: Any, queue: Queue, *more: Any, **options: Any) -> None:
+        for one in [queue] if queue.exchange else queue.bindings:
+            if one.routing_key in keys and one.exchange.type != "direct":
+                bind_exactly(connection, queue.name, one.exchange, one.routing_key)
+            else:
+                usual(connection, Queue(queue.name, one.exchange, one.routing_key), *more, **options)
+
+    delayed_delivery.bind_queue_to_native_delayed_delivery_exchange = bind
+
+
+if _exact_keys := os.environ.get("RABBITRY_EXACT_KEYS"):
+    bind_ambiguous_keys_exactly([unquote(key) for key in _exact_keys.split(",")])
 
 
 def ready_file() -> Path | None:

@@ -13,11 +13,13 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.managed im
     set_policies,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import ManagementError
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import identity
 
 COMMON = {"vhost": "shop", "durable": True, "auto_delete": False, "arguments": {}}
 EXCHANGE = {**COMMON, "name": "tasks", "type": "topic", "internal": False}
 QUEUES = [{**COMMON, "name": name} for name in ("default", "math")]
 BINDING = {"vhost": "shop", "source": "tasks", "destination": "math", "destination_type": "queue"}
+LOOSE = {**BINDING, "routing_key": "#.math", "arguments": {}}
 WANTED: dict[str, Any] = {"exchanges": [EXCHANGE], "queues": QUEUES, "bindings": [BINDING]}
 
 
@@ -46,6 +48,9 @@ class Broker:
 
     def bind(self, entry: dict[str, Any]) -> None:
         self.declared.append(f"{entry['source']}->{entry['destination']}")
+
+    def unbind(self, entry):
+        self.declared.append(f"not {entry['routing_key']}")
 
 
 def outcome_of(broker: Any, check: bool = False) -> Outcome:
@@ -102,3 +107,16 @@ def test_policies_take_an_api_whose_account_may_set_them() -> None:
 def test_other_clients_read_the_arguments() -> None:
     table = {"x-queue-type": "quorum", "x-message-ttl": 2**40, "x-single": True, "x-in": {"a": ["b"]}}
     assert loads("F", amqp._table(table), 0)[0] == [table]
+
+
+def test_bindings_are_compared_where_the_api_lists_them_and_the_replaced_one_goes_last():
+    wanted = {"exchanges": [], "queues": [], "bindings": [{**LOOSE, "routing_key": "*." * 28 + "math"}]}
+    for check, bound in (
+        (True, {identity("bindings", LOOSE)}),
+        (False, {identity("bindings", LOOSE)}),
+        (False, None),
+    ):
+        broker, outcome = Broker(), Outcome()
+        declare(broker, wanted, outcome, check, bound)
+        assert broker.declared == ([] if check else ["tasks->math", "not #.math"])
+        assert len(outcome.added) == len(outcome.removed) == bool(bound)

@@ -15,6 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.definition
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import document
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.prune import (
+    BINDINGS,
     CONNECTIONS,
     CONSUMERS,
     Pruning,
@@ -91,9 +92,14 @@ class Api:
     username = "admin"
 
     def __init__(self, **answers: list[dict[str, Any]]) -> None:
-        self.answers: dict[str, list[dict[str, Any]]] = {CONNECTIONS: [], CONSUMERS: [], TOTALS: []}
+        self.answers: dict[str, list[dict[str, Any]]] = {
+            CONNECTIONS: [],
+            CONSUMERS: [],
+            TOTALS: [],
+            BINDINGS: [],
+        }
         self.answers |= {
-            {"connections": CONNECTIONS, "consumers": CONSUMERS, "totals": TOTALS}[k]: v
+            {"connections": CONNECTIONS, "consumers": CONSUMERS, "totals": TOTALS, "bindings": BINDINGS}[k]: v
             for k, v in answers.items()
         }
         self.did: list[Any] = []
@@ -258,3 +264,24 @@ def test_nothing_waits_for_a_declared_or_a_classic_queue(
     monkeypatch.setattr(prune.time, "sleep", waits.append)
     Pruning(api, surplus(DECLARED, exported), exported)
     assert waits == []
+
+
+def test_an_exchange_goes_only_with_all_that_it_leads_to_and_after_them(exported):
+    ways = [
+        ("logs", "queue", "jobs"),
+        ("a", "exchange", "b"),
+        ("b", "queue", "a b"),
+        ("c", "exchange", "logs"),
+    ]
+    exported["exchanges"] += [{"vhost": "app", "name": name} for name in "abc"]
+    keys = ("source", "destination_type", "destination")
+    found = pruning(Api(bindings=[dict(zip(keys, way, strict=True), vhost="app") for way in ways]), exported)
+    assert [one.identity[1] for one in found.changes if one.kind in ("queues", "exchanges")] == [
+        "a b",
+        "b",
+        "a",
+    ]
+    assert found.kept[-2:] == [
+        "exchange `c` on vhost `app`, which is bound to the exchange `logs`",
+        "exchange `logs` on vhost `app`, which is bound to the queue `jobs`",
+    ]
