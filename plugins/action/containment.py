@@ -22,6 +22,8 @@ CHECKOUT = Path(__file__).resolve().parents[2] / "compose"
 CERTIFICATES = Path("/usr/local/share/ca-certificates")
 HEADER = "# Written by Rabbitry from the descriptions of its services; changes made here are overwritten.\n"
 PROGRAMS, HEALTH = "bin", "health"
+# The services of compose.yaml in its profile `cluster`.
+CLUSTER = ("rabbitmq-server-2", "rabbitmq-server-3")
 # Scripts that run a command in a container, for modules and users: {name: arguments of `docker compose`}.
 CONTROL = {
     **{name: f"exec -T rabbitmq-server {name}" for name in ("rabbitmqctl", "rabbitmq-queues")},
@@ -151,8 +153,10 @@ def texts(
     for path in (CHECKOUT / HEALTH).iterdir():
         yield root / HEALTH / path.name, path.read_text("utf-8")
     fragment = os.path.relpath(CHECKOUT / "program.yaml", root)
+    is_cluster = "cluster" in given["variables"].get("COMPOSE_PROFILES", "")
+    servers = [*given["servers"], *(CLUSTER if is_cluster else ())]
     # Convert Ansible's tagged strings to plain ones, since yaml cannot dump them.
-    document = json.loads(json.dumps(compose_files.programs(programs, fragment)))
+    document = json.loads(json.dumps(compose_files.programs(programs, fragment, servers)))
     yield root / compose_files.PROGRAMS, HEADER + yaml.safe_dump(document, sort_keys=False, width=110)
     own = {"RABBITRY_PROJECT": given["project"], "RABBITRY_DIR": root, "RABBITRY_GID": group}
     text = compose_files.variables({**own, **given["variables"], **compose_files.digests(given["servers"])})

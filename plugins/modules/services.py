@@ -37,6 +37,11 @@ options:
     type: list
     elements: str
     default: []
+  servers:
+    description: Without O(services), whether RabbitMQ and Redis are meant too. A play for several hosts first
+      stops all other services with V(false), since a worker may use the servers of another host.
+    type: bool
+    default: true
   state:
     description:
       - V(stopped) also disables the services, so that they do not start at boot. V(absent) removes their

@@ -3,27 +3,42 @@
 from __future__ import annotations
 
 from rabbitry import report
-from rabbitry.hosts import ansible, services
+from rabbitry.errors import Fault
+from rabbitry.hosts import ansible, restart_order, services
 from rabbitry.hosts.planned import planned
 from rabbitry.probes.proof import prove
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.model import COMPOSE, Stack
+from rabbitry.stack.model import COMPOSE, Host, Stack
 
 
 def restart(environment: Environment, service: str = "") -> None:
     """Restart one service, or all services without a name.
 
+    Before RabbitMQ or Redis restarts, the workers finish their tasks and stop; they start again after it.
+
     --service: part of the service's name, which can also stand without the option
     """
     stack = Stack.load(environment.stack)
-    chosen = services.choose(stack, service)
+    order = restart_order.order(stack, services.choose(stack, service))
+    hosts = list(dict.fromkeys(host.name for host, _ in order.restarts))
     if stack.runs_on != COMPOSE and not stack.is_local:
-        ansible.enter(environment, [one.name for one, _ in chosen])
+        ansible.enter(environment, hosts)
+
+    def where(host: Host) -> str:
+        return f" on {host.name}" if len(hosts) > 1 else ""
+
     with planned(environment, stack, "restart"), report.progress() as progress:
-        for one, names in chosen:
-            for name in names:
-                where = f" on {one.name}" if len(chosen) > 1 else ""
-                with progress.step(f"Restart {name}{where}") as phase:
-                    services.restart(environment, one, name)
+        try:
+            for host, names in order.stops:
+                with progress.step(f"Stop the clients{where(host)}") as phase:
+                    services.stop(environment, host, names)
+                    phase.changed = len(names)
+            for host, name in order.restarts:
+                with progress.step(f"Restart {name}{where(host)}") as phase:
+                    services.restart(environment, host, name)
                     phase.changed = 1
+        except BaseException:
+            if order.stops:
+                report.warnings([Fault("`restart` has left services stopped", "./inv up")])
+            raise
         prove(environment, stack, progress)

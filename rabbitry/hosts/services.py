@@ -29,6 +29,17 @@ def choose(stack: Stack, wanted: str = "") -> list[tuple[Host, list[str]]]:
     return [(one, services) for one, services in chosen if services]
 
 
+def stop(environment: Environment, where: Host, names: Sequence[str]) -> None:
+    """Stop services of a host, and wait until they have ended."""
+    if where.supervisor == COMPOSE:
+        docker.stop(environment, names)
+    elif where.supervisor == "launchd":
+        ansible.stop(environment, where.name, names)
+    else:
+        # supervisorctl stops one after another: those that send tasks come first.
+        run_command(environment, where, [*_controller(where.supervisor), "stop", *reversed(names)])
+
+
 def restart(environment: Environment, where: Host, service: str) -> None:
     """Restart one service on a host."""
     if where.supervisor == COMPOSE:
@@ -42,11 +53,15 @@ def restart(environment: Environment, where: Host, service: str) -> None:
 
 def restarting(supervisor: str, service: str) -> list[str]:
     """The command that restarts a service."""
+    return [*_controller(supervisor), "restart", service]
+
+
+def _controller(supervisor: str) -> Sequence[str]:
     match supervisor:
         case "systemd":
-            return ["systemctl", "restart", service]
+            return ["systemctl"]
         case "supervisord":
-            return [*SUPERVISORCTL, "restart", service]
+            return SUPERVISORCTL
     raise _unknown(supervisor)
 
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import LINUX
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import oom
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import (
     InvalidService,
     Service,
@@ -21,11 +23,12 @@ HEALTHY = f"{LINUX.libexec}/healthy"
 DELAY = Service(name="plain").restart_delay
 
 
-def render(service: Service) -> dict[str, Any]:
+def render(service: Service, servers: Sequence[str] = ()) -> dict[str, Any]:
     """The service's entry in compose.yaml; InvalidService for a setting that compose does not have.
 
     The services in `wait_for` must be healthy before compose starts this one. When Docker restarts it later,
-    without any order, its launch program waits for them.
+    without any order, its launch program waits for them. The other `servers` only start before it and stop
+    after it.
     """
     if not service.command:
         raise InvalidService(service.name, "compose needs a `command`")
@@ -52,8 +55,16 @@ def render(service: Service) -> dict[str, Any]:
         "tmpfs": [
             f"{LINUX.run}/{name}:uid={ACCOUNT},gid={ACCOUNT},mode=0755" for name in service.runtime_dirs
         ],
-        "depends_on": {name: {"condition": "service_healthy"} for name in _before(service)},
+        "depends_on": {
+            **{name: {"condition": "service_started"} for name in servers},
+            **{name: {"condition": "service_healthy"} for name in _before(service)},
+        },
+        # Only raised: an engine without root does not start a container with a lower score than its own.
+        "oom_score_adj": max(0, oom.score(service)),
     }
+    if service.memory_limit:
+        entry["deploy"] = {"resources": {"limits": {"memory": str(service.memory_limit)}}}
+        entry["memswap_limit"] = str(service.memory_limit)
     if service.open_files:
         entry["ulimits"] = {"nofile": service.open_files}
     if check := _check(service):

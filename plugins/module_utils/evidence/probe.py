@@ -117,12 +117,14 @@ def collect(params: Mapping[str, Any], check: bool = False) -> dict[str, Any]:
         "passwords": "",
         "applications": {},
         "tasks_left": {},
+        "limits_memory": False,
         "managed": [],
     }
     if sys.version_info >= PYTHON:
         facts |= verified(Path(arguments["ledgers"]), arguments)
         facts["applications"] = applications(arguments["applications"])
         facts["managed"] = managed(arguments["managed"])
+        facts["limits_memory"] = limits_memory()
         facts["tasks_left"] = waiting(Path(arguments["ledgers"]), arguments["brokers"])
         if HERE.system == "Darwin":
             set_services(facts["listeners"], Path(arguments["ledgers"]))
@@ -205,6 +207,13 @@ def set_services(sockets: list[dict[str, Any]], ledgers: Path) -> None:
     for entry in sockets:
         service_pids = processes.ancestors(entry["pid"], table) & pids.keys() - {0}
         entry["service"] = next((pids[pid] for pid in service_pids), "")
+
+
+def limits_memory() -> bool:
+    """Whether the supervisor can enforce a service's `memory_limit`."""
+    from ansible_collections.rabbitry.stack.plugins.module_utils.services.supervisor import control
+
+    return control().limits_memory()
 
 
 def supervisor() -> str:

@@ -67,6 +67,14 @@ class Control:
         """{path: text} of the supervisor's files for the service; raises InvalidService."""
         raise NotImplementedError
 
+    def side_files(self, service: Service) -> dict[str, str]:
+        """{path: text} of further files, whose change needs no restart: for order.py and oom.py."""
+        return {}
+
+    def limits_memory(self) -> bool:
+        """Whether it enforces a service's `memory_limit` on this host."""
+        return False
+
     def installed(self) -> bool:
         """Whether the supervisor is installed."""
         return True

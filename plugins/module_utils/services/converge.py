@@ -17,6 +17,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permissio
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.place import Placement
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import (
     data_dir,
+    oom,
     readiness,
     started_with,
     supervisor,
@@ -187,12 +188,16 @@ class Converge:
         if prune:
             self._prune({service.name for service in services})
         written = [p for service in services for p in self._describe(service, self.control.files(service))]
+        adjusted = [service for service in services if self._write_side_files(service)]
         self._save()
         before = self.control.states(services)
         disabled = [s for s in services if not before[s.name].enabled]
         self.outcome.enabled += [s.name for s in disabled]
-        if not self.check and (written or disabled or any(state.stale for state in before.values())):
+        is_stale = written or adjusted or any(state.stale for state in before.values())
+        if not self.check and (disabled or is_stale):
             self.control.reload(disabled, [])
+            for service in adjusted:
+                oom.adjust(service, before[service.name].pid)
         return before
 
     def wait(self, services: Sequence[Service]) -> None:
@@ -214,6 +219,7 @@ class Converge:
             texts = self.control.files(service, enabled=False)
             if texts != self.control.files(service):
                 self._describe(service, texts)
+                self._write_side_files(service)
         self._save()
         if not self.check:
             if stopped:
@@ -267,13 +273,17 @@ class Converge:
             [e["name"] for e in entries if e["name"] not in wanted or e["supervisor"] != self.control.kind]
         )
 
+    def _write_side_files(self, service: Service) -> list[str]:
+        texts = self.control.side_files(service)
+        return [path for path, text in texts.items() if self._write(self.files, path, text)]
+
     def _describe(self, service: Service, texts: Mapping[str, str]) -> list[str]:
         written = [path for path, text in texts.items() if self._write(self.files, path, text)]
         self.ledger.record(
             "service",
             service.name,
             supervisor=self.control.kind,
-            unit_path=list(texts),
+            unit_path=[*texts, *self.control.side_files(service)],
             watch=[str(path) for path in started_with.watched(service)],
             definition=service.definition(),
             created=True,

@@ -46,13 +46,13 @@ def text(name: str, key: str, value: Any) -> str:
     return str(value)
 
 
-def number(name: str, key: str, value: Any) -> float | int:
+def number(name: str, key: str, value: Any, most: float = 1e9) -> float | int:
     """The value as a number that is not negative; a text such as "5" is accepted."""
     try:
         read = -1.0 if isinstance(value, bool) else float(value)
     except (TypeError, ValueError):
         read = -1.0
-    if not 0 <= read < 1e9:
+    if not 0 <= read < most:
         raise InvalidService(name, f"`{key}` must be a number that is not negative, not {value!r}")
     return int(read) if read == int(read) else read
 
@@ -91,6 +91,7 @@ class Service:
 
     With `unit` a packaged systemd unit runs it, with `formula` (on macOS) `brew services`. Some services
     touch `ready.file` regularly; one that has not done so for `fresh` seconds counts as hanging.
+    `memory_limit` is in bytes, for all of its processes together.
     """
 
     name: str
@@ -106,6 +107,7 @@ class Service:
     stop_signal: str = "TERM"
     stop_timeout: int = 30
     open_files: int = 0
+    memory_limit: int = 0
     umask: str = ""
     after: tuple[str, ...] = ()
     runtime_dirs: tuple[str, ...] = ()
@@ -143,6 +145,8 @@ class Service:
 def _read(name: str, key: str, value: Any) -> Any:
     if key in LISTS:
         return words(name, key, value)
+    if key == "memory_limit":
+        return int(number(name, key, value, most=2**62))
     if key in NUMBERS:
         return number(name, key, value)
     if key == "environment":

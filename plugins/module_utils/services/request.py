@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import socket
 from collections.abc import Mapping, Sequence
-from graphlib import CycleError, TopologicalSorter
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import accounts
@@ -13,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import load_
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import request as packages
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement import arguments as placement
-from ansible_collections.rabbitry.stack.plugins.module_utils.services import sandbox, supervisor
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import order, sandbox, supervisor
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import Control
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.converge import Converge
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import (
@@ -41,6 +40,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "owner": {"type": "str", "default": ""},
     "services": {"type": "list", "elements": "dict"},
     "names": {"type": "list", "elements": "str", "default": []},
+    "servers": {"type": "bool", "default": True},
     "state": {"type": "str", "choices": STATES, "default": "started"},
     "supervisor": {"type": "str", "choices": ["", *supervisor.KINDS], "default": ""},
     "prune": {"type": "bool", "default": True},
@@ -84,6 +84,7 @@ def _apply_description(arguments: Mapping[str, Any], control: Control, check: bo
         raise Failure("`owner` is needed with `services`", hint="owner: celery_worker")
     services = [Service.from_vars(given) for given in arguments["services"]]
     _refuse_repeated(services)
+    _refuse_memory_limits(services, control)
     if (unit := arguments["sandbox"]) and control.kind == "systemd":
         services = [
             sandbox.relax(one, unit["options"], unit["relaxed"]) if one.name == unit["service"] else one
@@ -129,9 +130,13 @@ def _change_recorded(arguments: Mapping[str, Any], control: Control, check: bool
         )
     if arguments["state"] == "started":
         wanted = _with_dependencies(wanted, {name: service for name, (_, service) in recorded.items()})
-    order = [name for name in _sorted([service for _, service in recorded.values()]) if name in wanted]
+    names = [
+        service.name
+        for service in order.for_start([service for _, service in recorded.values()])
+        if service.name in wanted and (arguments["servers"] or not order.is_server(service))
+    ]
     state = arguments["state"]
-    for name in order if state in ("started", "restarted") else reversed(order):
+    for name in names if state in ("started", "restarted") else reversed(names):
         owner, service = recorded[name]
         if state in ("started", "restarted"):
             runs[owner].start([service], {}, state == "restarted", prune=False)
@@ -141,7 +146,7 @@ def _change_recorded(arguments: Mapping[str, Any], control: Control, check: bool
             runs[owner].remove([name])
     if state in ("started", "restarted") and arguments["wait"] and not check:
         for owner, run in runs.items():
-            run.wait([recorded[name][1] for name in order if recorded[name][0] == owner])
+            run.wait([recorded[name][1] for name in names if recorded[name][0] == owner])
     return list(runs.values())
 
 
@@ -155,12 +160,11 @@ def _with_dependencies(names: Sequence[str], known: Mapping[str, Service]) -> li
     return with_dependencies
 
 
-def _sorted(services: Sequence[Service]) -> list[str]:
-    graph = {s.name: [name for name in s.after if any(name == o.name for o in services)] for s in services}
-    try:
-        return list(TopologicalSorter(graph).static_order())
-    except CycleError as error:
-        raise Failure(f"services wait for each other: {' -> '.join(error.args[1])}") from None
+def _refuse_memory_limits(services: Sequence[Service], control: Control) -> None:
+    for service in services:
+        if service.memory_limit and not control.limits_memory():
+            problem = f"{control.kind} cannot enforce its `memory_limit`"
+            raise InvalidService(service.name, problem, "remove `memory_limit`")
 
 
 def _refuse_unknown_accounts(services: Sequence[Service]) -> None:

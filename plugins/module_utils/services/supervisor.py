@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import is_darwin
-from ansible_collections.rabbitry.stack.plugins.module_utils.services import started_with
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import order, started_with
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import (
     Control,
     SupervisorError,
@@ -77,13 +77,13 @@ def log_of(
 def remove(entry: Mapping[str, Any], *more: Mapping[str, Any]) -> None:
     """Stop services by their ledger entries, remove them from their supervisors and delete their files.
 
-    Later entries are stopped first. Raises SupervisorError.
+    Clients are stopped before servers. Raises SupervisorError.
     """
     entries = [entry, *more]
     for kind in dict.fromkeys(str(one["supervisor"]) for one in entries):
         same_kind = [one for one in entries if one["supervisor"] == kind]
         supervisor, services = control(kind), [described(one) for one in same_kind]
-        supervisor.forget(services)
+        supervisor.forget(order.for_start(services))
         for path in (Path(name) for one in same_kind for name in one["unit_path"]):
             path.unlink(missing_ok=True)
             if path.parent.name.endswith(".service.d") and not any(path.parent.iterdir()):

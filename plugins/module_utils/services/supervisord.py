@@ -13,6 +13,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import oom, order
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import (
     Control,
     State,
@@ -96,7 +97,7 @@ def render(service: Service, autostart: bool = True) -> str:
         "stopwaitsecs": str(service.stop_timeout),
         "stopasgroup": "false",
         "killasgroup": "true",
-        "priority": "200" if service.after else "100",
+        "priority": _priority(service),
         "redirect_stderr": "true",
         "stdout_logfile": log_path(service),
         "stdout_logfile_maxbytes": "10MB",
@@ -109,6 +110,13 @@ def render(service: Service, autostart: bool = True) -> str:
     # reboot.
     lines += ["", f"[rabbitry:{service.name}]", f"runtime_dirs={' '.join(service.runtime_dirs)}"]
     return HEADER + "\n".join([*lines, ""])
+
+
+def _priority(service: Service) -> str:
+    """When supervisord ends, it stops one program after another, the highest number first."""
+    if order.is_client(service) or service.name == order.WATCHER:
+        return "300"
+    return "200" if service.after else "100"
 
 
 def _command(service: Service) -> str:
@@ -237,6 +245,10 @@ class Supervisord(Control):
     def files(self, service: Service, enabled: bool = True) -> dict[str, str]:
         return {program_path(service.name): render(service, enabled)}
 
+    def side_files(self, service: Service) -> dict[str, str]:
+        # libexec/launch reads it.
+        return {f"{PROGRAMS}/{service.name}.oom_score_adj": f"{oom.score(service)}\n"}
+
     def installed(self) -> bool:
         return shutil.which("supervisord", path="/usr/local/bin:/usr/bin:/bin") is not None
 
@@ -267,6 +279,10 @@ class Supervisord(Control):
         self._end_leftovers([service.name for service in services])
 
     def _stop(self, services: Sequence[Service]) -> None:
+        for priority in sorted({_priority(service) for service in services}, reverse=True):
+            self._stop_together([service for service in services if _priority(service) == priority])
+
+    def _stop_together(self, services: Sequence[Service]) -> None:
         by_name = {service.name: service for service in services}
         if not pid():
             return

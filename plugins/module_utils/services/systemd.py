@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement import selinux
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import oom, order
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import (
     Control,
     State,
@@ -37,6 +38,12 @@ SANDBOX = (
     "ProtectKernelTunables=yes",
     "RestrictSUIDSGID=yes",
     "LockPersonality=yes",
+)
+# The units of servers that an application may use, as the distributions name them. `After=` starts none of
+# them, and means nothing for one that the host lacks.
+SERVER_UNITS = (
+    *(order.RABBITMQ, order.REDIS, order.SENTINEL, "redis", "valkey", "valkey-server"),
+    *("postgresql", "mariadb", "mysql", "mysqld"),
 )
 
 
@@ -84,6 +91,18 @@ def render(service: Service) -> str:
     return HEADER + "\n".join("\n".join([f"[{name}]", *lines, ""]) for name, lines in sections.items())
 
 
+def render_side(service: Service) -> str:
+    """The text of the drop-in with the service's order and its score in oom.py; "" when it needs none."""
+    if not oom.score(service):
+        return ""
+    score = f"OOMScoreAdjust={oom.score(service)}"
+    if not order.is_client(service):
+        return f"{HEADER}[Service]\n{score}\n"
+    after = " ".join(f"{name}.service" for name in SERVER_UNITS)
+    # By default systemd stops the whole service when the kernel has killed one of its processes.
+    return f"{HEADER}[Unit]\nAfter={after}\n\n[Service]\n{score}\nOOMPolicy=continue\n"
+
+
 def _unit(service: Service) -> list[str]:
     after = " ".join(f"{name}.service" for name in service.after)
     lines = [] if service.unit else [f"Description={_plain(service.description or service.name)}"]
@@ -123,6 +142,9 @@ def _service(service: Service) -> list[str]:
     lines.append(f"TimeoutStopSec={service.stop_timeout}")
     if service.open_files:
         lines.append(f"LimitNOFILE={service.open_files}")
+    if service.memory_limit:
+        # With swap a service at its limit would slow the host down instead of losing a process.
+        lines += [f"MemoryMax={service.memory_limit}", "MemorySwapMax=0"]
     if service.umask:
         lines.append(f"UMask={service.umask}")
     if service.runtime_dirs:
@@ -136,7 +158,7 @@ def _plain(text: str) -> str:
 
 PROPERTIES = (
     "LoadState,ActiveState,SubState,MainPID,NRestarts,UnitFileState,NeedDaemonReload,"
-    "Result,ExecMainCode,ExecMainStatus"
+    "Result,ExecMainCode,ExecMainStatus,Job"
 )
 STATES = {
     "active": "running",
@@ -162,6 +184,13 @@ class Systemd(Control):
 
     def files(self, service: Service, enabled: bool = True) -> dict[str, str]:
         return {unit_path(service): render(service)}
+
+    def side_files(self, service: Service) -> dict[str, str]:
+        text = render_side(service)
+        return {f"/etc/systemd/system/{unit_name(service)}.d/rabbitry-order.conf": text} if text else {}
+
+    def limits_memory(self) -> bool:
+        return oom.has_memory_controller()
 
     def states(self, services: Sequence[Service]) -> dict[str, State]:
         if not services:
@@ -231,6 +260,8 @@ def _state(block: dict[str, str]) -> State:
         state = "missing"
     elif block["SubState"] in ("auto-restart", "auto-restart-queued"):
         state = "crashing"
+    elif state in ("stopped", "failed") and block.get("Job"):
+        state = "starting"  # its start waits for that of a server
     pid = int(block.get("MainPID", "0"))
     if state == "running" and waiting(pid):
         state = "starting"

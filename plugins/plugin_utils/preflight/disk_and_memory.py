@@ -79,6 +79,22 @@ def judge_memory(
     return [Fault(message, "ps -eo rss,comm --sort=-rss | head")]
 
 
+def judge_limits(seen: Mapping[str, Any], limited: Iterable[str], host: str) -> Iterator[Fault]:
+    """A fault for each of the workers and programs `limited` whose `memory_limit` the host cannot enforce."""
+    if seen.get("limits_memory"):
+        return
+    supervisor = seen["supervisor"]
+    why = (
+        "its control groups have no memory controller" if supervisor == "systemd" else f"it has {supervisor}"
+    )
+    for name in limited:
+        instead = "; `max_memory_per_child` works everywhere" * name.startswith("the worker")
+        yield Fault(
+            f"host {host} cannot enforce the `memory_limit` of {name}: {why}",
+            f"remove `memory_limit` from {name}{instead}",
+        )
+
+
 def megabytes(size: int) -> str:
     """Bytes for a message: whole mebibytes, rounded down."""
     return f"{size // MIB} MiB"

@@ -67,6 +67,8 @@ class Wanted:
     nodes: int = 1
     # The Erlang cookie of a cluster; "" when there is none to compare.
     cookie: str = ""
+    # The workers and programs with a `memory_limit`, as messages name them.
+    limited: tuple[str, ...] = ()
 
 
 def judge(seen: Seen, wanted: Wanted) -> tuple[list[Fault], list[str]]:
@@ -94,7 +96,7 @@ def judge(seen: Seen, wanted: Wanted) -> tuple[list[Fault], list[str]]:
         faults += broker.judge_broker(seen, wanted.host, wanted.celery, wanted.vendor_version, *options)
     is_new = not seen["seal"]
     faults += judge_trust(seen, {port.number for port in wanted.ports}, wanted.host)
-    faults += judge_ports(seen["listeners"], wanted.ports, wanted.host)
+    faults += judge_ports(seen["listeners"], wanted.ports, wanted.host, is_mac(seen))
     home = wanted.home or layout_of(seen)["home"]
     faults += disk_and_memory.judge_space(
         seen["disks"], wanted.groups, home, wanted.disk_limit, is_new, wanted.host, places(seen), wanted.apps
@@ -102,6 +104,7 @@ def judge(seen: Seen, wanted: Wanted) -> tuple[list[Fault], list[str]]:
     faults += disk_and_memory.judge_memory(
         seen["memory"], wanted.groups, wanted.processes or seen["cpus"], is_new, wanted.host
     )
+    faults += disk_and_memory.judge_limits(seen, wanted.limited, wanted.host)
     return faults, notes + firewall_notes(seen["package_manager"], wanted.ports, wanted.host)
 
 

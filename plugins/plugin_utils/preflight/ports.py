@@ -24,12 +24,12 @@ class WantedPort:
     bind: str
     purpose: str
     variable: str = ""
-    # Programs that may hold the port already, since one process serves the whole machine.
+    # Programs that may hold the port already: on a Mac the broker uses them, and systemd stops their unit.
     shared_with: tuple[str, ...] = ()
 
 
 def judge_ports(
-    listeners: Iterable[Mapping[str, Any]], wanted: Iterable[WantedPort], host: str
+    listeners: Iterable[Mapping[str, Any]], wanted: Iterable[WantedPort], host: str, is_mac: bool = False
 ) -> list[Fault]:
     """A fault for each wanted port and each process outside the stack that holds it."""
     listeners = list(listeners)
@@ -38,11 +38,16 @@ def judge_ports(
         for listener in listeners:
             if listener["port"] != port.number or not overlap(listener["address"], port.bind):
                 continue
-            programs = {one["program"] for one in (listener, *listener["suspects"])}
-            if listener["ours"] or programs & set(port.shared_with):
+            holders = [one for one in (listener, *listener["suspects"]) if one["program"] in port.shared_with]
+            if listener["ours"] or any(is_mac or _gives_way(one) for one in holders):
                 continue
             faults.setdefault((port.number, listener["pid"]), held(listener, port, host))
     return list(faults.values())
+
+
+def _gives_way(holder: Mapping[str, Any]) -> bool:
+    """Whether the distribution's unit of this program, or its socket, holds the port; ours stops these."""
+    return bool(holder["program"] == "systemd" or holder["unit"] == f"{holder['program']}.service")
 
 
 def overlap(one: str, other: str) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -162,8 +162,9 @@ def ports(stack: Values, role_values: Values, target: TargetHost) -> list[Wanted
         want(METRICS_PORT, "RabbitMQ's metrics")
     if "brokers" in groups:
         shared = ("epmd", "systemd")
+        # Whatever its address is, epmd listens on loopback too.
         wanted.append(
-            WantedPort(number=EPMD_PORT, bind=bind, purpose="Erlang's port mapper", shared_with=shared)
+            WantedPort(number=EPMD_PORT, bind="0.0.0.0", purpose="Erlang's port mapper", shared_with=shared)
         )
     return wanted
 
@@ -209,11 +210,21 @@ def wanted(stack: Values, role_values: Values, target: TargetHost) -> Wanted:
         upgrades=target.upgrades,
         disk_limit=size(limit) if limit is not None else 0,
         processes=sum(counts) if all(counts) else 0,
+        limited=tuple(limited(apps, target)),
         nodes=int(stack.get("stack_broker_nodes") or 1),
         cookie=""
         if role_values.get("rabbitmq_replace_cookie")
         else str(stack.get("stack_erlang_cookie") or ""),
     )
+
+
+def limited(apps: Sequence[Values], target: TargetHost) -> Iterator[str]:
+    """The workers and programs of this host that have a `memory_limit`, as messages name them."""
+    for app in apps:
+        workers = app.get("workers") or [] if "workers" in target.own_groups else []
+        programs = [one for one in complete(app) if celery_programs.is_here(one, target.host, target.groups)]
+        for kind, entries in (("worker", workers), ("program", programs)):
+            yield from (f"the {kind} `{one.get('name')}`" for one in entries if one.get("memory_limit"))
 
 
 def deciding(values: Values) -> dict[str, Any]:

@@ -103,6 +103,7 @@ WORKER = {
     "soft_time_limit": number("seconds after which a task is told to end", 270, minimum=0, maximum=WEEK),
     "max_tasks_per_child": number("tasks after which a child process is replaced", 1000, minimum=0),
     "max_memory_per_child": number("KiB after which a child process is replaced", 200000, minimum=0),
+    "memory_limit": Option("memory for all its processes together", form="memory limit", example="2GB"),
     "log_level": Option("what it logs", choices=LEVELS, example="INFO"),
 }
 
@@ -121,6 +122,7 @@ PROGRAM = {
     "socket": Option("whether it listens at a Unix socket in place of a port", type="bool", example="true"),
     "health": Option("the path that answers 200 when it works", form="page", example="/healthz"),
     "replicas": number("how many run on each host, on ports that count up", 2, maximum=32),
+    "memory_limit": Option("memory for each replica", form="memory limit", example="2GB"),
     "hosts": Option(
         "hosts or groups that run it",
         type="list",

@@ -170,5 +170,9 @@ FORMS = {
     "time of day": Form('a time in quotes, such as `"03:15"`', pattern(r"(?:[01]\d|2[0-3]):[0-5]\d")),
     "regex": Form("a regular expression", is_regex),
     "size": Form("a size such as `200MB` or `1GiB`", is_size),
+    # A number without a unit would be bytes, in which no program starts.
+    "memory limit": Form(
+        "a size of at least `32MB`, such as `2GB`", lambda v: is_size(v) and size(v) >= 32e6
+    ),
     "watermark": Form("a share of the memory from 0 to 1, or a size such as `1GB`", is_watermark),
 }

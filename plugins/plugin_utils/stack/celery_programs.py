@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_settings import STOPPING
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_workers import watched
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_workers import memory_limit, watched
 
 # The group whose hosts run the programs; those of `workers` in an inventory without it.
 GROUP = "programs"
@@ -116,6 +116,7 @@ def celery_program_services(
             "working_dir": f"{home}/current",
             "environment_file": environment_file,
             "stop_timeout": (REQUESTS if listens else longest_task) + STOPPING,
+            "memory_limit": memory_limit(program),
             # A site can say that its broker is gone; a consumer would only end again and again.
             "wait_for": [] if listens else list(wait_for),
             "runtime_dirs": [process.service] if "SOCKET" in listens else [],

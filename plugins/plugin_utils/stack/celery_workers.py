@@ -5,8 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
+from urllib.parse import quote
 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.forms import is_size, size
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_settings import STOPPING, soft_limit
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]*")
@@ -21,7 +23,7 @@ POOLS_WITH = {
     "max_tasks_per_child": ("prefork",),
     "max_memory_per_child": ("prefork",),
 }
-KEYS = {"name", "queues", "concurrency", "pool", "log_level", *POOLS_WITH}
+KEYS = {"name", "queues", "concurrency", "pool", "log_level", "memory_limit", *POOLS_WITH}
 
 # With AMQP heartbeats gevent and eventlet run only ten tasks a second on RabbitMQ. A solo worker sends no
 # heartbeat while it runs a task, so the broker would close the connection and deliver the task again. These
@@ -41,10 +43,12 @@ def celery_worker_services(
     open_files: int | None = None,
     run: str = "/run/rabbitry",
     app: str = "",
+    exact_keys: Sequence[str] = (),
 ) -> list[dict[str, Any]]:
     """Return a service for each worker, named stack-worker-<name>, or stack-worker-<app>-<name>.
 
-    In the directory `run` each worker writes a file when it is ready.
+    In the directory `run` each worker writes a file when it is ready. `exact_keys` are routing keys that
+    also end a longer one of the application, and that workers must therefore bind exactly.
     Raises ValueError with every fault of every worker in one sentence each, joined by "; ".
     """
     messages = [fault for worker in workers for fault in faults(worker)]
@@ -52,6 +56,7 @@ def celery_worker_services(
     messages += [f"worker `{name}` is listed twice" for name in dict.fromkeys(names) if names.count(name) > 1]
     if messages:
         raise ValueError("; ".join(messages))
+    keys = {"RABBITRY_EXACT_KEYS": ",".join(map(quote, exact_keys))} if exact_keys else {}
     return [
         {
             "name": service,
@@ -60,10 +65,11 @@ def celery_worker_services(
             "user": user,
             "group": group,
             "working_dir": f"{home}/current",
-            "environment": {"RABBITRY_READY_FILE": f"{run}/{service}/ready"},
+            "environment": {"RABBITRY_READY_FILE": f"{run}/{service}/ready", **keys},
             "environment_file": environment_file,
             "stop_timeout": (worker.get("time_limit") or longest_task) + STOPPING,
             "open_files": open_files,
+            "memory_limit": memory_limit(worker),
             "runtime_dirs": [service],
             "wait_for": list(wait_for),
             "ready": {"file": f"{run}/{service}/ready", "timeout": 60},
@@ -76,10 +82,15 @@ def celery_worker_services(
     ]
 
 
+def memory_limit(entry: Mapping[str, Any]) -> int | None:
+    """The bytes of a worker's or a program's `memory_limit`, None without one."""
+    return size(entry["memory_limit"]) if entry.get("memory_limit") else None
+
+
 def watched(home: str) -> list[str]:
     """The paths whose change makes a restart of workers, beat and Flower necessary."""
     settings = ("stack_settings.json", "stack_settings.py", "stack_django.py")
-    lib = (*settings, "rabbitry_loader.py", "rabbitry_request.py", "rabbitry_probe.py")
+    lib = (*settings, "rabbitry_loader.py", "rabbitry_request.py", "rabbitry_patches.py", "rabbitry_probe.py")
     return [f"{home}/venv", f"{home}/current", *(f"{home}/lib/{name}" for name in lib)]
 
 
@@ -95,6 +106,10 @@ def faults(worker: Mapping[str, Any]) -> list[str]:
         (
             bool(autoscale) and not AUTOSCALE.fullmatch(str(autoscale)),
             f'autoscale `{autoscale}` is not `most,fewest`, as "8,2"',
+        ),
+        (
+            not is_size(worker.get("memory_limit") or 0),
+            f"memory_limit `{worker.get('memory_limit')}` is not a size, as `2GB`",
         ),
         *((key not in KEYS, f"unknown key `{key}`") for key in worker),
     ]

@@ -46,18 +46,19 @@ class Program:
     volumes: Mapping[str, str] = field(default_factory=dict)
 
 
-def programs(found: Iterable[Program], fragment: str) -> Data:
+def programs(found: Iterable[Program], fragment: str, servers: Sequence[str] = ()) -> Data:
     """Return programs.yaml as a document: each program is a service that extends the one in file `fragment`.
 
     The first program of an application builds the image that all its programs use. Each worker has a second
-    service in the profile `workers`. Raises InvalidService for a service that compose cannot express.
+    service in the profile `workers`. All start after the services `servers`, and stop before them.
+    Raises InvalidService for a service that compose cannot express.
     """
     services: Data = {}
     volumes: Data = {}
     built: set[str] = set()
     for program in found:
         name = program.service.name
-        services[name] = _service(program, fragment)
+        services[name] = _service(program, fragment, servers)
         volumes |= dict.fromkeys(program.volumes)
         if program.service.command[3:4] == ("worker",):
             twin = {"hostname": name + MORE, "profiles": ["workers"]}
@@ -69,7 +70,7 @@ def programs(found: Iterable[Program], fragment: str) -> Data:
     return {"services": services, **({"volumes": volumes} if volumes else {})}
 
 
-def _service(program: Program, fragment: str) -> Data:
+def _service(program: Program, fragment: str, servers: Sequence[str]) -> Data:
     service = program.service
     mounts = [
         f"./{FILES}/{service.name}{place}:{place}:ro" for place in dict.fromkeys(map(mounted, program.files))
@@ -83,7 +84,7 @@ def _service(program: Program, fragment: str) -> Data:
         **({"ports": list(program.ports)} if program.ports else {}),
         "volumes": [*mounts, *volumes, *([program.live] if program.live else [])],
     }
-    return {**escaped(definition), **render(service)}
+    return {**escaped(definition), **render(service, servers)}
 
 
 def recipe(

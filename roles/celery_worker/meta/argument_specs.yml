@@ -67,6 +67,9 @@ argument_specs:
           max_memory_per_child:
             description: KiB of memory after which a process is replaced (prefork).
             type: int
+          memory_limit:
+            description: Memory for all its processes together, as `2GB`; needs systemd or containers.
+            type: str
           log_level:
             description: How much is logged, `INFO` when not given.
             type: str
@@ -97,6 +100,9 @@ argument_specs:
           health:
             description: Path that answers 200 when it works; that it listens when not given.
             type: str
+          memory_limit:
+            description: Memory for each replica with its child processes, as `2GB`; needs systemd or containers.
+            type: str
           replicas:
             description: How many run, on ports that count up; 1 when not given.
             type: int
@@ -110,6 +116,11 @@ argument_specs:
         default: 300
       celery_worker_wait_for:
         description: Addresses `host:port` that must answer before a worker starts.
+        type: list
+        elements: str
+        default: []
+      celery_worker_exact_keys:
+        description: Routing keys that also end a longer one, as `mails` ends `bulk.mails`; workers bind them exactly.
         type: list
         elements: str
         default: []

@@ -59,6 +59,9 @@ argument_specs:
           open_files:
             description: How many files it may have open, the host's own limit when not given.
             type: int
+          memory_limit:
+            description: Bytes of memory for all its processes together; for systemd and containers, others refuse it.
+            type: int
           umask:
             description: What its files shall not permit, quoted, like "0027"; the supervisor's own when not given.
             type: str

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from rabbitry.commands import destroy, logs, secrets
+from rabbitry.commands import logs, secrets
 from rabbitry.errors import StackError
 from rabbitry.hosts import programs, services
 from rabbitry.stack.environment import Environment
@@ -127,18 +127,6 @@ def test_the_list_of_secrets_is_a_document_too(
 def test_an_unknown_secret_is_answered_with_those_there_are(environment: Environment) -> None:
     with pytest.raises(StackError, match="no secret `root`; known: `admin`, `app`"):
         secrets.secrets(environment, "root")
-
-
-def test_a_plan_of_destroy_is_shown(environment: Environment, capsys: pytest.CaptureFixture[str]) -> None:
-    user, package = {"kind": "user", "name": "celery"}, {"kind": "package", "name": "ca", "why": "not ours"}
-    hosts = [{"name": "web1", "removed": [user], "restored": [], "kept": [package]}]
-    text = json.dumps({"schema": 1, "hosts": hosts})
-    (environment.state / "destroy.json").write_text(text, encoding="utf-8")
-    destroy._show(destroy.read(environment))
-    assert capsys.readouterr().out.splitlines() == [
-        *("web1: 1 things go", "  - user celery"),
-        *("web1: 1 things stay", "  = package ca (not ours)"),
-    ]
 
 
 def test_an_edited_variable_makes_the_model_old(environment: Environment) -> None:

@@ -274,3 +274,16 @@ def test_ports_are_labelled_before_the_start_where_selinux_is_enabled(
     monkeypatch.setattr(converge.selinux.Labels, "converge", label)
     apply_role(place=None, selinux={"ports": [{"port": 6380, "type": "redis_port_t"}]})
     assert machine.hand.calls == [*["label 6380"] * enabled, "enable a", "reload", "start a"]
+
+
+def test_a_side_file_is_written_and_takes_effect_without_a_restart(machine, monkeypatch):
+    service, side = machine.service("a"), machine.folder / "units/a.side"
+    machine.up(service)
+    machine.hand.set("a", pid=4711, since=time.time() + 0.01)  # as after a reboot: no record of the process
+    adjusted = []
+    monkeypatch.setattr(converge.oom, "adjust", lambda _, pid: adjusted.append(pid))
+    monkeypatch.setattr(machine.hand, "side_files", lambda _: {str(side): "After=b"})
+    assert machine.up(service).paths == [str(side)]
+    assert (machine.hand.calls, adjusted) == (["reload"], [4711])
+    assert str(side) in Ledger("test", machine.folder / "ledger").find("service", "a")["unit_path"]
+    assert not machine.up(service).changed

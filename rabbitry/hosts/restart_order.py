@@ -1,0 +1,45 @@
+"""Decides in which order `restart` stops and starts services, so that no task loses its servers."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from rabbitry.stack.health import BACKEND, BROKER, EPMD
+from rabbitry.stack.model import Host, Stack
+
+SERVERS = (EPMD, BROKER, BACKEND, "redis-sentinel")
+
+Chosen = Sequence[tuple[Host, list[str]]]
+
+
+class Order(NamedTuple):
+    """`stops` are the services that stop first, by host; `restarts` are then restarted one by one."""
+
+    stops: Chosen
+    restarts: Sequence[tuple[Host, str]]
+
+
+def order(stack: Stack, chosen: Chosen) -> Order:
+    """The order for a restart of the `chosen` services of each host.
+
+    Before RabbitMQ or Redis restarts, the workers of all hosts finish their tasks and stop. So do beat,
+    Flower and the programs, unless that server has other nodes, which they can use meanwhile.
+    """
+    wanted = {(host.name, name) for host, names in chosen for name in names}
+    # Further nodes in containers have a number after their name.
+    servers = {server for server in (BROKER, BACKEND) for _, name in wanted if name.startswith(server)}
+    is_alone = (BROKER in servers and len(stack.brokers) < 2) or (
+        BACKEND in servers and not stack.replication
+    )
+    clients = {worker.service for app in stack.apps for worker in app.workers} if servers else set()
+    clients |= {name for app in stack.apps for name in app.services} if is_alone else set()
+    stops = [(host, [one.name for one in host.services if one.name in clients]) for host in stack.hosts]
+    restarts = [
+        (host, one.name)
+        for host in stack.hosts
+        for one in host.services
+        if (host.name, one.name) in wanted or one.name in clients
+    ]
+    restarts.sort(key=lambda pair: not pair[1].startswith(SERVERS))
+    return Order([(host, names) for host, names in stops if names], restarts)
