@@ -32,6 +32,7 @@ if [ -d {servers.FOLDER} ]; then
 else
   apt-get install -y -qq --no-install-recommends rabbitmq-server redis-server >/dev/null 2>&1
 fi
+apt-get install -y -qq age >/dev/null 2>&1 && mv /usr/bin/age {LIBEXEC}/age
 useradd --create-home --home-dir {HOME} --shell /bin/bash --user-group dev
 install -d -o dev -g dev "$PREFIX" {HOME}/Library {HOME}/.cache
 for name in Cellar Library bin etc lib opt sbin share var var/db var/lib var/log var/run; do
@@ -131,7 +132,7 @@ class Mac:
         """The stack's files and links that name Python by a path with a version in it."""
         places = f"{HOME}/Library {self.prefix}/etc {self.prefix}/var/lib/rabbitry"
         venv, keg = f"{self.prefix}/var/rabbitry/venv", "/Cellar/python"
-        search = f"grep -rIls {keg} {places} {venv}/pyvenv.cfg {venv}/bin/; find {venv}/ -lname '*{keg}*'"
+        search = f"grep -rIls {keg}@ {places} {venv}/pyvenv.cfg {venv}/bin/; find {venv}/ -lname '*{keg}*'"
         return self.run(search).out.split()
 
     def snapshot(self) -> Mapping[str, Any]:

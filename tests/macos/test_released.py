@@ -13,6 +13,7 @@ from tests.support.released.version import clone_released, pull_today
 
 RELEASE = "8e389a4b"
 OLD = ("homebrew.mxcl.rabbitmq", "homebrew.mxcl.redis")
+SETTINGS = f"{CLONE}/inventory/group_vars/local.yml"
 UP = 480
 
 
@@ -30,6 +31,7 @@ def mac() -> Iterator[Mac]:
 @pytest.mark.long
 class TestAMacOfTheRelease:
     def test_the_release_uses_the_old_labels_and_a_keg_of_python(self, mac: Mac) -> None:
+        mac.run(f"echo 'stack_watch: true\nstack_backup: {{days: 2}}' >{SETTINGS}")
         mac.inv("up", seconds=UP)
         assert all(map(mac.pid, OLD)) and mac.naming_a_python_keg()
 
@@ -60,4 +62,4 @@ class TestAMacOfTheRelease:
 
     def test_the_stack_starts_from_the_new_kegs(self, mac: Mac) -> None:
         mac.inv("up", seconds=UP)
-        assert mac.pid("sh.brew.rabbitmq")
+        assert all(map(mac.pid, ("sh.brew.rabbitmq", "rabbitry.stack-watch", "rabbitry.stack-backup")))

@@ -22,8 +22,8 @@ CONDA = Path("/usr/local/libexec/standins/servers")
 SOURCE = CONDA.resolve() if CONDA.exists() else Path("/usr")
 MINOR = f"3.{sys.version_info.minor}"
 ERLANG, PYTHON = "erlang", f"python@{MINOR}"
-NEEDS = {"rabbitmq": [ERLANG], "redis": [], ERLANG: [], PYTHON: []}
-PACKAGES = {"rabbitmq": "rabbitmq-server", "redis": "redis-server", ERLANG: "erlang"}
+NEEDS = {"rabbitmq": [ERLANG], "redis": [], ERLANG: [], PYTHON: [], "age": []}
+PACKAGES = {"rabbitmq": "rabbitmq-server", "redis": "redis-server", ERLANG: "erlang", "age": "age"}
 RABBITMQ_ENV = f"""CONFIG_FILE={ETC}/rabbitmq/rabbitmq
 NODE_IP_ADDRESS=127.0.0.1
 NODENAME=rabbit@localhost
@@ -54,7 +54,7 @@ def version(name: str) -> str:
     """The upstream version of the package that the keg is made of."""
     if name == PYTHON:
         return sys.version.split()[0]
-    if CONDA.exists():
+    if CONDA.exists() and name != "age":
         return next((SOURCE / "conda-meta").glob(f"{PACKAGES[name]}-[0-9]*.json")).name.split("-")[-2]
     package = "erlang-base" if name == ERLANG else PACKAGES[name]
     shown = subprocess.run(
@@ -154,7 +154,11 @@ def python(keg: Path) -> None:
         relink(keg / "bin" / name, program)
 
 
-KEGS = {"rabbitmq": rabbitmq, "redis": redis, ERLANG: erlang, PYTHON: python}
+def age(keg: Path) -> None:
+    relink(keg / "bin/age", Path("/usr/local/libexec/standins/age"))
+
+
+KEGS = {"rabbitmq": rabbitmq, "redis": redis, ERLANG: erlang, PYTHON: python, "age": age}
 
 
 def once(path: Path, text: str) -> None:
