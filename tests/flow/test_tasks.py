@@ -36,6 +36,25 @@ with Connection(os.environ["CELERY_BROKER_URL"]) as connection:
     process.send_signal(int(sys.argv[1]))
     print(process.wait())
 """
+# Puts messages into a queue as they are; those among the dead letters have come from `math`.
+FILL = """
+from amqp import Message
+queue, number = sys.argv[1], int(sys.argv[2])
+with app.connection_for_write(transport_options={"confirm_publish": False}) as connection:
+    channel = connection.channel()
+    if queue in ("made", "events"):
+        channel.queue_declare(queue, durable=True, auto_delete=False, arguments={"x-queue-type": "classic"})
+    if queue == "made":
+        channel.queue_bind(queue, "tasks", queue)
+    for place in range(number):
+        headers = {"task": "shop.mail", "id": f"{queue}-{place}", "x-death": [{"queue": "math"}]}
+        headers = headers if place else {}  # the first is no task
+        message = Message('{"order": 1}', content_encoding="utf-8", application_headers=headers)
+        channel.basic_publish(message, routing_key=queue)
+    while channel.queue_declare(queue, passive=True).message_count < number:
+        pass
+print(number)
+"""
 
 
 @contextmanager
@@ -101,6 +120,38 @@ def test_an_interrupted_send_loses_no_letter(running: Checkout, signal: str, cod
         running.inv("dead-letters", "--drop", "--all", "--yes")
         assert letters(running) == []
         running.inv("tasks", "--empty", "default", "--yes")
+
+
+def test_all_of_many_dead_letters_are_reached_and_keep_their_order(running: Checkout) -> None:
+    with without_worker(running):
+        application.python(running.host, application.CLIENT + FILL, "tasks.dead", "6000")
+        before = [one["id"] for one in letters(running)]
+        assert before[1:] == [f"tasks.dead-{place}" for place in range(1, 6000)]
+        assert places(running, "tasks.dead-5999") == {"dead letter": "tasks.dead"}
+        wait_until(
+            lambda: "6000 tasks did not run" in running.inv("doctor", check=False).out,
+            30,
+            "doctor names them",
+        )
+        assert running.inv("dead-letters", "--send", before[-1], before[7]).out == "sent again: 2 to math\n"
+        assert [one["id"] for one in letters(running)] == before[:7] + before[8:-1]
+        assert running.inv("dead-letters", "--drop", "--all", "--yes").out == "dropped: 5998\n"
+        assert letters(running) == []
+        running.inv("tasks", "--empty", "math", "--yes")
+
+
+def test_a_long_queue_is_searched_as_deep_as_it_is_said_and_no_task_moves(running: Checkout) -> None:
+    with without_worker(running):
+        for queue, number in (("math", "1500"), ("made", "1500"), ("events", "1")):
+            application.python(running.host, application.CLIENT + FILL, queue, number)
+        for queue in ("math", "made"):
+            assert places(running, f"{queue}-1499") == {"waiting": queue}
+            said = running.inv("tasks", f"{queue}-1499", "--depth", "100", check=False)
+            assert said.rc == 1 and f"1,400 messages of queue {queue}: only its oldest 100" in said.err
+            assert running.inv("tasks", f"{queue}-99", "--depth", "100").rc == 0
+        assert letters(running) == []
+        for queue in ("math", "made", "events"):
+            running.inv("tasks", "--empty", queue, "--yes")
 
 
 def test_a_running_a_waiting_and_an_ended_task_are_found_and_one_is_revoked(running: Checkout) -> None:

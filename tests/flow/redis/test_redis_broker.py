@@ -64,6 +64,18 @@ def test_a_killed_child_gives_its_task_back_and_a_stopped_worker_what_it_holds(a
     worker.start()
 
 
+def test_every_task_of_a_long_queue_is_found_also_where_no_worker_takes_it(alone: Checkout) -> None:
+    many = "[app.send_task('shop.mail', queue='nobody', ignore_result=True).id for _ in range(1500)]"
+    sent = application.python(alone.host, f"{application.CLIENT}print(json.dumps({many}))")
+    assert places(alone, sent[-1]) == {"waiting": "nobody"}
+    said = alone.inv("tasks", "shop.mail")
+    assert [line.split()[0] for line in said.out.splitlines()[1:]] == sent[:20]
+    assert "1,480 more (waiting) in nobody" in said.err
+    application.python(
+        alone.host, f"{application.CLIENT}print(app.connection().channel().queue_purge('nobody'))"
+    )
+
+
 def places(checkout: Checkout, name: str) -> dict[str, str]:
     """{state: where} of a task."""
     said = checkout.inv("tasks", name, "--json", check=False)
