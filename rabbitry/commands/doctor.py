@@ -12,6 +12,7 @@ from pathlib import Path
 from rabbitry import report
 from rabbitry.doctor import collect, judge
 from rabbitry.doctor.check import Check, Finding, checks
+from rabbitry.doctor.checks import celery_dead_letters
 from rabbitry.doctor.collect import StackEvidence
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import StackError, listed
@@ -52,6 +53,8 @@ def doctor(
         report.line(json.dumps(document(collected, findings, len(chosen), seconds), indent=2))
     else:
         _show(collected, findings, len(chosen), seconds)
+        if celery_dead_letters.SLUG in chosen:
+            _mention_dead_letters(collected)
     if not findings:
         return 0
     return BLIND if all(one.blind for one in findings) else FAULT
@@ -129,3 +132,11 @@ def _show(collected: StackEvidence, findings: Sequence[Finding], count: int, sec
     words = [f"{faults} fault{'s' * (faults != 1)}"] if faults else []
     words += [f"{blind} checks that were not possible"] if blind else []
     report.line(f"{' and '.join(words)}: {where}")
+
+
+def _mention_dead_letters(collected: StackEvidence) -> None:
+    """Name dead letters that are too few for a finding."""
+    for stack in collected.stack.per_app():
+        count = max((celery_dead_letters.number(stack, one) for one in collected.evidence), default=0)
+        if 0 < count < celery_dead_letters.MANY:
+            report.line(f"{celery_dead_letters.sentence(stack, count)}: ./inv dead-letters")

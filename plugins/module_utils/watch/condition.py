@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+# As many as make a trouble for `doctor`.
+DEAD_LETTERS, MANY_DEAD_LETTERS = "celery/dead_letters", 100
 # Those of `doctor`, by its slugs: a cause hides what follows from it. tests/unit compares both.
 WORKERS = ("celery/worker_down", "celery/no_answer")
 CLIENTS = (*WORKERS, "flower/down", "beat/down")

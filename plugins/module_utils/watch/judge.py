@@ -6,7 +6,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.watch.condition import Condition
+from ansible_collections.rabbitry.stack.plugins.module_utils.watch.condition import (
+    DEAD_LETTERS,
+    MANY_DEAD_LETTERS,
+    Condition,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.look import Look
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.settings import Settings
 
@@ -64,6 +68,7 @@ class _Judge:
                     yield from self.worker(app, worker)
             if self.look.speaks:
                 yield from self.queues(app)
+                yield from self.dead_letters(app)
                 yield from self.beat(app)
         if self.look.speaks:
             yield from self.cluster()
@@ -153,6 +158,17 @@ class _Judge:
             if queue["ready"] and not queue["consumers"] and queue["name"] not in own:
                 wrong = f"no worker takes from the queue `{queue['name']}` ({queue['ready']} waiting)"
                 yield self.found("celery/queue_not_consumed", f"queue {queue['name']}", wrong, STALLED)
+
+    def dead_letters(self, app: Mapping[str, Any]) -> Iterator[Condition]:
+        """Many dead letters; while somebody looks at them, they are unacknowledged."""
+        vhost, name = app["vhost"], f"{app['exchange']}.dead"
+        found = [one for one in self.look.broker["queues"] if (one["vhost"], one["name"]) == (vhost, name)]
+        count = sum(one["ready"] + one.get("unacknowledged", 0) for one in found)
+        if count >= MANY_DEAD_LETTERS:
+            place = f"the queue `{name}` of the vhost `{vhost}`"
+            wrong = f"{count} tasks did not run, and are dead letters in {place}"
+            subject = f"queue {name} of {vhost}"
+            yield Condition(DEAD_LETTERS, subject, wrong, self.settings.command("dead-letters"), SHORT)
 
     def beat(self, app: Mapping[str, Any]) -> Iterator[Condition]:
         """No beat has sent a tick, although a worker is there to take it."""

@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import look as looks
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import metrics
+from ansible_collections.rabbitry.stack.plugins.module_utils.watch.condition import DEAD_LETTERS
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.courier import Courier
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.examination import (
     Examine,
@@ -93,7 +94,9 @@ class Watcher:
             self._tell(news, restarted, troubles)
             self._keep(FINDINGS, self.findings.document())
         told = self.findings.told.values()
-        self.switch.report("" if look.verb else "\n".join(one.wrong for one in told), time.monotonic())
+        # Dead letters may stay for days, and a switch that has failed already cannot tell of a dead host.
+        wrong = "\n".join(one.wrong for one in told if one.slug != DEAD_LETTERS)
+        self.switch.report("" if look.verb else wrong, time.monotonic())
         self.page.text = metrics.text(self.settings.host, look, told, metrics.workers_seen(look))
         with suppress(OSError):  # a full disk is told by the judge
             self.samples.take(look, self.settings.stack)

@@ -5,6 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.watch.condition import (
+    DEAD_LETTERS,
+    MANY_DEAD_LETTERS,
+)
+
 FOLDER = "prometheus"
 # Of RabbitMQ's plugin, without and with TLS.
 RABBITMQ_PORT, RABBITMQ_TLS_PORT = 15692, 15691
@@ -12,6 +17,7 @@ RABBITMQ_PORT, RABBITMQ_TLS_PORT = 15692, 15691
 FAMILIES = ("queue_coarse_metrics", "queue_consumer_count")
 # Queues that have no consumer by design: delayed tasks, dead letters.
 IDLE = 'queue!~"celery_delayed_.*|.*[.]dead"'
+DEAD = 'queue=~".*[.]dead"'
 
 Data = dict[str, Any]
 
@@ -59,7 +65,8 @@ def rules(stack: Mapping[str, Any]) -> Data:
 def _alerts(mine: str) -> Iterator[Data]:
     yield _alert(
         "RabbitryFinding",
-        f"rabbitry_finding{{{mine}}} == 1",
+        # Dead letters have an alert of their own, which is only a warning.
+        f'rabbitry_finding{{{mine},slug!="{DEAD_LETTERS}"}} == 1',
         "{{ $labels.slug }} on {{ $labels.host }}: ./inv doctor {{ $labels.slug }}",
     )
     yield _alert(
@@ -105,6 +112,13 @@ def _alerts(mine: str) -> Iterator[Data]:
         severity="warning",
     )
     yield _alert(
+        "DeadLettersPileUp",
+        f"rabbitmq_detailed_queue_messages{{{mine},{DEAD}}} >= {MANY_DEAD_LETTERS}",
+        "{{ $value }} tasks did not run, and are in the queue {{ $labels.queue }}: ./inv dead-letters",
+        "1m",
+        "warning",
+    )
+    yield _alert(
         "BeatSilent",
         f"time() - rabbitry_beat_tick_timestamp_seconds{{{mine}}} > 60",
         "beat has sent nothing for a minute: ./inv doctor beat",
@@ -139,6 +153,7 @@ PANELS = (
     ),
     ("Since beat sent a tick", "s", "time() - rabbitry_beat_tick_timestamp_seconds{%s}", "{{app}}"),
     ("Disk that RabbitMQ has left", "bytes", "rabbitmq_disk_space_available_bytes{%s}", "{{host}}"),
+    ("Dead letters", "short", f"rabbitmq_detailed_queue_messages{{%s,{DEAD}}}", "{{vhost}}"),
 )
 
 

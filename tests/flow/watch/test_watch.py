@@ -106,7 +106,7 @@ def test_prometheus_finds_what_its_rules_ask_for(site: Watched) -> None:
 def test_a_host_of_the_group_monitoring_has_prometheus(site: Watched) -> None:
     host = site.checkout.host
     said = host.run(["promtool", "check", "config", "/etc/rabbitry/prometheus/prometheus.yml"]).out
-    assert "9 rules found" in said
+    assert "10 rules found" in said
 
     def health() -> list[str]:
         return sorted({one["health"] for one in application.python(host, TARGETS)})

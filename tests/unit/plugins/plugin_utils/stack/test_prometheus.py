@@ -18,6 +18,7 @@ BROKERS = {
     "rabbitmq_alarms_free_disk_space_watermark",
     "rabbitmq_disk_space_available_bytes",
     "rabbitmq_disk_space_available_limit_bytes",
+    "rabbitmq_detailed_queue_messages",
     "rabbitmq_detailed_queue_messages_ready",
     "rabbitmq_detailed_queue_consumers",
     "rabbitmq_global_messages_acknowledged_total",
@@ -59,7 +60,9 @@ def test_rules_and_dashboard_ask_for_what_there_is() -> None:
     named = {name for one in expressions for name in METRIC.findall(one)}
     assert named and named <= {*BROKERS, *HELP}
     assert all('stack="local"' in one for one in expressions)
-    assert len({one["alert"] for one in group["rules"]}) == len(group["rules"]) == 9
+    assert len({one["alert"] for one in group["rules"]}) == len(group["rules"]) == 10
+    (dead,) = [one for one in group["rules"] if one["alert"] == "DeadLettersPileUp"]
+    assert dead["expr"].endswith('queue=~".*[.]dead"} >= 100') and dead["labels"]["severity"] == "warning"
 
 
 def test_without_metrics_there_are_no_files() -> None:
