@@ -1,1 +1,1 @@
-"""Collects the content of a backup, writes it with or without encryption, and reads it again."""
+"""Makes, lists, opens and restores backups; the collection has the writer, which the hosts use too."""

@@ -6,15 +6,17 @@ times in Redis.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Sequence
+from datetime import datetime
 from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup.writer import History
 
 from rabbitry.hosts import ansible
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
 PLAYBOOK = "beat_history"
-History = Mapping[str, Mapping[str, Any] | None]
 
 
 def read(environment: Environment, stack: Stack) -> History:
@@ -26,10 +28,30 @@ def read(environment: Environment, stack: Stack) -> History:
     return {name: answers[name] for name in names}
 
 
-def resume(environment: Environment, stack: Stack, history: History) -> int:
-    """Restore the times of each application with a single beat; returns the number of applications."""
-    names = {app.name for app in stack.apps if app.beat and not app.beat.others}
-    restored = {name: entries for name, entries in history.items() if name in names and entries}
-    if restored:
-        ansible.run(PLAYBOOK, environment, extra={"rabbitry_history": restored})
-    return len(restored)
+def news(stack: Stack, saved: History, live: History) -> History:
+    """The saved entries that tell a beat more than it has written down itself.
+
+    Beat may have sent more since it last wrote its file, so rabbitry_schedule.py compares once more.
+    """
+    found = {}
+    for app in (app for app in stack.apps if app.beat and not app.beat.others):
+        known = live.get(app.name) or {}
+        entries = (saved.get(app.name) or {}).items()
+        found[app.name] = {name: one for name, one in entries if _is_news(one, known.get(name, ("", 0)))}
+    return {name: entries for name, entries in found.items() if entries}
+
+
+def _is_news(saved: Sequence[Any], live: Sequence[Any]) -> bool:
+    (saved_at, saved_runs), (live_at, live_runs) = saved, live
+    if not live_runs:
+        return list(saved) != list(live)
+    return saved_runs > live_runs or _seconds(saved_at) > _seconds(live_at)
+
+
+def _seconds(text: str) -> float:
+    return datetime.fromisoformat(text).timestamp()
+
+
+def resume(environment: Environment, history: History) -> None:
+    """Give each application's beat these times, which restarts it."""
+    ansible.run(PLAYBOOK, environment, extra={"rabbitry_history": history})

@@ -3,56 +3,42 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import asdict, dataclass
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup import archive
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.controller_files import File, packed
 
 from rabbitry.errors import Fault
 from rabbitry.hosts.inventory import listed
 from rabbitry.stack.environment import Environment
 
-# In the environment's state directory: generated passwords, and the passwords that the services use now.
-SECRETS = ("secrets", "in-use.json")
-# This file comes with each version of Rabbitry, and users do not change it.
-RELEASED = "wiring.yml"
-# Files of variables for all environments, which come with each version of Rabbitry too.
+NAME = archive.CONTROLLER
+# Files of variables for all environments, which come with each version of Rabbitry.
 SHARED = Path("group_vars/all")
 # File name extensions that Ansible ignores in folders of variables.
 REPLACED, ASIDE = ".orig", ".restored"
 DECISION = re.compile(r"^(\w+):", re.M)
 
 
-@dataclass(frozen=True)
-class File:
-    """A file with its path relative to the packed folder; with `link` it is a symbolic link."""
-
-    path: str
-    text: str = ""
-    mode: int = 0o600
-    link: str = ""
-
-
 def pack(environment: Environment) -> dict[str, Any]:
-    """{folder: path of the inventory, inventory: [file], state: [file]}, for JSON."""
-    inventory_folder = folder(environment)
-    state = [environment.state / name for name in SECRETS]
-    return {
-        "folder": named(inventory_folder, environment.root),
-        "inventory": [asdict(one) for one in _files(_inventory_files(environment), inventory_folder)],
-        "state": [asdict(one) for one in _files(state, environment.state)],
-    }
+    """The environment's inventory, its passwords and those that its services use now, for JSON."""
+    groups = listed(environment)
+    names = [*groups, *groups["_meta"]["hostvars"]]
+    state = [environment.state / "secrets", environment.in_use]
+    return packed(environment.inventory, names, environment.root, environment.state, state)
 
 
-def unpack(packed: Mapping[str, Any], root: Path, state: Path) -> list[Fault]:
+def unpack(content: Mapping[str, Any], root: Path, state: Path) -> list[Fault]:
     """Write the files into `root` and `state`; returns a note for each file that existed with other content.
 
     Such a file is kept as `….orig`. But if it has variables that the backup's file lacks, because Rabbitry is
     newer than the backup, it stays in place and the backup's file is written beside it.
     """
     notes = []
-    for file in (File(**fields) for fields in packed["inventory"]):
-        path = root / packed["folder"] / file.path
+    for file in (File(**fields) for fields in content["inventory"]):
+        path = root / content["folder"] / file.path
         if _is_equal(path, file):
             continue
         if Path(file.path).is_relative_to(SHARED) and _variables(path) - set(DECISION.findall(file.text)):
@@ -73,50 +59,9 @@ def unpack(packed: Mapping[str, Any], root: Path, state: Path) -> list[Fault]:
                 )
             )
         _write(path, file)
-    for file in (File(**fields) for fields in packed["state"]):
+    for file in (File(**fields) for fields in content["state"]):
         _write(state / file.path, file)
     return notes
-
-
-def named(path: Path, root: Path) -> str:
-    """The path relative to the checkout `root`, which may move, or an absolute path outside of it."""
-    path = path.absolute()
-    return str(path.relative_to(root) if path.is_relative_to(root) else path)
-
-
-def folder(environment: Environment) -> Path:
-    """The folder with the inventory's group_vars and host_vars."""
-    path = environment.inventory.absolute()
-    return path if path.is_dir() else path.parent
-
-
-def _inventory_files(environment: Environment) -> Iterator[Path]:
-    """The inventory, and the files of variables for its own groups and hosts."""
-    inventory_folder = folder(environment)
-    groups = listed(environment)
-    names = {*groups, *groups["_meta"]["hostvars"], "all"}
-    variables = ("group_vars", "host_vars")
-    if inventory_folder == environment.inventory.absolute():
-        yield from (path for path in sorted(inventory_folder.iterdir()) if path.name not in variables)
-    else:
-        yield environment.inventory.absolute()
-    for path in (path for name in variables for path in sorted((inventory_folder / name).glob("*"))):
-        # A folder is `web.example.org` by its name, a file `web.example.org.yml` by its stem.
-        if {path.name, path.stem} & names:
-            yield path
-
-
-def _files(paths: Iterable[Path], base: Path) -> Iterator[File]:
-    """The files and links in `paths` and below them; links are not followed."""
-    for path in paths:
-        name = str(path.relative_to(base))
-        if path.is_symlink():
-            yield File(name, link=str(path.readlink()))
-        elif path.is_dir():
-            yield from _files(sorted(path.iterdir()), base)
-        elif path.exists() and path.name != RELEASED:
-            text = path.read_text(encoding="utf-8", errors="surrogateescape")
-            yield File(name, text, path.stat().st_mode & 0o777)
 
 
 def _beside(path: Path, ending: str) -> Path:

@@ -1,108 +1,126 @@
-"""Reads and restores RabbitMQ's definitions with its management API."""
+"""Compares RabbitMQ's definitions with those of a backup, and imports what the broker lacks."""
 
 from __future__ import annotations
 
-import base64
-import http.client
-import json
-from collections.abc import Iterable, Mapping
-from typing import Any
-from urllib.parse import quote
+import contextlib
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import objects
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.exported import whole
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import (
+    ApiError,
+    Management,
+    Unreachable,
+)
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import Fields
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.restore import Parts
 
 from rabbitry.errors import StackError
 from rabbitry.probes.clients import Clients
-from rabbitry.probes.http import connect
 
-TIMEOUT = 30.0
-EXCHANGES = "exchanges?columns=vhost,name,type,durable,auto_delete,internal,arguments"
+GLOBAL = "global_parameters"
+# Global parameters: RabbitMQ's name for a cluster from its first start on, which no import changes; and ours,
+# {such a name: the time of its newest backup that this broker was given}.
+CLUSTER, RESTORED = "internal_cluster_id", "rabbitry_restored"
+ACCESS = ("users", "permissions", "topic_permissions")
+PASSWORD = ("password_hash", "hashing_algorithm")
+# An import changes these; queues and exchanges keep their arguments.
+CHANGEABLE = (*ACCESS, "policies", "parameters")
 
 
-def whole(definitions: Mapping[str, Any], exchanges: Iterable[Mapping[str, Any]] = ()) -> dict[str, Any]:
-    """Complete exported definitions so that a broker accepts them.
+@dataclass
+class Plan:
+    """Entries of a backup by their kind: those to add, those to replace, and those that stay as they are now.
 
-    Since versions 4.2.9 and 4.3.3 RabbitMQ leaves out internal exchanges, which are added from `exchanges`.
-    Up to version 4.4.0 it includes bindings of exclusive queues without the queues, which are removed.
+    `deleted` are users and rights that stay deleted. `restored` is the next value of RESTORED.
     """
-    # RabbitMQ declares these itself.
-    declared = [one for one in definitions["exchanges"] if not one["name"].startswith("amq.")]
-    exported = {(one["vhost"], one["name"]) for one in declared}
-    internal = [
-        one
-        for one in exchanges
-        if one["internal"]
-        and not one["name"].startswith("amq.")
-        and (one["vhost"], one["name"]) not in exported
-    ]
-    queues = {(one["vhost"], one["name"]) for one in definitions["queues"]}
-    bindings = [
-        one
-        for one in definitions["bindings"]
-        if one["destination_type"] != "queue" or (one["vhost"], one["destination"]) in queues
-    ]
-    return {**definitions, "exchanges": [*declared, *internal], "bindings": bindings}
+
+    added: Parts = field(default_factory=dict)
+    replaced: Parts = field(default_factory=dict)
+    changed: Parts = field(default_factory=dict)
+    deleted: Parts = field(default_factory=dict)
+    restored: dict[str, float] = field(default_factory=dict)
 
 
-def read(clients: Clients) -> dict[str, Any]:
-    """All definitions of the broker, which is everything except its messages."""
-    return whole(_ask(clients, "GET", "definitions"), _ask(clients, "GET", EXCHANGES))
-
-
-def messages(clients: Clients) -> dict[str, int | None]:
-    """{"vhost/queue": number of messages} for queues that are not empty; None for a queue that is down.
-
-    Quorum queues update the number only every five seconds (seen with 4.0.5).
-    """
-    queues = _ask(clients, "GET", "queues?disable_stats=true&enable_queue_totals=true")
-    if any(one.get("type") == "stream" for one in queues):
-        # These totals have no number for a stream, the statistics of some seconds ago have.
-        known = _ask(clients, "GET", "queues?columns=vhost,name,messages")
-        late = {(one["vhost"], one["name"]): one.get("messages", 0) for one in known}
-        queues = [
-            {"messages": late.get((one["vhost"], one["name"]), 0), **one}
-            if one.get("type") == "stream" and one.get("state") != "down"
-            else one
-            for one in queues
-        ]
-    counts = {f"{one['vhost']}/{one['name']}": one.get("messages") for one in queues}
-    return {name: count for name, count in counts.items() if count != 0}
-
-
-def load(clients: Clients, definitions: Mapping[str, Any]) -> None:
-    """Import the definitions; existing users keep their passwords."""
-    existing_users = {one["name"] for one in _ask(clients, "GET", "users")}
-    users = [one for one in definitions.get("users", []) if one["name"] not in existing_users]
-    # Backups of earlier versions of Rabbitry may have definitions that this broker refuses.
-    _ask(clients, "POST", "definitions", {**whole(definitions), "users": users})
-    existing_queues = {(one["vhost"], one["name"]) for one in _ask(clients, "GET", "definitions")["queues"]}
-    if missing := [
-        one for one in definitions["queues"] if (one["vhost"], one["name"]) not in existing_queues
-    ]:
-        more = f" and {len(missing) - 1} more" if len(missing) > 1 else ""
-        raise StackError(
-            f"RabbitMQ did not restore the queue `{missing[0]['name']}`{more}: it restores none while "
-            "a node of the cluster is missing",
-            "./inv nodes   # and restore again when all are there",
-        )
-
-
-def _ask(clients: Clients, method: str, path: str, body: Mapping[str, Any] | None = None) -> Any:
-    """The answer of the management API to the administrator."""
+def management(clients: Clients) -> Management:
+    """A client of the management API, as the administrator."""
     account = clients.stack.accounts["admin"]
-    login = base64.b64encode(f"{account.username}:{clients.password(account)}".encode()).decode()
     (host, port), context = clients.stack.way("management", clients.addresses)
-    connection = connect(host, port, TIMEOUT, context)
-    headers = {"Authorization": f"Basic {login}", "Content-Type": "application/json"}
-    text = None if body is None else json.dumps(body)
+    url = f"{'https' if context else 'http'}://{f'[{host}]' if ':' in host else host}:{port}"
+    return Management(url, account.username, clients.password(account), context=context)
+
+
+def read(clients: Clients) -> Fields:
+    """All definitions of the broker, which is everything except its messages."""
+    with _api(clients) as api:
+        return api.definitions()
+
+
+def plan(saved: Fields, made: float, live: Fields, *, overwrite: bool = False) -> Plan:
+    """What restoring the definitions `saved`, of the time `made`, does to a broker that has `live`.
+
+    What the broker has stays. A user or a right that it lacks was deleted on purpose, if the backup is of
+    this broker or was restored to it before. With `overwrite` the backup wins, except for passwords.
+    """
+    # Backups of earlier versions of Rabbitry may have definitions that this broker refuses.
+    saved = whole(saved)
+    there, now = _globals(live), objects.objects(live)
+    cluster, restored = _globals(saved).get(CLUSTER, ""), dict(there.get(RESTORED) or {})
+    had_all = (bool(cluster) and cluster == there.get(CLUSTER)) or restored.get(cluster, 0) >= made
+    answer = Plan(restored={} if had_all else {**restored, cluster: made})
+    users = {one["name"]: one for one in live.get("users") or []}
+    for kind in objects.IDENTITY:
+        for entry in saved.get(kind) or []:
+            if kind == "users" and entry["name"] in users:
+                entry = {**entry, **{key: users[entry["name"]].get(key) for key in PASSWORD}}
+            # An entry may stand for nothing, such as empty limits.
+            for identity, facts in objects.objects({kind: [entry]})[kind].items():
+                if identity in now[kind]:
+                    if kind in CHANGEABLE and facts != now[kind][identity]:
+                        (answer.replaced if overwrite else answer.changed).setdefault(kind, []).append(entry)
+                    continue
+                # The rights of a virtual host went with it, and come back with it.
+                with_vhost = entry.get("user") in users and (entry["vhost"],) not in now["vhosts"]
+                is_deleted = kind in ACCESS and had_all and not overwrite and not with_vhost
+                (answer.deleted if is_deleted else answer.added).setdefault(kind, []).append(entry)
+    if missing := [one for one in saved.get(GLOBAL) or [] if one["name"] not in {*there, CLUSTER, RESTORED}]:
+        answer.added[GLOBAL] = missing
+    return answer
+
+
+def load(clients: Clients, saved: Fields, wanted: Plan) -> None:
+    """Import what the plan adds and replaces; StackError when the broker refuses it."""
+    kinds = (*objects.IDENTITY, GLOBAL)
+    parts = {kind: [*wanted.added.get(kind, []), *wanted.replaced.get(kind, [])] for kind in kinds}
+    with _api(clients) as api:
+        api.request("POST", "/api/definitions", {**saved, **parts})
+        queues = {(one["vhost"], one["name"]) for one in api.definitions()["queues"]}
+        # A queue that deletes itself may be gone again.
+        lasting = [one for one in parts["queues"] if not one.get("auto_delete")]
+        if missing := [one for one in lasting if (one["vhost"], one["name"]) not in queues]:
+            more = f" and {len(missing) - 1} more" if len(missing) > 1 else ""
+            raise StackError(
+                f"RabbitMQ did not restore the queue `{missing[0]['name']}`{more}: it restores none while "
+                "a node of the cluster is missing",
+                "./inv nodes   # and restore again when all are there",
+            )
+        if wanted.restored:
+            api.request(
+                "PUT", f"/api/global-parameters/{RESTORED}", {"name": RESTORED, "value": wanted.restored}
+            )
+
+
+def _globals(definitions: Fields) -> Fields:
+    return {one["name"]: one["value"] for one in definitions.get(GLOBAL) or []}
+
+
+@contextlib.contextmanager
+def _api(clients: Clients) -> Iterator[Management]:
     try:
-        connection.request(method, f"/api/{quote(path, safe='?=&/')}", text, headers)
-        response = connection.getresponse()
-        content = response.read().decode(errors="replace")
-    except (OSError, http.client.HTTPException) as error:
+        with contextlib.closing(management(clients)) as api:
+            yield api
+    except Unreachable as error:
         raise StackError(f"RabbitMQ's management API does not answer: {error}", "./inv status") from error
-    finally:
-        connection.close()
-    if response.status >= 300:
-        raise StackError(
-            f"RabbitMQ answers {response.status} to {method} /api/{path}: {content[:300]}", "./inv up"
-        )
-    return json.loads(content) if content else None
+    except ApiError as error:
+        raise StackError(f"RabbitMQ's management API refuses: {error}", "./inv up") from error

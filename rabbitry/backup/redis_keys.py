@@ -1,83 +1,182 @@
-"""Saves and restores all keys of Redis as lines of JSON, with its commands DUMP and RESTORE."""
+"""Compares the keys of Redis with those of a backup, and restores them a thousand at a time."""
 
 from __future__ import annotations
 
 import base64
 import json
-from collections.abc import Iterable, Iterator
-from typing import Any
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Any, Literal, NamedTuple
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup.redis_keys import BATCH, MOST, Node, Redis
+from redis.exceptions import RedisError, ResponseError
+
+from rabbitry.backup.redbeat import Schedule
 from rabbitry.errors import StackError
-from rabbitry.probes import redis_queues
 from rabbitry.probes.clients import Clients
 from rabbitry.stack.health import BACKEND
-from rabbitry.stack.model import Stack
 
-# Keys that are not saved: those of health checks, and the lock of the active beat.
-TEMPORARY = (b"rabbitry:healthy", b"rabbitry:written", b"redbeat::lock")
-BATCH = 500
+# Parts of the names of keys that only move forward: Celery's results and counters of chords, and our own.
+FORWARD = (b"celery-task-meta-", b"celery-taskset-meta-", b"chord-unlock-", b"rabbitry:")
+# The last bytes of a dumped value: the version of the format, and a checksum.
+FOOTER = 10
+EXAMPLES = 5
+TIMEOUT = 60.0
+
+Winner = Literal["stack", "later end", "backup"]
 
 
-def dump(clients: Clients) -> Iterator[bytes]:
-    """Yield a JSON document for each key, with its value and remaining lifetime.
+class Saved(NamedTuple):
+    """A key of a backup; `ends` is in milliseconds since 1970, 0 for a key without a lifetime."""
 
-    Where Redis is the broker, tasks are left out: they would run a second time after `restore`.
+    db: int
+    name: bytes
+    ends: int
+    value: bytes
+
+
+@dataclass
+class Counts:
+    """How many keys of a backup are added and replaced, stay as they are, and have expired since."""
+
+    added: int = 0
+    replaced: int = 0
+    kept: int = 0
+    ended: int = 0
+    examples: list[str] = field(default_factory=list)
+    """The names of the first keys that are replaced."""
+    schedules: int = 0
+    """Schedules of several beats, whose times are merged."""
+
+
+def source(clients: Clients) -> Redis:
+    """The stack's Redis, for the writer of a backup.
+
+    Where Redis is the broker, tasks are left out: they would run a second time after `restore`. A Redis that
+    somebody else runs may have the databases of others.
     """
-    with_tasks = set() if clients.stack.has_amqp else {app.broker_db for app in clients.stack.apps}
-    databases = sorted(int(name.removeprefix("db")) for name in clients.redis().info("keyspace"))
-    for database in databases:
-        if database in with_tasks or not is_ours(clients.stack, database):
-            continue
-        redis = clients.redis(db=database, decode_responses=False)
-        for key in redis.scan_iter(count=BATCH):
-            value, left = redis.dump(key), redis.pttl(key)
-            # The key may have expired after it was listed.
-            if value is None or key in TEMPORARY:
-                continue
-            document = {"db": database, "key": _text(key), "left": max(left, 0), "value": _text(value)}
-            yield json.dumps(document).encode() + b"\n"
+    stack, account = clients.stack, clients.stack.accounts["redis"]
+    names = [f"redis/{one.on}" for one in stack.replication.nodes] if stack.replication else ["redis"]
+    ways = [stack.way(name, clients.addresses) for name in names]
+    return Redis(
+        [Node(*address, context) for address, context in ways],
+        clients.password(account),
+        account.username,
+        without=() if stack.has_amqp else {app.broker_db for app in stack.apps},
+        only={app.db for app in stack.apps} if BACKEND in stack.managed else None,
+    )
 
 
-def tasks(applications: Iterable[Clients]) -> dict[str, int | None]:
-    """{"application/queue": the number of tasks that wait in it} of queues that are not empty in Redis."""
-    counts = {
-        f"{clients.stack.app.name}/{queue}": redis_queues.length(clients.queues(), queue)
-        for clients in applications
-        for queue in clients.stack.app.queues
-    }
-    return {name: count for name, count in counts.items() if count}
-
-
-def load(clients: Clients, lines: Iterable[bytes]) -> None:
-    """Restore keys from the lines of `dump`; existing keys with the same names are replaced.
-
-    At a Redis that somebody else runs, only the stack's own databases are written to.
-    """
-    from redis.exceptions import ResponseError
-
-    connections: dict[int, Any] = {}
+def saved(lines: Iterable[bytes], made: float) -> Iterator[Saved]:
+    """The keys in the lines of a backup of the time `made`. Format 1 has the milliseconds `left`."""
     for line in lines:
-        document = json.loads(line)
-        if not is_ours(clients.stack, document["db"]):
+        one = json.loads(line)
+        ends = int(made * 1000) + one["left"] if one.get("left") else one.get("ends", 0)
+        yield Saved(one["db"], base64.b64decode(one["key"]), ends, base64.b64decode(one["value"]))
+
+
+def restore(
+    clients: Clients,
+    keys: Iterable[Saved],
+    *,
+    check: bool = False,
+    winner: Winner = "stack",
+    tell: Callable[[int], None] = lambda done: None,
+) -> Counts:
+    """Restore keys, or with `check` only count what that would do; `tell` hears how many are done.
+
+    A key ends when it would have ended. Beat's later times stay. For results and keys with a lifetime
+    that exist, `winner` says which value counts. Other keys are replaced.
+    """
+    counts, done, ours = Counts(), 0, source(clients)
+    databases: dict[int, tuple[Any, Schedule]] = {}
+    try:
+        for batch in _batches(keys):
+            number = batch[0].db
+            if number in ours.without or (ours.only is not None and number not in ours.only):
+                continue
+            if number not in databases:
+                redis = clients.redis(db=number, decode_responses=False, socket_timeout=TIMEOUT)
+                databases[number] = redis, Schedule.of(redis)
+            redis, schedule = databases[number]
+            others = [one for one in batch if not schedule.takes(one.name, one.value)]
+            chosen = _choose(redis, others, counts, winner)
+            if not check:
+                _write(redis, chosen)
+            done += len(batch)
+            tell(done)
+        for _, schedule in databases.values():
+            counts.kept += len(schedule.saved)
+            counts.schedules += bool(schedule.saved)
+            if not check:
+                schedule.merge()
+    except RedisError as error:
+        raise StackError(f"Redis cannot be restored: {error}", "./inv status") from error
+    finally:
+        for redis, _ in databases.values():
+            redis.close()
+    return counts
+
+
+def _batches(keys: Iterable[Saved]) -> Iterator[list[Saved]]:
+    """The keys in groups of one database and of a limited size."""
+    batch, size = list[Saved](), 0
+    for one in keys:
+        if batch and (one.db != batch[0].db or len(batch) >= BATCH or size >= MOST):
+            yield batch
+            batch, size = [], 0
+        batch.append(one)
+        size += len(one.value)
+    if batch:
+        yield batch
+
+
+def _choose(redis: Any, batch: Sequence[Saved], counts: Counts, winner: Winner) -> list[tuple[Saved, bool]]:
+    """(key, whether it replaces one) of the keys to write; all keys are counted."""
+    pipeline = redis.pipeline(transaction=False).time()
+    for one in batch:
+        pipeline.pttl(one.name)
+    (seconds, microseconds), *lifetimes = pipeline.execute()
+    now = seconds * 1000 + microseconds // 1000
+    chosen, compared = [], []
+    for one, left in zip(batch, lifetimes, strict=True):
+        if 0 < one.ends <= now:
+            counts.ended += 1
+        elif left == -2:
+            counts.added += 1
+            chosen.append((one, False))
+        elif _wins(one, 0 if left == -1 else now + left, winner):
+            compared.append(one)
+            pipeline.dump(one.name)
+        else:
+            counts.kept += 1
+    for one, value in zip(compared, pipeline.execute(), strict=True):
+        if (value or b"")[:-FOOTER] == one.value[:-FOOTER]:
+            counts.kept += 1
             continue
-        redis = connections.setdefault(
-            document["db"], clients.redis(db=document["db"], decode_responses=False)
-        )
-        key = base64.b64decode(document["key"])
-        try:
-            redis.restore(key, document["left"], base64.b64decode(document["value"]), replace=True)
-        except ResponseError as error:
+        counts.replaced += 1
+        chosen.append((one, True))
+        if len(counts.examples) < EXAMPLES:
+            counts.examples.append(one.name.decode(errors="backslashreplace"))
+    return chosen
+
+
+def _wins(one: Saved, ends: int, winner: Winner) -> bool:
+    """Whether a saved key replaces the stack's, which `ends` then."""
+    if winner == "backup" or not (one.ends or ends or any(part in one.name for part in FORWARD)):
+        return True
+    return winner == "later end" and 0 < ends < one.ends
+
+
+def _write(redis: Any, chosen: Sequence[tuple[Saved, bool]]) -> None:
+    pipeline = redis.pipeline(transaction=False)
+    for one, replaces in chosen:
+        pipeline.restore(one.name, one.ends, one.value, replace=replaces, absttl=True)
+    for (one, _), answer in zip(chosen, pipeline.execute(raise_on_error=False), strict=True):
+        # BUSYKEY: the application has made the key meanwhile, and its value is the newer one.
+        if isinstance(answer, ResponseError) and "BUSYKEY" not in str(answer):
+            older = " (an older Redis cannot read what a newer one has written)" * ("payload" in str(answer))
             raise StackError(
-                f"Redis does not accept the key `{key.decode(errors='replace')}`: {error}"
-                " (an older Redis cannot read what a newer one has written)",
+                f"Redis does not accept the key `{one.name.decode(errors='replace')}`: {answer}{older}",
                 "./inv status",
-            ) from error
-
-
-def is_ours(stack: Stack, database: int) -> bool:
-    """Whether a database is the stack's: a Redis that somebody else runs may have those of others."""
-    return BACKEND not in stack.managed or database in {app.db for app in stack.apps}
-
-
-def _text(data: bytes) -> str:
-    return base64.b64encode(data).decode()
+            )

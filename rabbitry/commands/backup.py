@@ -1,103 +1,124 @@
-"""The verb `backup`: saves a stack's data and the controller's inventory and passwords."""
+"""The verb `backup`: saves a stack's data and the controller's inventory and passwords, or lists backups."""
 
 from __future__ import annotations
 
-import json
+import os
+import re
 import shlex
 import time
-from collections.abc import Iterable
+from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import Any
 
 from rabbitry import report
-from rabbitry.backup import archive, beat_schedule, controller_files, definitions, redis_keys
-from rabbitry.backup.archive import BackupWriter
+from rabbitry.backup import catalog, keys, making
 from rabbitry.errors import StackError
-from rabbitry.hosts import ssh_tunnel
 from rabbitry.hosts.current import current
-from rabbitry.probes.blame import count
-from rabbitry.probes.clients import Clients
-from rabbitry.stack import secrets
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.health import BROKER
 from rabbitry.stack.model import Stack
 
-DEFINITIONS, KEYS, HISTORY, CONTROLLER = "definitions.json", "redis.jsonl", "schedule.json", "inventory.json"
+# The queues in which tasks with a countdown wait for their time.
+DELAYED = re.compile(r".*/celery_delayed_\d+")
 
 
-def backup(environment: Environment, to: str = "", key: str = "") -> None:
+def backup(environment: Environment, to: str = "", key: str = "", *, list: bool = False) -> None:
     """Write a backup into a new directory, and say what is missing.
 
     --to: the new directory to write; without it, one below .state
-    --key: encrypt with the key in this file, as ansible-vault does; `prompt` asks for it
+    --key: encrypt with the key in this file; `prompt` asks for it
+    --list: only show the backups of this machine and of the hosts
     """
+    if list:
+        _list(environment)
+        return
     stack = current(environment)
-    place = Path(to) if to else environment.state / "backup" / time.strftime("%Y%m%d-%H%M%S")
-    writer = BackupWriter(place, archive.key(key, new=True) if key else None)
-    writer.begin()
-    known = secrets.read(environment)
-    with ssh_tunnel.addresses(environment, stack) as addresses:
-        whole = Clients(stack, known, addresses)
-        exported: dict[str, Any] = {}
-        waiting: dict[str, int | None]
-        if BROKER in stack.managed:
-            waiting = _counted(Clients(one, known, addresses) for one in stack.per_app())
-        elif stack.endpoints.management:
-            exported, waiting = definitions.read(whole), definitions.messages(whole)
-            writer.write(DEFINITIONS, json.dumps(exported, indent=1).encode())
-        else:
-            waiting = redis_keys.tasks(Clients(one, known, addresses) for one in stack.per_app())
-        key_count = writer.write_lines(KEYS, redis_keys.dump(whole))
-    writer.write(CONTROLLER, json.dumps(controller_files.pack(environment), indent=1).encode())
-    _write_history(environment, stack, writer)
-    writer.end(
-        {
-            "env": stack.env,
-            "inventory": controller_files.named(environment.inventory, environment.root),
-            "runs_on": stack.runs_on,
-            "time": time.time(),
-            "rabbitmq": exported.get("rabbitmq_version", ""),
-            "keys": key_count,
-            "messages": waiting,
-        }
-    )
-    of_broker = "definitions, " if exported else ""
-    report.line(f"{of_broker}{key_count} keys of Redis, inventory and passwords: {place}")
+    place = _new(Path(to).expanduser()) if to else making.new_place(environment)
+    secret = keys.key(key, new=True) if key else None
+    with report.progress() as progress:
+        manifest = making.by_hand(environment, stack, place, secret, progress)
+    if to:
+        catalog.remember(environment, place)
+    parts = ["definitions"] * making.has_definitions(stack) + [f"{manifest['keys']} keys of Redis"]
+    parts += [f"the data directory of `{one['app']}` on {one['host']}" for one in manifest["data"]]
+    report.line(f"{', '.join(parts)}, inventory and passwords: {place}")
     if BROKER in stack.managed:
         report.note(
             "not in the backup: the definitions of RabbitMQ, which somebody else runs; "
             "`up` declares the stack's own"
         )
-    for name, number in waiting.items():
-        what = "the uncounted messages" if number is None else f"{number} message{'s' * (number != 1)}"
-        report.note(
-            f"not in the backup: {what} of queue {name}{', which is down' if number is None else ''};"
-            " let the workers empty the queue before a backup"
-        )
-    if not writer.key:
+    for remark in (*manifest["remarks"], *missing_messages(stack, manifest["messages"])):
+        report.note(remark)
+    if not secret:
         report.note("the backup has unencrypted passwords, which only you can read; --key FILE encrypts them")
-    report.line(
-        f"restore it, on hosts or in containers: ./inv restore {shlex.quote(str(place))}{environment.option}"
-    )
+    key_option = f" --key {shlex.quote(key)}" if key else ""
+    report.line(f"restore it, on hosts or in containers: ./inv restore {shlex.quote(str(place))}{key_option}")
 
 
-def _counted(applications: Iterable[Clients]) -> dict[str, int | None]:
-    """{"vhost/queue": messages} of the applications' queues that are not empty."""
-    counts = {
-        f"{clients.stack.app.vhost}/{queue}": count(clients, queue)[1]
-        for clients in applications
-        for queue in clients.stack.app.queues
-    }
-    return {name: number for name, number in counts.items() if number}
-
-
-def _write_history(environment: Environment, stack: Stack, writer: BackupWriter) -> None:
-    """Write when beat last sent each entry of its schedule; an unreachable host only gives a note."""
+def _new(place: Path) -> Path:
+    """`place`, whose parent is made; StackError when it exists already or cannot be made."""
     try:
-        history = beat_schedule.read(environment, stack)
-    except StackError as error:
-        report.note(f"not in the backup: the last runs of beat's schedule: {error.message}")
-        return
-    writer.write(HISTORY, json.dumps(history, indent=1).encode())
-    for name in (name for name, entries in history.items() if entries is None):
-        report.note(f"not in the backup: the schedule of `{name}`, which is in a database: back that up too")
+        place.mkdir(mode=0o700, parents=True)
+        place.rmdir()
+    except OSError as error:
+        there = next(one for one in (place, *place.parents) if os.path.lexists(one))
+        raise StackError(
+            f"`{place}` cannot be created: {error.strerror}", f"ls -ld {shlex.quote(str(there))}"
+        ) from error
+    return place
+
+
+def missing_messages(stack: Stack, waiting: Mapping[str, int | None]) -> Iterator[str]:
+    """A sentence for the messages that wait, with advice where there is some to follow."""
+    dead = {f"{app.vhost}/{app.dead_letters}" for app in stack.apps}
+    consumed = {
+        f"{app.vhost if stack.has_amqp else app.name}/{name}" for app in stack.apps for name in app.queues
+    }
+    if delayed := sum(number or 0 for name, number in waiting.items() if DELAYED.fullmatch(name)):
+        yield f"not in the backup: {delayed} task{'s' * (delayed != 1)} with a countdown or a retry"
+    for name, number in waiting.items():
+        what = f"not in the backup: {number} message{'s' * (number != 1)} of queue {name}"
+        if number is None:
+            yield f"not in the backup: the uncounted messages of queue {name}, which is down"
+        elif name in dead:
+            yield f"{what}; they are dead letters, to send again or drop: ./inv dead-letters"
+        elif name in consumed:
+            yield f"{what}; let the workers empty the queue before a backup"
+        elif not DELAYED.fullmatch(name) and not name.endswith("/rabbitry.ticks"):
+            yield what
+
+
+def _list(environment: Environment) -> None:
+    """Print all backups, newest first."""
+    hosts = catalog.with_backups(current(environment)) if environment.stack.exists() else []
+    found, faults = catalog.entries(environment, hosts)
+    if found:
+        head = ("made", "age", "why", "keys", "data", "size", "encrypted", "left the host", "backup")
+        report.table([_row(one) for one in found], head)
+        report.line("\nrestore one: ./inv restore BACKUP")
+    else:
+        report.line(f"the environment `{environment.name}` has no backup; make one: ./inv backup")
+    daily = next((one for one in found if one.host), None)
+    if daily and daily.host and not daily.is_taken:
+        report.note(
+            f"the newest daily backup is only on {daily.host.name}, and is lost with that host; "
+            "`command` in `stack_backup` copies each one to another place"
+        )
+    report.warnings(faults)
+
+
+def _row(one: catalog.Entry) -> tuple[str, ...]:
+    manifest = one.manifest
+    # Version 1.0.0 has noted only the last backup that left.
+    left = "yes" if one.is_taken else "no" if manifest.get("schema", 1) > 1 else "not known"
+    size = f"{one.size / 1e6:,.1f} MB" if one.size >= 1e6 else f"{one.size / 1e3:.0f} kB"
+    return (
+        time.strftime("%Y-%m-%d %H:%M", time.localtime(one.time)),
+        catalog.age(one.time),
+        one.reason,
+        "-" if manifest.get("part") else f"{manifest['keys']:,}",
+        "yes" if manifest.get("data") else "no",
+        size,
+        "yes" if manifest.get("encrypted") else "no",
+        left if one.host else "-",
+        one.source,
+    )

@@ -2,22 +2,28 @@
 
 from __future__ import annotations
 
+import contextlib
+import re
 import shlex
+import time
+from collections.abc import Iterator
 from pathlib import Path
 
 from rabbitry import report
-from rabbitry.backup import beat_schedule, controller_files, definitions, redis_keys
-from rabbitry.backup.archive import MANIFEST, Backup, opened, verified
-from rabbitry.commands.backup import CONTROLLER, DEFINITIONS, HISTORY, KEYS
-from rabbitry.errors import StackError
-from rabbitry.hosts import ssh_tunnel
+from rabbitry.backup import catalog, controller_files, making
+from rabbitry.backup.archive import Backup, opened, verified
+from rabbitry.backup.restoring import Restoring, counted
+from rabbitry.errors import Fault, StackError
+from rabbitry.hosts import guard, ssh_tunnel
 from rabbitry.hosts.current import current
 from rabbitry.probes.clients import Clients
 from rabbitry.probes.proof import prove
 from rabbitry.stack import secrets
 from rabbitry.stack.environment import DEFAULT, ROOT, Environment, find
 from rabbitry.stack.health import BROKER
-from rabbitry.stack.model import COMPOSE
+from rabbitry.stack.model import COMPOSE, Stack
+
+ON_HOST = re.compile(r"(?P<host>[^/]+):(?P<place>/.*[^/])/*")
 
 
 def restore(
@@ -28,8 +34,10 @@ def restore(
     key: str = "",
     yes: bool = False,
     root: Path = ROOT,
+    *,
+    overwrite: bool = False,
 ) -> None:
-    """Restore a backup if the user agrees.
+    """Show what a backup would change, and restore it if the user agrees; the stack is saved first.
 
     If this controller does not have the backup's environment, only inventory and passwords are restored;
     the user then runs `up` and `restore` again.
@@ -37,84 +45,188 @@ def restore(
     --env: the environment, inventory/NAME.yml with its own passwords and state
     --inventory: another inventory file
     --on: `hosts` or `compose`, for containers of this machine
-    --source: the backup's directory; without it, the newest. It can also stand without the option
+    --source: the backup, DIR or HOST:DIR; without it, the newest. It can also stand without the option
     --key: the file with the key of an encrypted backup; `prompt` asks for it
     --yes: do not ask
+    --overwrite: also undo later changes of users, rights, policies, results and locks
     """
-    if source and (missing := _missing(Path(source), env, inventory, root)):
-        key_option = f" --key {shlex.quote(key)}" if key else ""
-        again = f"./inv restore {shlex.quote(source)}{key_option}{missing.option}"
+    options = f" --key {shlex.quote(key)}" * bool(key) + " --overwrite" * overwrite
+    if source and not _on_host(source) and (missing := _missing(Path(source), env, inventory, root)):
+        again = f"./inv restore {shlex.quote(source)}{options}{missing.option}"
         _restore_controller(opened(Path(source), key), missing, on, yes, again)
         return
-    environment = find(env, inventory, root, on)
-    with environment.errors():
-        _restore_stack(environment, source, key, yes)
-
-
-def _restore_stack(environment: Environment, source: str, key_file: str, yes: bool) -> None:
-    """Restore the backup `source` into the running stack, if the user agrees."""
+    environment = find(env, inventory, root, on).select()
+    guard.check(environment, "restore")
     stack = current(environment)
-    kept = opened(Path(source) if source else _newest(environment), key_file)
-    place, manifest = kept.place, kept.manifest
-    content = f"{manifest['keys']} keys of Redis"
-    if kept.has(DEFINITIONS):
-        content += f" and the definitions of RabbitMQ {manifest['rabbitmq']}"
-    report.line(f"{place}: {content}, from `{manifest['env']}` on {manifest['runs_on']}")
-    if not yes and not report.confirm("Put all this into the stack, over what has the same names?"):
-        raise StackError(
-            "nothing was restored", f"./inv restore {shlex.quote(str(place))} --yes{environment.option}"
-        )
-    with report.progress() as progress:
+    source = source or _newest(environment, stack)
+    with making.scratch(environment) as scratch:
+        kept = opened(_fetched(environment, stack, source, scratch), key)
+        _introduce(kept, source, environment, key)
         with ssh_tunnel.addresses(environment, stack) as addresses:
             clients = Clients(stack, secrets.read(environment), addresses)
-            if kept.has(DEFINITIONS) and stack.endpoints.management and BROKER not in stack.managed:
-                with progress.step("Definitions") as phase:
-                    definitions.load(clients, kept.read(DEFINITIONS))
-                    phase.changed = 1
-            with progress.step("Redis") as phase:
-                redis_keys.load(clients, kept.lines(KEYS))
-                phase.changed = 1
-        if kept.has(HISTORY):
-            with progress.step("Schedule") as phase:
-                phase.changed = beat_schedule.resume(environment, stack, kept.read(HISTORY))
+            restoring = Restoring(environment, clients, kept, scratch, overwrite)
+            if not _agrees(restoring, f"./inv restore {shlex.quote(source)}{options}", yes):
+                return
+            saved = _restore_stack(restoring)
+    undo = f"./inv restore {shlex.quote(str(saved))}{options if kept.key else ''}"
+    report.line(f"the stack as it was before: {undo}{'' if '--overwrite' in undo else ' --overwrite'}")
+    report.line("restored; to apply changes of the inventory since the backup: ./inv up")
+
+
+def _introduce(kept: Backup, source: str, environment: Environment, key: str) -> None:
+    """Say what the backup is of, and how old."""
+    manifest = kept.manifest
+    content = f"{counted(manifest['keys'], 'key')} of Redis"
+    if manifest.get("part"):
+        content = f"the data directories of {manifest['part']}"
+    if kept.has_definitions:
+        content += f" and the definitions of RabbitMQ {manifest['rabbitmq']}"
+    made = time.strftime("%Y-%m-%d %H:%M", time.localtime(manifest["time"]))
+    report.line(f"{source}: {content}, from `{manifest['env']}` on {manifest['runs_on']}")
+    report.line(f"made {catalog.age(manifest['time'])} ago, {made}")
+    if manifest["env"] != environment.name:
+        report.warnings(
+            [Fault(f"the backup is of `{manifest['env']}`, and this stack is `{environment.name}`")]
+        )
+    if key and not kept.key:
+        report.warnings([Fault("the backup is not encrypted, so the key does not show that it is genuine")])
+
+
+def _agrees(restoring: Restoring, command: str, yes: bool) -> bool:
+    """Show the plan and ask; False if there is nothing to do, StackError if the user says no."""
+    with report.progress() as progress:
+        restoring.compare(progress)
+    if rows := list(restoring.rows()):
+        report.table(rows)
+    for remark in _remarks(restoring, command):
+        report.note(remark)
+    if not restoring.changes:
+        report.line("nothing to restore")
+        return False
+    name = restoring.environment.name
+    if not yes and not report.confirm(f"Save the stack `{name}` as it is, and then restore this?"):
+        raise StackError("nothing was restored", f"{command} --yes")
+    return True
+
+
+def _remarks(restoring: Restoring, command: str) -> Iterator[str]:
+    """What the restore does not bring, and the way to it."""
+    manifest = restoring.backup.manifest
+    yield from (*manifest.get("remarks", ()), *restoring.data.remarks)
+    if restoring.backup.has_definitions and BROKER in restoring.clients.stack.managed:
+        yield "left out: the definitions of RabbitMQ, which somebody else runs"
+    if not manifest.get("part"):
+        for host in manifest.get("parts", ()):
+            yield f"files of the application on {host} are in its own daily backups, named TIME-{host}"
+    if restoring.broker.changed or restoring.broker.deleted:
+        yield f"to bring back the backup's users, rights and policies too: {command} --overwrite"
+
+
+def _restore_stack(restoring: Restoring) -> Path:
+    """Save the stack, restore and prove it; returns where it was saved."""
+    environment, stack = restoring.environment, restoring.clients.stack
+    with report.progress() as progress:
+        with restoring.quiet(progress):
+            saved = restoring.save(progress)
+            try:
+                restoring.load(progress)
+            except BaseException:
+                report.note(f"the restore is incomplete; the stack as it was before is in `{saved}`")
+                raise
+        restoring.resume_beat(progress)
+        for host in catalog.with_service(stack):
+            # The model may name a service that `up` has not set up yet.
+            with contextlib.suppress(StackError):
+                catalog.ask_for_daily(environment, host)
         prove(environment, stack, progress)
-    if kept.has(DEFINITIONS) and BROKER in stack.managed:
-        report.note("left out: the definitions of RabbitMQ, which somebody else runs")
-    report.line(f"restored; to apply changes of the inventory since the backup: ./inv up{environment.option}")
+    return saved
+
+
+def _on_host(source: str) -> re.Match[str] | None:
+    return None if Path(source).exists() else ON_HOST.fullmatch(source)
+
+
+def _fetched(environment: Environment, stack: Stack, source: str, scratch: Path) -> Path:
+    """The directory of a backup on this machine, to which one of a host is copied."""
+    if not (named := _on_host(source)):
+        return Path(source)
+    host = next((one for one in stack.hosts if one.name == named["host"]), None)
+    if host is None or stack.runs_on == COMPOSE:
+        raise StackError(f"the stack has no host `{named['host']}` with backups", "./inv backup --list")
+    with report.progress() as progress, progress.step("Fetch") as phase:
+        phase.remark = f"from {host.name}"
+        return catalog.fetch(environment, host, named["place"], scratch)
+
+
+def _newest(environment: Environment, stack: Stack) -> str:
+    """The source of the newest backup, of this machine or of a host."""
+    found, faults = catalog.entries(environment, catalog.with_service(stack))
+    report.warnings(faults)
+    chosen = catalog.newest(found, stack.env)
+    if chosen is None:
+        raise StackError(f"the environment `{environment.name}` has no backup", "./inv backup")
+    if chosen is not found[0]:
+        report.note(f"`{found[0].source}` ({found[0].reason}) is newer, and is restored only by its name")
+    return chosen.source
 
 
 def _missing(place: Path, env: str, inventory: str, root: Path) -> Environment | None:
-    """The backup's environment, if the user means that one and its passwords are missing here."""
+    """The backup's environment, if the user means that one and its passwords are missing here.
+
+    Where the default environment has no stack, a command without an option means the backup's environment.
+    """
     manifest = verified(place)
-    path = root / manifest.get("inventory", "")
-    is_meant = path == Path(inventory).absolute() if inventory else (env or DEFAULT) == manifest["env"]
-    environment = Environment(manifest["env"], path, root)
-    is_known = (environment.state / "secrets").exists()
-    return environment if is_meant and not is_known and CONTROLLER in manifest["files"] else None
+    environment = Environment(manifest["env"], root / manifest.get("inventory", ""), root)
+    if inventory:
+        is_meant = environment.inventory == Path(inventory).absolute()
+    else:
+        is_meant = (env or (DEFAULT if _is_known(root, DEFAULT) else environment.name)) == environment.name
+    if not is_meant:
+        return None
+    if _is_known(root, environment.name):
+        if not (env or inventory) and environment.name != DEFAULT:
+            raise StackError(
+                f"there is no stack `{DEFAULT}`, and the backup is of `{environment.name}`",
+                f"./inv restore {shlex.quote(str(place))}{environment.option}",
+            )
+        return None
+    if controller_files.NAME not in manifest["files"]:
+        first = f"./inv up{environment.option}"
+        raise StackError(
+            f"`{environment.name}` is unknown here, and this backup has no inventory and no passwords: "
+            "a daily one has them only with a `key`, from the first broker's host, and after version 1.0.0",
+            f"{first if environment.inventory.exists() else f'./inv new app {environment.name} && {first}'}"
+            "   # and then restore again",
+        )
+    return environment
+
+
+def _is_known(root: Path, name: str) -> bool:
+    return (root / ".state" / name / "secrets").exists()
 
 
 def _restore_controller(kept: Backup, environment: Environment, on: str, yes: bool, again: str) -> None:
     """Restore inventory and passwords on this controller, and print the next steps: `up`, then `again`."""
     report.line(
-        f"{kept.place}: `{environment.name}` is unknown here, so its inventory and passwords come first"
+        f"{kept.place}, made {catalog.age(kept.manifest['time'])} ago: "
+        f"`{environment.name}` is unknown here, so its inventory and passwords come first"
     )
     if not yes and not report.confirm("Write them?"):
         raise StackError("nothing was restored", f"{again} --yes")
     environment.prepare()
-    report.warnings(controller_files.unpack(kept.read(CONTROLLER), environment.root, environment.state))
+    report.warnings(
+        controller_files.unpack(kept.read(controller_files.NAME), environment.root, environment.state)
+    )
     carrier = f" --on {COMPOSE}" if COMPOSE in (on, kept.manifest["runs_on"]) else ""
     report.table(
         [
             ("inventory", str(environment.inventory)),
             ("next", "if the hosts have new addresses, write them into the inventory"),
+            (
+                "next",
+                "bring the files that the inventory names: the application's code, the key of the backups",
+            ),
             ("next", f"./inv up{carrier}{environment.option}"),
             ("then", again),
         ]
     )
-
-
-def _newest(environment: Environment) -> Path:
-    backups = sorted(path.parent for path in (environment.state / "backup").glob(f"*/{MANIFEST}"))
-    if not backups:
-        raise StackError(f"the environment `{environment.name}` has no backup", "./inv backup")
-    return backups[-1]

@@ -157,3 +157,79 @@ class TestThreeHosts(Drill):
 
     names = ("web1.shop.test", "web2.shop.test", "web3.shop.test")
     suite = "bookworm"
+
+
+@pytest.mark.hosts
+@pytest.mark.steps
+@pytest.mark.long
+class TestDailyBackupsAlone:
+    """The servers are on one host, the application with its SQLite file on another."""
+
+    DATABASE, AWAY = "/var/lib/rabbitry/data/db.sqlite3", "/srv/away"
+    SQL = (
+        "import sqlite3 as s, sys; print(list(s.connect(sys.argv[1], autocommit=True).execute(sys.argv[2])))"
+    )
+
+    @pytest.fixture(scope="class")
+    @classmethod
+    def site(cls) -> Iterator[ssh.Site]:
+        with ssh.site("trixie", ("db1", "web1"), label="daily") as site:
+            places = {"brokers": "db1", "backends": "db1", "workers": "web1", "scheduler": "web1"}
+            groups = {group: {"hosts": {name: None}} for group, name in places.items()}
+            tree = {"all": {"vars": {"ansible_user": "ops"}, "children": {ENV: {"children": groups}}}}
+            backup = {"key": KEY, "command": f'mkdir -p {cls.AWAY} && cp -r "$1" {cls.AWAY}/'}
+            decisions = {"stack_bind": "0.0.0.0", "stack_disk_free_limit": "210MB", "stack_backup": backup}
+            site.write(f"inventory/{ENV}.yml", json.dumps(tree))
+            site.write(f"inventory/group_vars/{ENV}.yml", json.dumps(decisions))
+            site.run(f"echo sesame > {KEY}")
+            yield site
+
+    def sql(self, site: ssh.Site, statement: str) -> str:
+        return (
+            site.targets["web1"].run(["python3", "-c", self.SQL, self.DATABASE, statement], user="celery").out
+        )
+
+    def redis(self, site: ssh.Site, *words: str) -> str:
+        password = site.inv("secrets", "redis", "--env", ENV).out.strip()
+        return site.targets["db1"].run(["redis-cli", *words], env={"REDISCLI_AUTH": password}).out.strip()
+
+    def test_each_host_saves_what_it_has(self, site: ssh.Site) -> None:
+        site.inv("up", "--env", ENV, seconds=UP)
+        self.redis(site, "set", "precious", "yes")
+        self.sql(site, "CREATE TABLE orders AS SELECT 42")
+        for name, host in site.targets.items():
+            host.run("python3 /opt/rabbitry/libexec/rabbitry_backup.py /etc/rabbitry/backup.json now")
+            newest = host.run(f"ls -d {self.AWAY}/* | tail -n 1").out.strip()
+            archive = host.run(f"tar -c -C {newest} . | base64").out
+            site.controller.run(
+                f"mkdir {PLACE}-{name} && base64 -d | tar -x -C {PLACE}-{name}", stdin=archive
+            )
+        site.controller.run(f"chown -R {ssh.USER}: {PLACE}-*")
+        listed = site.inv("backup", "--list", "--env", ENV).out
+        assert "db1:/var/backups/rabbitry/" in listed and "-web1\n" in listed, listed
+
+    def test_the_verb_saves_and_restores_the_file_over_ssh(self, site: ssh.Site) -> None:
+        assert "the data directory of `app` on web1" in site.inv("backup", "--env", ENV, seconds=QUICK).out
+        self.sql(site, "DELETE FROM orders")
+        site.inv("restore", "--yes", "--env", ENV, seconds=QUICK)
+        assert self.sql(site, "SELECT * FROM orders") == "[(42,)]\n"
+        source = next(one for one in site.inv("backup", "--list", "--env", ENV).out.split() if "web1:" in one)
+        assert (
+            "nothing to restore" in site.inv("restore", source, "--key", KEY, "--env", ENV, seconds=QUICK).out
+        )
+        assert site.targets["web1"].run("ls -d /var/tmp/rabbitry-*", check=False).out == ""
+
+    def test_a_new_controller_and_new_hosts_get_all_of_it(self, site: ssh.Site) -> None:
+        password = site.inv("secrets", "app", "--env", ENV).out
+        for name in [*site.targets]:
+            ssh.renew(site, name)
+        site.run("rm -rf .state && git clean -fdq inventory")
+        assert f"./inv up --env {ENV}" in site.inv("restore", f"{PLACE}-db1", "--key", KEY, "--yes").out
+        site.inv("up", "--env", ENV, seconds=UP)
+        for name in site.targets:
+            site.inv("restore", f"{PLACE}-{name}", "--key", KEY, "--yes", "--env", ENV, seconds=QUICK)
+        assert site.inv("secrets", "app", "--env", ENV).out == password
+        assert (self.redis(site, "get", "precious"), self.sql(site, "SELECT * FROM orders")) == (
+            "yes",
+            "[(42,)]\n",
+        )

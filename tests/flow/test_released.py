@@ -84,7 +84,7 @@ class Steps:
     def test_a_released_backup_is_restored(self, upgraded: Upgraded, words: tuple[str, ...]) -> None:
         upgraded.stack.kept.spoil()
         assert upgraded.stack.kept.look() != upgraded.data
-        upgraded.stack.inv("restore", *words, "--yes")
+        upgraded.stack.inv("restore", *words, "--yes", "--overwrite")
         assert upgraded.stack.kept.look() == upgraded.data
 
     def test_the_releases_on_the_host_are_known(self, upgraded: Upgraded) -> None:

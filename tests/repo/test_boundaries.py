@@ -32,6 +32,16 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "plugins/action/": (*PURE, *HOST_SIDE, "ansible", "yaml"),
     "plugins/callback/": (*PURE, "ansible"),
     "plugins/inventory/": (*PURE, "ansible"),
+    # They share the writer of backups with the hosts.
+    "rabbitry/backup/": (
+        "rabbitry",
+        *PURE,
+        "ansible.parsing.vault",
+        "ansible.errors",
+        "cryptography",
+        "pyrage",
+        "redis",
+    ),
     # Of Ansible, the format in which its users keep secrets.
     "rabbitry/": (
         "rabbitry",

@@ -381,7 +381,10 @@ monitoring_files: "{{ stack_state_dir }}/prometheus"
 monitoring_trusted_ca: "{{ wiring_trusted }}"
 
 # The role backup.
-wiring_backs_up: "{{ stack_backup | length > 0 and inventory_hostname == wiring_rabbitmq_on | first | default(wiring_backend_on) and not wiring_contained }}"
+# One host saves the servers, and each host of the applications saves its own data directories.
+wiring_backup_on: "{{ wiring_rabbitmq_on | first | default(wiring_backend_on) }}"
+wiring_backs_up: "{{ stack_backup | length > 0 and inventory_hostname in [wiring_backup_on] + wiring_app_hosts and not wiring_contained }}"
+wiring_controller_files: "{{ ansible_inventory_sources | first | rabbitry.stack.controller_files(groups | list + groups['all'], stack_state_dir) }}"
 backup_enabled: "{{ wiring_backs_up }}"
 backup_at: "{{ stack_backup.at | default('03:15') }}"
 backup_directory: "{{ stack_backup.directory | default(wiring_layout.prefix ~ '/var/backups/rabbitry') }}"
@@ -390,18 +393,22 @@ backup_weeks: "{{ stack_backup.weeks | default(4) }}"
 backup_months: "{{ stack_backup.months | default(6) }}"
 backup_key: "{{ lookup('ansible.builtin.file', stack_backup.key | expanduser) if stack_backup.key | default('') else '' }}"
 backup_command: "{{ stack_backup.command | default('') }}"
+backup_applications: >-
+  {{ dict(wiring_apps | map(attribute='label') | zip(wiring_apps | map(attribute='home'))) if backup_enabled else {} }}
+backup_only_data: "{{ backup_enabled and inventory_hostname != wiring_backup_on }}"
+backup_other_hosts: "{{ wiring_app_hosts | reject('eq', wiring_backup_on) | list if backup_enabled and not backup_only_data else [] }}"
 backup_environment: "{{ stack_env }}"
 backup_inventory: "{{ inventory_file | default('') | relpath(wiring_root) }}"
 backup_broker_host: "{{ wiring_broker_host if wiring_rabbitmq_on else '' }}"
 backup_broker_port: "{{ wiring_management_port }}"
 backup_broker_user: "{{ stack_admin_user }}"
-backup_broker_password: "{{ stack_admin_password }}"
+backup_broker_password: "{{ '' if backup_only_data else stack_admin_password }}"
 backup_redis_hosts: "{{ wiring_nodes or [wiring_backend_host] }}"
 backup_redis_port: "{{ wiring_redis_port }}"
 backup_redis_password: "{{ stack_redis_password }}"
 backup_redis_without: "{{ [] if wiring_broker.kind == 'rabbitmq' else wiring_apps | map(attribute='broker_db') | list }}"
 backup_tls: "{{ wiring_tls }}"
-backup_wait_for: "{{ [wiring_broker_host ~ ':' ~ wiring_management_port] if wiring_rabbitmq_on else [] }}"
+backup_wait_for: "{{ [wiring_broker_host ~ ':' ~ wiring_management_port] if wiring_rabbitmq_on and not backup_only_data else [] }}"
 backup_python: "{{ wiring_python }}"
 
 # The role shell_path.

@@ -1,1 +1,1 @@
-"""Daily backups, which a service on the host of the first broker makes, and `./inv restore` reads."""
+"""Writes backups, for `./inv backup` and for the daily service on the hosts."""

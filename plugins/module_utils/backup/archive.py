@@ -1,100 +1,146 @@
-"""Writes the directory of a backup, and says whether one can be restored."""
+"""The directory of a backup: its files with their checksums, and its manifest; see docs/stored-data.md."""
 
 from __future__ import annotations
 
+import contextlib
+import fcntl
 import hashlib
 import json
-import subprocess
-from collections.abc import Iterable, Mapping
+import os
+import shutil
+import tempfile
+from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
 from pathlib import Path
+from typing import IO, Any
 
-# The same as in rabbitry/backup/archive.py, which reads these files.
-MANIFEST, SCHEMA, LARGEST = "backup.json", 1, 32 * 2**20
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup import age
+
+SCHEMA = 2
+MANIFEST = "backup.json"
+# An encrypted copy of the manifest, which shows that nobody without the key has changed the backup.
+PROOF = "backup.json.age"
+DEFINITIONS, KEYS, HISTORY, CONTROLLER = "definitions.json", "redis.jsonl", "schedule.json", "inventory.json"
+# Why a backup was made.
+BY_HAND, DAILY, AFTER_UP, BEFORE_RESTORE, AFTER_RESTORE = (
+    *("by hand", "daily", "after up"),
+    *("before restore", "after restore"),
+)
 NAME = "%Y%m%d-%H%M%S"
+UNFINISHED = ".unfinished-backup-"
+CHUNK = 2**20
 # Bytes that `fault` reads, so that a large backup keeps nobody waiting.
 MOST = 256 * 2**20
-CIPHER = ("openssl", "enc", "-aes-256-cbc", "-pbkdf2", "-iter", "100000")
 
 
-class CannotCrypt(Exception):
-    """A file of a backup cannot be encrypted or decrypted; the message is one sentence."""
+class Archive:
+    """Writes the files of a backup into a directory; only the owner can read them."""
+
+    def __init__(self, folder: Path, encryption: age.Encryption | None) -> None:
+        self.folder, self.encryption, self.checksums = folder, encryption, dict[str, str]()
+
+    def write(self, name: str, chunks: Iterable[bytes], *, is_encrypted: bool = False) -> None:
+        """Write one file. Raises CannotEncrypt, OSError."""
+        self._write(name, chunks, None if is_encrypted else self.encryption)
+        self.checksums[name] = checksum(self.folder / name)
+
+    def end(self, facts: Mapping[str, object]) -> dict[str, Any]:
+        """Write and return the manifest, which has no secrets."""
+        manifest = {"schema": SCHEMA, **facts, "encrypted": bool(self.encryption), "files": self.checksums}
+        if self.encryption:
+            manifest |= {"salt": self.encryption.salt, "key": age.fingerprint(self.encryption.recipient)}
+        content = [json.dumps(manifest, indent=1).encode()]
+        if self.encryption:
+            self._write(PROOF, content, self.encryption)
+        self._write(MANIFEST, content, None)
+        return manifest
+
+    def _write(self, name: str, chunks: Iterable[bytes], encryption: age.Encryption | None) -> None:
+        descriptor = os.open(self.folder / name, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+        with os.fdopen(descriptor, "wb") as target:
+            if encryption:
+                encryption.encrypt(chunks, target)
+            else:
+                target.writelines(chunks)
+            target.flush()
+            os.fsync(descriptor)
 
 
-def crypt(content: bytes, key_file: str, *options: str) -> bytes:
-    """The content as `openssl enc` encrypts it, or with `-d` decrypts it, by the first line of the file."""
-    command = [*CIPHER, *options, "-pass", f"file:{key_file}"]
+@contextlib.contextmanager
+def unfinished(parent: Path) -> Iterator[Path]:
+    """A private directory in `parent`, which is deleted when the block ends unless it was renamed.
+
+    Such directories of killed processes are deleted too: nobody holds their locks.
+    """
+    parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    for left in parent.glob(f"{UNFINISHED}*"):
+        with contextlib.suppress(OSError), _locked(left):
+            shutil.rmtree(left)
+    folder = Path(tempfile.mkdtemp(prefix=UNFINISHED, dir=parent))
+    with contextlib.ExitStack() as stack:
+        stack.callback(shutil.rmtree, folder, ignore_errors=True)
+        with contextlib.suppress(OSError):  # some network file systems have no locks
+            stack.enter_context(_locked(folder))
+        yield folder
+
+
+@contextlib.contextmanager
+def _locked(folder: Path) -> Iterator[None]:
+    descriptor = os.open(folder, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
     try:
-        done = subprocess.run(command, input=content, capture_output=True, check=False)
-    except OSError as error:
-        raise CannotCrypt(f"openssl cannot be run: {error.strerror}") from error
-    if done.returncode:
-        raise CannotCrypt(f"openssl says: {done.stderr.decode(errors='replace').strip()}")
-    return done.stdout
+        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        yield
+    finally:
+        os.close(descriptor)
 
 
-class Writer:
-    """Writes the files of a backup, and remembers their checksums; `key_file` is "" for no encryption."""
-
-    def __init__(self, place: Path, key_file: str) -> None:
-        self.place, self.key_file, self.checksums = place, key_file, dict[str, str]()
-
-    def write(self, name: str, content: bytes) -> None:
-        """Write one file. Raises CannotCrypt, OSError."""
-        content = crypt(content, self.key_file, "-salt") if self.key_file else content
-        self.checksums[name] = hashlib.sha256(content).hexdigest()
-        (self.place / name).write_bytes(content)
-
-    def write_lines(self, name: str, lines: Iterable[bytes]) -> int:
-        """Write lines into the files `name`, `name.2` and so on; returns their number."""
-        count, number, pending, size = 0, 1, list[bytes](), 0
-        for line in lines:
-            count, size = count + 1, size + len(line)
-            pending.append(line)
-            if size >= LARGEST:
-                self.write(name if number == 1 else f"{name}.{number}", b"".join(pending))
-                number, pending, size = number + 1, [], 0
-        if pending or number == 1:
-            self.write(name if number == 1 else f"{name}.{number}", b"".join(pending))
-        return count
-
-    def end(self, facts: Mapping[str, object]) -> None:
-        """Write the manifest, with which the backup is complete."""
-        manifest = {"schema": SCHEMA, **facts, "encrypted": bool(self.key_file), "files": self.checksums}
-        (self.place / MANIFEST).write_text(json.dumps(manifest, indent=1), encoding="utf-8")
+def free_place(folder: Path, moment: datetime, suffix: str = "") -> Path:
+    """The directory for a backup of this moment; a second backup in one second gets the next second."""
+    seconds = int(moment.timestamp())
+    while (place := folder / f"{datetime.fromtimestamp(seconds).strftime(NAME)}{suffix}").exists():
+        seconds += 1
+    return place
 
 
-def times(folder: Path) -> list[datetime]:
-    """When the complete backups in a directory were made, newest first."""
+def chunks_of(stream: IO[bytes]) -> Iterator[bytes]:
+    """The content of a stream, in pieces."""
+    return iter(lambda: stream.read(CHUNK), b"")
+
+
+def file_chunks(path: Path) -> Iterator[bytes]:
+    """The content of a file, in pieces."""
+    with path.open("rb") as stream:
+        yield from chunks_of(stream)
+
+
+def checksum(path: Path) -> str:
+    """SHA-256 of a file, in hex."""
+    with path.open("rb") as stream:
+        return hashlib.file_digest(stream, "sha256").hexdigest()
+
+
+def times(folder: Path, suffix: str = "") -> list[datetime]:
+    """When the complete backups in a directory were made whose names end with `suffix`, newest first."""
     found = []
-    for manifest in folder.glob(f"*/{MANIFEST}"):
+    for manifest in folder.glob(f"*{suffix}/{MANIFEST}"):
         try:
-            found.append(datetime.strptime(manifest.parent.name, NAME))
+            found.append(datetime.strptime(manifest.parent.name.removesuffix(suffix), NAME))
         except ValueError:
             continue  # somebody else's
     return sorted(found, reverse=True)
 
 
-def fault(place: Path, key_file: str) -> str:
+def fault(place: Path) -> str:
     """Why a backup cannot be restored, "" when it can; of a large one only the smallest files are read."""
     try:
         manifest = json.loads((place / MANIFEST).read_bytes())
-        checksums = manifest["files"]
-        smallest, read = sorted(checksums, key=lambda name: (place / name).stat().st_size), 0
-        for name in smallest:
-            content = (place / name).read_bytes()
-            if hashlib.sha256(content).hexdigest() != checksums[name]:
+        if manifest.get("salt"):
+            (place / PROOF).stat()
+        read = 0
+        for size, name in sorted(((place / name).stat().st_size, name) for name in manifest["files"]):
+            read += size
+            if read <= MOST and checksum(place / name) != manifest["files"][name]:
                 return f"`{place / name}` was changed after the backup"
-            # An older backup may have an earlier key.
-            if name == smallest[0] and manifest["encrypted"] and _is_older(Path(key_file), place / MANIFEST):
-                crypt(content, key_file, "-d")
-            read += len(content)
-            if read > MOST:
-                break
-    except (CannotCrypt, OSError, ValueError, KeyError, TypeError) as error:
+    except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
         return f"`{place}`: {error}"
     return ""
-
-
-def _is_older(path: Path, other: Path) -> bool:
-    return path.is_file() and path.stat().st_mtime < other.stat().st_mtime

@@ -7,23 +7,35 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
+import tempfile
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.backup import archive, content
-from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import ApiError
-from ansible_collections.rabbitry.stack.plugins.module_utils.redis.client import NotReady, Refused
+from ansible_collections.rabbitry.stack.plugins.module_utils import tls
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup import (
+    age,
+    archive,
+    controller_copy,
+    folder,
+    listing,
+    redis_keys,
+    writer,
+)
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import Management
 
-# The same as in rabbitry/commands/backup.py.
-DEFINITIONS, KEYS = "definitions.json", "redis.jsonl"
 # The clock may be set while the program waits.
 PAUSE = 30.0
+# `./inv restore` leaves this file in the service's directory, to ask for a backup of what it has restored.
+RESTORED = "restored"
+# The user's command may hold a token, so it is on no command line.
+SHELL = 'eval "unset RABBITRY_COMMAND; $RABBITRY_COMMAND"'
 
 Settings = Mapping[str, Any]
 
@@ -32,71 +44,147 @@ class NotTaken(Exception):
     """The user's command did not take a backup to its other place; the message is one sentence."""
 
 
-FAULTS = (
-    *(archive.CannotCrypt, NotTaken, OSError),
-    *(ApiError, NotReady, Refused),
-)
+FAULTS = (NotTaken, *writer.FAULTS)
 
 
-def back_up(settings: Settings, now: datetime) -> None:
+def suffix(settings: Settings) -> str:
+    """The end of the names of this host's backups: several hosts may copy theirs to one place."""
+    return "-" + re.sub(r"[^\w.-]", "_", settings["host"]) if settings.get("only_data") else ""
+
+
+def newest(settings: Settings) -> tuple[datetime, Path] | None:
+    """The time and the directory of this host's newest backup."""
+    directory = Path(settings["directory"])
+    for moment in archive.times(directory, suffix(settings))[:1]:
+        return moment, directory / f"{moment.strftime(archive.NAME)}{suffix(settings)}"
+    return None
+
+
+def has_content(settings: Settings) -> bool:
+    """Whether there is anything to save: the servers, or a file in a data directory."""
+    return not settings.get("only_data") or bool(_data_directories(settings))
+
+
+def back_up(settings: Settings, now: datetime, reason: str = archive.BY_HAND) -> None:
     """Write a backup and delete old ones. Raises FAULTS."""
-    folder = Path(settings["directory"])
-    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-    for left in folder.glob("*.part"):
+    directory, recipient = Path(settings["directory"]), _recipient(settings)
+    for left in directory.glob("????????-??????.part"):  # of version 1.0.0
         shutil.rmtree(left)
-    place = folder / now.strftime(archive.NAME)
-    part = place.with_suffix(".part")
-    part.mkdir(mode=0o700)
-    writer = archive.Writer(part, settings["key_file"])
-    definitions, waiting = content.broker(settings["broker"])
-    if definitions:
-        writer.write(DEFINITIONS, json.dumps(definitions, indent=1).encode())
-    count = writer.write_lines(KEYS, content.keys(settings["redis"]))
-    writer.end(
-        {
-            "env": settings["env"],
-            "inventory": settings["inventory"],
-            "runs_on": "hosts",
-            "time": now.timestamp(),
-            "rabbitmq": definitions.get("rabbitmq_version", ""),
-            "keys": count,
-            "messages": waiting,
-        }
+    sources, inventory = _sources(settings), settings["inventory"]
+    if copy := _controller_copy(settings):
+        sources.controller, sources.is_controller_encrypted, inventory = copy.encrypted, True, copy.inventory
+    part = settings["host"] if settings["only_data"] else ""
+    origin = writer.Origin(settings["env"], inventory, "hosts", reason, part, settings["other_hosts"])
+    place = archive.free_place(directory, now, suffix(settings))
+    manifest = writer.write(
+        place, origin, sources, age.Program(recipient, settings["salt"]) if recipient else None
     )
-    part.rename(place)
-    print(f"backup: {place} with {count} keys of Redis", flush=True)
-    for old in superfluous(archive.times(folder), settings["keep"]):
-        shutil.rmtree(folder / old.strftime(archive.NAME))
+    print(
+        f"backup: {place} with {manifest['keys']} keys of Redis", *manifest["remarks"], sep="\n", flush=True
+    )
+    for old in superfluous(archive.times(directory, suffix(settings)), settings["keep"]):
+        shutil.rmtree(directory / f"{old.strftime(archive.NAME)}{suffix(settings)}")
+
+
+def _recipient(settings: Settings) -> str:
+    return Path(settings["key_file"]).read_text(encoding="utf-8").strip() if settings["key_file"] else ""
+
+
+def _controller_copy(settings: Settings) -> controller_copy.Copy | None:
+    if settings["only_data"]:
+        return None
+    return controller_copy.read(Path(settings["state"], "backup"), _recipient(settings))
+
+
+def _sources(settings: Settings) -> writer.Sources:
+    sources = writer.Sources()
+    broker, redis = settings["broker"], settings["redis"]
+    if not settings["only_data"]:
+        context = tls.context() if redis["tls"] else None
+        nodes = [redis_keys.Node(host, redis["port"], context) for host in redis["hosts"]]
+        sources.redis = redis_keys.Redis(nodes, redis["password"], without=redis["without"])
+        if broker["url"]:
+            sources.broker = Management(broker["url"], broker["username"], broker["password"])
+    sources.history = _history(settings, sources.remarks)
+    sources.data = [
+        writer.Data(settings["host"], name, _packed(path, sources.remarks))
+        for name, path in _data_directories(settings).items()
+    ]
+    return sources
+
+
+def _directories(settings: Settings, kind: str) -> dict[str, Path]:
+    """{application: its directory `data` or `beat`} where that has anything in it."""
+    paths = {
+        name: Path(folder.of_application(settings["state"], kind, name, home))
+        for name, home in settings["applications"].items()
+    }
+    return {name: path for name, path in paths.items() if path.is_dir() and any(path.iterdir())}
+
+
+def _data_directories(settings: Settings) -> dict[str, Path]:
+    return _directories(settings, "data")
+
+
+def _packed(path: Path, remarks: list[str]) -> Iterator[bytes]:
+    """A directory as a tar archive, by a process of its own, which runs as the directory's owner."""
+    command = [sys.executable, "-IS", folder.__file__, "pack", str(path), "-"]
+    with tempfile.TemporaryFile() as errors:
+        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=errors) as process:
+            assert process.stdout is not None
+            yield from archive.chunks_of(process.stdout)
+        errors.seek(0)
+        lines = errors.read().decode(errors="replace").splitlines()
+    if process.returncode:
+        raise OSError(f"`{path}` cannot be read: {lines[-1] if lines else process.returncode}")
+    remarks += lines
+
+
+def _history(settings: Settings, remarks: list[str]) -> writer.History:
+    """When the beats of this host last sent each entry; a file that cannot be read only gives a remark."""
+    history = {}
+    for name, path in _directories(settings, "beat").items():
+        home = settings["applications"][name]
+        command = [f"{home}/venv/bin/python", "-B", f"{home}/lib/rabbitry_schedule.py", "read", str(path)]
+        try:
+            done = subprocess.run(command, capture_output=True, check=True, timeout=120)
+            history[name] = json.loads(done.stdout)
+        except (OSError, ValueError, subprocess.SubprocessError) as error:
+            remarks.append(f"not in the backup: the last runs of the schedule of `{name}`: {error}")
+    return history
 
 
 def take_away(settings: Settings) -> None:
     """Give the newest backup to the user's command, unless that has taken it already. Raises NotTaken."""
-    folder, command = Path(settings["directory"]), settings["command"]
-    newest, taken = archive.times(folder)[:1], folder / ".taken"
-    name = newest[0].strftime(archive.NAME) if newest else ""
-    if not command or not name or (taken.exists() and taken.read_text(encoding="utf-8") == name):
+    directory, last = Path(settings["directory"]), newest(settings)
+    if not settings["command"] or not last or last[1].name in listing.taken(directory):
         return
-    done = subprocess.run(["/bin/sh", "-c", command, "sh", str(folder / name)], check=False)
+    place, environment = last[1], {**os.environ, "RABBITRY_COMMAND": settings["command"]}
+    done = subprocess.run(["/bin/sh", "-c", SHELL, "sh", str(place)], env=environment, check=False)
     if done.returncode:
         raise NotTaken(
-            f"{folder / name} is only on this host: `{command}` ended with status {done.returncode}"
+            f"{place} is only on this host: `stack_backup.command` ended with status {done.returncode}"
         )
-    taken.write_text(name, encoding="utf-8")
+    names = [name for name in listing.taken(directory) if (directory / name).exists()]
+    (directory / listing.TAKEN).write_text("\n".join([*names, place.name]), encoding="utf-8")
 
 
 def superfluous(times: list[datetime], keep: Mapping[str, int]) -> list[datetime]:
-    """Those that go: the newest backup of each of the last days, weeks and months stays."""
+    """Those that go: the newest backup of each of the last days, weeks and months stays.
+
+    So does the first one of the newest day: a backup after a mishap must not push out last night's.
+    """
     kinds: dict[str, Callable[[datetime], Any]] = {
         "days": datetime.date,
         "weeks": lambda moment: moment.isocalendar()[:2],
         "months": lambda moment: (moment.year, moment.month),
     }
-    kept = set(times[:1])
+    kept = {*times[:1], *[moment for moment in times if moment.date() == times[0].date()][-1:]}
     for name, period in kinds.items():
-        newest: dict[Any, datetime] = {}
+        latest: dict[Any, datetime] = {}
         for moment in times:
-            newest.setdefault(period(moment), moment)
-        kept |= set(list(newest.values())[: keep[name]])
+            latest.setdefault(period(moment), moment)
+        kept |= set(list(latest.values())[: keep[name]])
     return [moment for moment in times if moment not in kept]
 
 
@@ -108,6 +196,25 @@ def due(at: str, last: datetime | None, now: datetime) -> datetime:
     return before if last is None or last < before else before + timedelta(days=1)
 
 
+def reason_now(settings: Settings, set_up: datetime, now: datetime) -> str:
+    """Why a backup is needed now, "" if none is; `set_up` is when the settings were written."""
+    last = newest(settings)
+    if not has_content(settings):
+        return ""
+    if Path(settings["state"], "backup", RESTORED).exists():
+        return archive.AFTER_RESTORE
+    if due(settings["at"], last[0] if last else None, now) <= now:
+        return archive.DAILY if due(settings["at"], None, now) > set_up else archive.AFTER_UP
+    described = listing.described(last[1]) if last else None
+    if described is None:
+        return ""
+    # The newest backup must open with today's key, and be enough for a new controller.
+    manifest = described["manifest"]
+    has_other_key = manifest.get("key", "") != age.fingerprint(_recipient(settings))
+    lacks_inventory = _controller_copy(settings) and archive.CONTROLLER not in manifest.get("files", ())
+    return archive.AFTER_UP if has_other_key or lacks_inventory else ""
+
+
 def main(path: str, word: str = "") -> None:
     """Make a backup now, or one each day until somebody ends this program.
 
@@ -115,11 +222,13 @@ def main(path: str, word: str = "") -> None:
     """
     os.umask(0o077)
     settings = json.loads(Path(path).read_text(encoding="utf-8"))
+    set_up = datetime.fromtimestamp(Path(path).stat().st_mtime)
     try:
         while not word:
-            last = archive.times(Path(settings["directory"]))[:1]
-            if due(settings["at"], last[0] if last else None, datetime.now()) <= datetime.now():
-                back_up(settings, datetime.now())
+            if reason := reason_now(settings, set_up, datetime.now()):
+                back_up(settings, datetime.now(), reason)
+                if reason == archive.AFTER_RESTORE:
+                    Path(settings["state"], "backup", RESTORED).unlink()
             take_away(settings)
             time.sleep(PAUSE)
         back_up(settings, datetime.now())

@@ -23,14 +23,13 @@ def collect(question: Question, file: Path = FILE) -> dict[str, Any] | None:
     if not question.runs(SERVICE):
         return None
     settings = json.loads(file.read_text(encoding="utf-8"))
-    folder = Path(settings["directory"])
-    newest = next(iter(archive.times(folder)), None)
-    due = service.due(settings["at"], newest, datetime.now()).timestamp()
+    if not service.has_content(settings):
+        return None
+    made, place = service.newest(settings) or (None, None)
+    due = service.due(settings["at"], made, datetime.now()).timestamp()
     return {
-        "newest": newest.timestamp() if newest else 0,
+        "newest": made.timestamp() if made else 0,
         # With new settings the service starts anew, and makes at once what is missing.
         "due": max(due, file.stat().st_mtime),
-        "fault": archive.fault(folder / newest.strftime(archive.NAME), settings["key_file"])
-        if newest
-        else "",
+        "fault": archive.fault(place) if place else "",
     }

@@ -45,6 +45,7 @@ BACKUP = {
     "key": Option("a file of this machine with the encryption key", type="path", example="~/backup.key"),
     "command": Option(
         "shell command that takes the directory `$1` to another place",
+        secret=True,
         example="""'rsync -a "$1" nas:/backup/'""",
     ),
 }
@@ -256,7 +257,7 @@ STACK = (
         "stack_beat_enabled": Option("whether beat runs", type="bool", example="true"),
         "stack_flower_enabled": Option("whether Flower runs", type="bool", example="true"),
         "stack_backup": Option(
-            "a backup of RabbitMQ and Redis each day; empty is none",
+            "a backup of RabbitMQ, Redis and the data directories each day; empty is none",
             type="dict",
             options=BACKUP,
             empty=True,

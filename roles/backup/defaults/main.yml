@@ -6,6 +6,9 @@ backup_weeks: 4
 backup_months: 6
 backup_key: ""
 backup_command: ""
+backup_applications: {}
+backup_only_data: false
+backup_other_hosts: []
 backup_environment: local
 backup_inventory: ""
 backup_broker_host: 127.0.0.1

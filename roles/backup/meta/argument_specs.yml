@@ -1,6 +1,6 @@
 argument_specs:
   main:
-    short_description: A backup of RabbitMQ and Redis each day
+    short_description: A backup of RabbitMQ, Redis and the applications' data directories each day
     options:
       backup_enabled:
         description: Whether backups are made; when not, the service is removed, and backups stay.
@@ -27,13 +27,28 @@ argument_specs:
         type: int
         default: 6
       backup_key:
-        description: The key that backups are encrypted with; empty for none.
+        description: The key that backups are encrypted with; empty for none. With a key the package `age` is installed.
         type: str
         default: ""
+        no_log: true
       backup_command:
         description: Shell command that takes each backup to another place; its directory is `$1`.
         type: str
         default: ""
+        no_log: true
+      backup_applications:
+        description: The homes of the applications by their names; a backup has their data directories and beat's times on this host.
+        type: dict
+        default: {}
+      backup_only_data:
+        description: Whether another host saves RabbitMQ and Redis; a backup here is then named after this host, and made only if there is data.
+        type: bool
+        default: false
+      backup_other_hosts:
+        description: Hosts that save their own data directories, of which `restore` reminds.
+        type: list
+        elements: str
+        default: []
       backup_environment:
         description: Name of the environment, which `restore` asks for.
         type: str
@@ -89,3 +104,11 @@ argument_specs:
         description: The interpreter that runs it, Python 3.11 or newer.
         type: path
         default: /usr/bin/python3
+  controller_files:
+    short_description: Keep the controller's inventory and passwords for the backups, encrypted
+    options:
+      backup_controller_files:
+        description: The answer of the filter `rabbitry.stack.controller_files`.
+        type: str
+        required: true
+        no_log: true

@@ -5,5 +5,6 @@
     rolespec_validate: false
   vars:
     service_owner: backup
+    service_packages: "{{ {'names': __backup_packages} if __backup_packages else {} }}"
     service_definitions: "{{ [__backup_service] if backup_enabled else [] }}"
     service_place: "{{ __backup_files if backup_enabled else {} }}"

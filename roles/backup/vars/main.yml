@@ -12,12 +12,25 @@ __backup_settings_file: "{{ __backup_layout.configuration }}/backup.json"
 
 __backup_key_file: "{{ __backup_layout.configuration }}/backup.key"
 
+# age makes the private key of the user's key and this text, which is the same in each run.
+__backup_salt: "rabbitry/{{ backup_environment }}"
+
+__backup_recipient: "{{ backup_key | rabbitry.stack.backup_recipient(__backup_salt) }}"
+
+__backup_packages: "{{ ['age'] if backup_enabled | bool and backup_key else [] }}"
+
 __backup_settings:
   at: "{{ backup_at }}"
   directory: "{{ backup_directory }}"
   keep: {days: "{{ backup_days | int }}", weeks: "{{ backup_weeks | int }}", months: "{{ backup_months | int }}"}
   key_file: "{{ __backup_key_file if backup_key else '' }}"
+  salt: "{{ __backup_salt }}"
   command: "{{ backup_command }}"
+  state: "{{ __backup_layout.state }}"
+  host: "{{ inventory_hostname }}"
+  applications: "{{ backup_applications }}"
+  only_data: "{{ backup_only_data | bool }}"
+  other_hosts: "{{ backup_other_hosts }}"
   env: "{{ backup_environment }}"
   inventory: "{{ backup_inventory }}"
   broker:
@@ -40,10 +53,10 @@ __backup_files:
       content: "{{ role_path | dirname | dirname | rabbitry.stack.packed_modules('backup.service', __backup_state ~ '/code') }}"
   secret_files: "{{ __backup_secret_files | map('combine', __backup_owner, {'mode': '0600'}) }}"
 
-# The key file has a digest of the key, which stays with its owner; rabbitry/backup/archive.py makes the same one.
+# The key file has the public key, so the host cannot open its own backups.
 __backup_secret_files:
   - {path: "{{ __backup_settings_file }}", content: "{{ __backup_settings | to_nice_json }}\n"}
-  - {path: "{{ __backup_key_file }}", content: "{{ backup_key | trim | hash('sha256') }}\n"}
+  - {path: "{{ __backup_key_file }}", content: "{{ __backup_recipient }}\n"}
 
 __backup_service:
   name: stack-backup
@@ -54,5 +67,7 @@ __backup_service:
   # A failed backup ends the program, which tries again after that.
   restart_delay: 600
   umask: "0077"
+  # Files of an application are read as its account; systemd 257 takes this right from root in a sandbox.
+  unit_options: {Service: [AmbientCapabilities=CAP_SETUID]}
   wait_for: "{{ backup_wait_for }}"
   watch: ["{{ __backup_program }}", "{{ __backup_settings_file }}"]

@@ -14,7 +14,8 @@ from tests.support.wait import wait_until
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
 VARIABLES, KEY, AWAY = f"{CLONE}/inventory/group_vars/local.yml", "/root/backup.key", "/srv/away"
-BACKUP = {"at": "03:15", "key": KEY, "command": f'mkdir -p {AWAY} && cp -r "$1" {AWAY}/'}
+TOKEN = "s3cr3t"
+BACKUP = {"at": "03:15", "key": KEY, "command": f'mkdir -p {AWAY} && cp -r "$1" {AWAY}/ # {TOKEN}'}
 REDIS = "REDISCLI_AUTH=$(cat /root/rabbitry/.state/local/secrets/redis) redis-cli"
 
 
@@ -25,12 +26,23 @@ def test_restore_takes_a_backup_that_the_host_made(running: Checkout) -> None:
     host.write(VARIABLES, yaml.safe_dump({"stack_backup": BACKUP}))
     running.inv("up", seconds=180)
     # The first one is made at once, since the last time of the day was missed.
-    place = wait_until(lambda: host.run(f"ls -d {AWAY}/*", check=False).out.strip(), 60, "there is a backup")
+    wait_until(lambda: host.exists("/var/backups/rabbitry/.taken"), 60, "a backup has left")
+    place = host.run(f"ls -d {AWAY}/*").out.strip()
+    assert host.run(f"head -c 21 {place}/redis.jsonl").out == "age-encryption.org/v1"
+    listed = running.inv("backup", "--list").out.splitlines()[1].split()
+    assert listed[-3:] == ["yes", "yes", f"localhost:/var/backups/rabbitry/{place.rpartition('/')[2]}"]
     host.run(f"{REDIS} del precious")
-    running.inv("restore", place, "--key", KEY, "--yes")
+    running.inv("restore", "--key", KEY, "--yes")
     assert host.run(f"{REDIS} get precious").out.strip() == "yes"
     services = json.loads(running.inv("status", "--json").out)["services"]
     assert [one["state"] for one in services if one["name"] == "stack-backup"] == ["running"]
+
+
+def test_a_restore_is_followed_by_a_backup_and_up_has_nothing_to_do(running: Checkout) -> None:
+    wait_until(lambda: "after restore" in running.inv("backup", "--list").out, 90, "there is another", 5)
+    running.inv("up", "--full", seconds=180)
+    assert running.changed() == 0
+    assert running.host.run(f"grep -rl {TOKEN} {CLONE}/.state/local/log", check=False).out == ""
 
 
 def test_doctor_names_a_damaged_backup(running: Checkout) -> None:

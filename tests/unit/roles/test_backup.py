@@ -5,9 +5,10 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.backup import content
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup import writer
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
+from rabbitry.backup.keys import Key
 from tests.unit.noted_role import noted, packed
 
 
@@ -21,7 +22,8 @@ def test_it_speaks_tls_when_the_stack_does(tmp_path: Path) -> None:
     assert service.command[-2:] == (program["path"], settings_file["path"])
     assert {one["mode"] for one in (settings_file, key)} == {"0600"}
     module, _, names = packed(program["content"])
-    assert {f"{one.replace('.', '/')}.py" for one in (module, content.__name__)} <= names
+    assert {f"{one.replace('.', '/')}.py" for one in (module, writer.__name__)} <= names
     settings = json.loads(settings_file["content"])
     assert settings["broker"]["url"] == "https://127.0.0.1:15671" and settings["redis"]["tls"] is True
-    assert settings["key_file"] == key["path"] and "sesame" not in key["content"]
+    assert settings["key_file"] == key["path"] and given["packages"] == {"names": ["age"]}
+    assert key["content"] == Key(b"sesame", "").for_age(settings["salt"]).recipient + "\n"

@@ -57,5 +57,14 @@ def test_another_beat_goes_on_where_one_went(rabbitry_schedule: ModuleType, tmp_
     assert rabbitry_schedule.read(tmp_path / "two")["daily"] == (THEN.isoformat(), 7)
 
 
+def test_a_task_that_was_sent_since_is_not_sent_again(rabbitry_schedule: ModuleType, tmp_path: Path) -> None:
+    scheduler = beat(tmp_path, "daily")
+    sent = scheduler.reserve(scheduler.schedule["daily"]).last_run_at
+    rabbitry_schedule.leave(tmp_path, json.dumps({"daily": [THEN.isoformat(), 7]}))
+    rabbitry_schedule.take_over(scheduler)
+    entry = scheduler.schedule["daily"]
+    assert (entry.last_run_at, entry.total_run_count, entry.is_due().is_due) == (sent, 7, False)
+
+
 def test_a_beat_that_keeps_no_file_has_no_history(rabbitry_schedule: ModuleType, tmp_path: Path) -> None:
     assert rabbitry_schedule.read(tmp_path) is None

@@ -57,7 +57,8 @@ def leave(folder: Path, text: str) -> None:
 def take_over(scheduler: Scheduler) -> None:
     """Let a scheduler go on where the one went whose times were left for it.
 
-    What was due since is sent once at its start, as after any pause.
+    An entry that this scheduler has sent keeps the later time. For any other entry, what was due since is
+    sent once at the start, as after any pause.
     """
     if not isinstance(scheduler, PersistentScheduler):
         return
@@ -66,7 +67,10 @@ def take_over(scheduler: Scheduler) -> None:
         return
     for name, (time, count) in json.loads(left.read_text()).items():
         if entry := scheduler.schedule.get(name):
-            entry.last_run_at, entry.total_run_count = datetime.fromisoformat(time), count
+            then = datetime.fromisoformat(time)
+            if not entry.total_run_count or then.timestamp() > entry.last_run_at.timestamp():
+                entry.last_run_at = then
+            entry.total_run_count = max(entry.total_run_count, count)
     scheduler.sync()
     left.unlink()
 

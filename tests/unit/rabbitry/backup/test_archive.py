@@ -2,33 +2,30 @@
 
 from __future__ import annotations
 
+import hashlib
+import io
 import json
-import subprocess
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup import age
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup.archive import MANIFEST, PROOF, checksum
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.backup_key import backup_recipient
 
-from rabbitry.backup import archive
-from rabbitry.backup.archive import MANIFEST, MARK, BackupWriter, Key, key, opened, verified
+from rabbitry.backup.archive import opened, verified
+from rabbitry.backup.keys import Key, key
 from rabbitry.errors import StackError
-from rabbitry.hosts.inventory import program
+from tests.unit.backups import written
 
 ONE, LINES = "one.json", "lines"
 CONTENT = {"password": "open sesame"}
-
-
-def written(place: Path, sealed: Key | None = None) -> Path:
-    writing = BackupWriter(place, sealed)
-    writing.begin()
-    writing.write(ONE, json.dumps(CONTENT).encode())
-    writing.write_lines(LINES, [b"first\n", b"second\n"])
-    writing.end({"env": "shop"})
-    return place
+FILES = {ONE: json.dumps(CONTENT).encode(), LINES: b"first\nsecond\n"}
 
 
 @pytest.fixture
 def place(tmp_path: Path) -> Path:
-    return written(tmp_path / "kept")
+    return written(tmp_path / "kept", FILES)
 
 
 @pytest.fixture
@@ -38,23 +35,25 @@ def key_file(tmp_path: Path) -> Path:
     return path
 
 
+@pytest.fixture
+def encrypted(tmp_path: Path, key_file: Path) -> Path:
+    return written(tmp_path / "encrypted", FILES, key(str(key_file)).for_age())
+
+
+def edit_manifest(place: Path, **changes: object) -> None:
+    manifest = json.loads((place / MANIFEST).read_bytes())
+    (place / MANIFEST).write_text(json.dumps({**manifest, **changes}), encoding="utf-8")
+
+
 def test_a_whole_backup_is_used_and_its_owner_s_alone(place: Path) -> None:
     found = opened(place)
-    assert (found.read(ONE), list(found.lines(LINES))) == (CONTENT, [b"first", b"second"])
-    assert found.manifest["env"] == "shop"
-    modes = {path.stat().st_mode & 0o777 for path in place.iterdir()}
-    assert (place.stat().st_mode & 0o777, modes) == (0o700, {0o600})
+    assert (found.read(ONE), list(found.lines(LINES))) == (CONTENT, [b"first\n", b"second\n"])
+    assert {path.stat().st_mode & 0o777 for path in place.iterdir()} == {0o600}
 
 
-def test_long_lines_come_back_in_their_order(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(archive, "LARGEST", 10)
-    lines = [f"line {number}\n".encode() for number in range(25)]
-    writing = BackupWriter(tmp_path / "kept")
-    writing.begin()
-    assert writing.write_lines(LINES, lines) == 25
-    writing.end({})
-    assert len(writing.checksums) > 10
-    assert [line + b"\n" for line in opened(writing.place).lines(LINES)] == lines
+def test_lines_that_format_1_has_split_come_back_in_their_order(tmp_path: Path) -> None:
+    files = {f"{LINES}.{number}".removesuffix(".1"): b"%d\n" % number for number in range(1, 13)}
+    assert list(opened(written(tmp_path / "kept", files, schema=1)).lines(LINES)) == [*files.values()]
 
 
 @pytest.mark.parametrize("name", [ONE, LINES])
@@ -64,39 +63,75 @@ def test_a_changed_file_is_named(place: Path, name: str) -> None:
         verified(place)
 
 
-@pytest.mark.parametrize("name", [ONE, MANIFEST])
-def test_a_missing_file_is_told(place: Path, name: str) -> None:
-    (place / name).unlink()
+@pytest.mark.parametrize("name", [ONE, MANIFEST, PROOF])
+def test_a_missing_file_is_told(encrypted: Path, name: str) -> None:
+    (encrypted / name).unlink()
     with pytest.raises(StackError, match="is not a usable backup"):
+        verified(encrypted)
+
+
+@pytest.mark.parametrize(
+    ("text", "said"), [('{"schema": 7}', "schema 7"), ('{"schema": 1}', "lacks"), ("[]", "")]
+)
+def test_another_manifest_is_refused(place: Path, text: str, said: str) -> None:
+    (place / MANIFEST).write_text(text, encoding="utf-8")
+    with pytest.raises(StackError, match=f"is not a usable backup.*{said}"):
         verified(place)
 
 
-def test_another_schema_is_refused(place: Path) -> None:
-    (place / MANIFEST).write_text(json.dumps({"schema": 7, "files": {}}), encoding="utf-8")
-    with pytest.raises(StackError, match="schema 7"):
-        verified(place)
+def test_with_a_key_each_file_is_one_of_age(encrypted: Path, key_file: Path) -> None:
+    assert all((encrypted / name).read_bytes().startswith(b"age-encryption.org/v1\n") for name in FILES)
+    assert opened(encrypted, str(key_file)).read(ONE) == CONTENT
+    assert b"age1" not in (encrypted / MANIFEST).read_bytes(), "the public key would let anybody write one"
 
 
-def test_a_place_that_is_taken_is_refused(place: Path) -> None:
-    with pytest.raises(StackError, match="cannot be created: File exists"):
-        BackupWriter(place).begin()
-
-
-def test_with_a_key_nothing_is_in_the_clear_and_ansible_vault_opens_it(
-    tmp_path: Path, key_file: Path
+def test_a_changed_file_is_found_although_its_checksum_was_changed_too(
+    encrypted: Path, key_file: Path
 ) -> None:
-    place = written(tmp_path / "kept", key(str(key_file)))
-    assert all((place / name).read_bytes().startswith(MARK) for name in (ONE, LINES))
-    assert opened(place, str(key_file)).read(ONE) == CONTENT
-    command = [program("ansible-vault"), "view", f"--vault-password-file={key_file}", str(place / ONE)]
-    assert json.loads(subprocess.run(command, capture_output=True, check=True, timeout=60).stdout) == CONTENT
+    (encrypted / ONE).write_bytes((encrypted / LINES).read_bytes())
+    edit_manifest(encrypted, files={name: checksum(encrypted / name) for name in FILES})
+    with pytest.raises(StackError, match=f"{MANIFEST}` was changed after the backup"):
+        opened(encrypted, str(key_file))
 
 
-def test_another_key_is_refused(tmp_path: Path, key_file: Path) -> None:
-    place = written(tmp_path / "kept", key(str(key_file)))
+def test_a_changed_time_is_found(encrypted: Path, key_file: Path) -> None:
+    edit_manifest(encrypted, time=2e9)
+    with pytest.raises(StackError, match="was changed after the backup"):
+        opened(encrypted, str(key_file))
+
+
+def test_another_key_is_refused(encrypted: Path, key_file: Path) -> None:
     key_file.write_text("another", encoding="utf-8")
     with pytest.raises(StackError, match=r"the key \(`.*/key`\) does not decrypt"):
-        opened(place, str(key_file))
+        opened(encrypted, str(key_file))
+
+
+@pytest.mark.parametrize("text", [b"sesame", b"\xef\xbb\xbfsesame\r\n", "sesame\u00a0".encode()])
+def test_the_role_and_the_verbs_make_one_key_of_a_file(text: bytes) -> None:
+    assert Key(text, "").for_age("salt").recipient == backup_recipient("sesame", "salt")
+
+
+def test_a_key_need_not_be_text() -> None:
+    secret = b"\xff\x00\xfe"
+    assert Key(secret, "").for_age("s").recipient == backup_recipient(
+        secret.decode(errors="surrogateescape"), "s"
+    )
+
+
+def test_the_private_key_is_made_as_the_manual_says() -> None:
+    assert age.private_key(b"sesame", "s") == hashlib.scrypt(
+        b"sesame", salt=b"s", n=32768, r=8, p=3, maxmem=2**26, dklen=32
+    )
+
+
+@pytest.mark.parametrize("error", [KeyboardInterrupt, ConnectionError])
+def test_an_error_of_the_source_passes_through_the_encryption(error: type[BaseException]) -> None:
+    def chunks() -> Iterator[bytes]:
+        yield from (b"", b"x" * 100_000)
+        raise error
+
+    with pytest.raises(error):
+        Key(b"sesame", "").for_age().encrypt(chunks(), io.BytesIO())
 
 
 @pytest.mark.parametrize(("text", "said"), [("", "is empty"), (" \n", "is empty"), (None, "cannot be read")])
@@ -106,7 +141,6 @@ def test_a_key_that_is_none_is_refused(key_file: Path, text: str | None, said: s
         key(str(key_file))
 
 
-def test_without_a_terminal_a_needed_key_is_named(tmp_path: Path, key_file: Path) -> None:
-    place = written(tmp_path / "kept", key(str(key_file)))
+def test_without_a_terminal_a_needed_key_is_named(encrypted: Path) -> None:
     with pytest.raises(StackError, match="no terminal to ask on"):
-        opened(place)
+        opened(encrypted)

@@ -27,3 +27,19 @@ def test_it_is_the_answer_of_the_playbook(monkeypatch: pytest.MonkeyPatch, tmp_p
     apps = [SimpleNamespace(name=name, beat=SimpleNamespace(others=one)) for name, one in beats.items()]
     environment = Environment("local", tmp_path / "inventory.yml", tmp_path)
     assert beat_schedule.read(environment, SimpleNamespace(apps=apps)) == {"shop": ENTRIES}
+
+
+@pytest.mark.parametrize(
+    ("live", "is_news"),
+    [
+        (["2026-01-03", 8], False),
+        (["2026-01-02", 7], False),
+        (["2026-01-03", 0], True),
+        (["2026-01-01", 9], True),
+    ],
+    ids=["sent since", "the same", "a new host", "an older stack"],
+)
+def test_beat_is_only_given_what_it_lacks(live: list[object], is_news: bool) -> None:
+    stack: Any = SimpleNamespace(apps=[SimpleNamespace(name="shop", beat=SimpleNamespace(others=()))])
+    saved = {"shop": {"daily": ["2026-01-02", 7]}}
+    assert beat_schedule.news(stack, saved, {"shop": {"daily": live}}) == (saved if is_news else {})

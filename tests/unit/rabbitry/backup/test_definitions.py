@@ -1,4 +1,4 @@
-"""A backup of RabbitMQ's definitions can be given back, also one of a release that exports too much."""
+"""A backup of RabbitMQ's definitions gives a broker what it lacks, and undoes no later decision."""
 
 from __future__ import annotations
 
@@ -29,7 +29,6 @@ def exchange(name: str, **more: Any) -> dict[str, Any]:
 # As RabbitMQ 4.2.9 answers with a worker and Flower running: their event queues are exclusive.
 EXPORT: dict[str, Any] = {
     "rabbitmq_version": "4.2.9",
-    "users": [{"name": "admin"}, {"name": "app"}],
     "exchanges": [exchange("celeryev")],
     "queues": [{"vhost": "app", "name": "tasks", "durable": True}],
     "bindings": [binding("celeryev", "celeryev.0b5c-flower"), binding("hidden", "tasks")],
@@ -41,8 +40,6 @@ class Api(ThreadingHTTPServer):
 
     def __init__(self) -> None:
         super().__init__(("127.0.0.1", 0), Handler)
-        self.queues: list[dict[str, Any]] = []
-        self.statistics: list[dict[str, Any]] = []
         self.taken: dict[str, Any] = {}
 
 
@@ -54,8 +51,6 @@ class Handler(BaseHTTPRequestHandler):
             "definitions": EXPORT,
             "exchanges": [exchange(name, internal=name != "celeryev") for name in ("celeryev", "hidden")]
             + [exchange("amq.rabbitmq.trace", internal=True)],
-            "queues": self.server.statistics if "columns" in self.path else self.server.queues,
-            "users": [{"name": "admin"}],
         }
         self.answer(200, answers[self.path.removeprefix("/api/").partition("?")[0]])
 
@@ -65,6 +60,10 @@ class Handler(BaseHTTPRequestHandler):
         lost = [one for one in sent["bindings"] if not {one["source"], one["destination"]} <= known]
         self.server.taken = sent
         self.answer(400 if lost else 204, {"error": "bad_request", "reason": str(lost)} if lost else None)
+
+    def do_PUT(self) -> None:
+        self.server.taken[self.path] = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        self.answer(201, None)
 
     def answer(self, status: int, content: Any) -> None:
         text = json.dumps(content).encode() if content is not None else b""
@@ -92,40 +91,84 @@ def clients(api: Api) -> Clients:
     return Clients(Stack.from_data(document()), {"admin": "pw"}, place)
 
 
-def test_a_backup_is_whole_and_taken_back(api: Api) -> None:
+def broker(cluster: str, **parts: list[dict[str, Any]]) -> dict[str, Any]:
+    """An export with the virtual host `app`, the user `app`, and these parts."""
+    own = [{"name": "internal_cluster_id", "value": cluster}, *parts.pop("global_parameters", [])]
+    return {"vhosts": [{"name": "app"}], "users": [APP], "global_parameters": own, **parts}
+
+
+def rights(user: str, read: str) -> dict[str, Any]:
+    return {"vhost": "app", "user": user, "configure": "", "write": "", "read": read}
+
+
+def policy(length: int) -> dict[str, Any]:
+    return {"vhost": "app", "name": "short", "pattern": "", "definition": {"max-length": length}}
+
+
+APP = {"name": "app", "password_hash": "of today", "tags": []}
+ANN = {"name": "ann", "password_hash": "of ann", "tags": ["administrator"]}
+SAVED = broker(
+    "one",
+    users=[{**APP, "password_hash": "of then", "tags": ["administrator"]}, ANN],
+    permissions=[rights("app", ".*"), rights("ann", ".*")],
+    policies=[policy(1)],
+    queues=EXPORT["queues"],
+)
+LATER = {"permissions": [rights("app", "^big$")], "policies": [policy(2)]}
+
+
+def test_on_the_same_broker_later_decisions_stay() -> None:
+    plan = definitions.plan(SAVED, 100, broker("one", **LATER))
+    assert (plan.added, plan.replaced, plan.restored) == ({"queues": EXPORT["queues"]}, {}, {})
+    assert plan.deleted == {"users": [ANN], "permissions": [rights("ann", ".*")]}
+    assert plan.changed.keys() == {"users", "permissions", "policies"}
+
+
+def test_rights_that_were_taken_away_stay_away_unless_their_virtual_host_is_gone() -> None:
+    assert rights("app", ".*") in definitions.plan(SAVED, 100, broker("one")).deleted["permissions"]
+    plan = definitions.plan(SAVED, 100, broker("one", vhosts=[]))
+    assert (plan.added["permissions"], plan.deleted["permissions"]) == (
+        [rights("app", ".*")],
+        [rights("ann", ".*")],
+    )
+
+
+def test_a_new_broker_gets_the_users_once() -> None:
+    plan = definitions.plan(SAVED, 100, broker("two", **LATER))
+    assert (plan.added["users"], plan.added["permissions"]) == ([ANN], [rights("ann", ".*")])
+    assert plan.replaced == {} and "global_parameters" not in plan.added
+    since = broker("two", global_parameters=[{"name": definitions.RESTORED, "value": plan.restored}])
+    assert definitions.plan(SAVED, 100, since).deleted["users"] == [ANN]
+    assert definitions.plan(SAVED, 200, since).added["users"] == [ANN], "a later backup may have new users"
+
+
+def test_overwrite_undoes_all_but_passwords() -> None:
+    plan = definitions.plan(SAVED, 100, broker("one", **LATER), overwrite=True)
+    assert (plan.added["users"], plan.changed, plan.deleted) == ([ANN], {}, {})
+    assert (plan.replaced["permissions"], plan.replaced["policies"]) == ([rights("app", ".*")], [policy(1)])
+    assert [(one["password_hash"], one["tags"]) for one in plan.replaced["users"]] == [
+        ("of today", ["administrator"])
+    ]
+
+
+def load(api: Api, saved: dict[str, Any]) -> None:
+    definitions.load(clients(api), saved, definitions.plan(saved, 100, {}))
+
+
+def test_an_export_is_whole_and_taken_back(api: Api) -> None:
     kept = definitions.read(clients(api))
     assert [one["name"] for one in kept["exchanges"]] == ["celeryev", "hidden"]
-    assert kept["bindings"] == [binding("hidden", "tasks")]
-    definitions.load(clients(api), kept)
-    assert [one["name"] for one in api.taken["users"]] == ["app"]
+    load(api, kept)
+    assert api.taken["bindings"] == [binding("hidden", "tasks")]
+    assert api.taken[f"/api/global-parameters/{definitions.RESTORED}"]["value"] == {"": 100}
 
 
 def test_a_backup_with_bindings_of_exclusive_queues_is_taken_back(api: Api) -> None:
-    definitions.load(clients(api), {**EXPORT, "exchanges": [exchange("celeryev"), exchange("hidden")]})
+    load(api, {**EXPORT, "exchanges": [exchange("celeryev"), exchange("hidden")]})
     assert api.taken["bindings"] == [binding("hidden", "tasks")]
 
 
 def test_queues_that_are_left_out_are_named(api: Api) -> None:
     more = [*EXPORT["queues"], {"vhost": "app", "name": "mails", "durable": True}]
     with pytest.raises(StackError, match="did not restore the queue `mails`: it restores none"):
-        definitions.load(
-            clients(api), {**EXPORT, "exchanges": [exchange("celeryev"), exchange("hidden")], "queues": more}
-        )
-
-
-def test_a_queue_that_is_down_counts_as_not_counted(api: Api) -> None:
-    api.queues = [
-        {"vhost": "app", "name": "tasks", "messages": 2},
-        {"vhost": "app", "name": "empty", "messages": 0},
-        {"vhost": "app", "name": "lost", "state": "down"},
-    ]
-    assert definitions.messages(clients(api)) == {"app/tasks": 2, "app/lost": None}
-
-
-def test_a_stream_is_counted_by_its_statistics(api: Api) -> None:
-    stream = {"vhost": "app", "name": "log", "type": "stream", "state": "running"}
-    api.queues = [stream]
-    api.statistics = [{"vhost": "app", "name": "log", "messages": 4}]
-    assert definitions.messages(clients(api)) == {"app/log": 4}
-    api.statistics = []
-    assert definitions.messages(clients(api)) == {}
+        load(api, {**EXPORT, "exchanges": [exchange("celeryev"), exchange("hidden")], "queues": more})

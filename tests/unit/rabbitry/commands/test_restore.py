@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from rabbitry.backup.archive import BackupWriter
-from rabbitry.commands.backup import CONTROLLER
+from rabbitry.backup.controller_files import NAME
 from rabbitry.commands.restore import restore
 from rabbitry.errors import StackError
+from tests.unit.backups import written
 
 
 @pytest.fixture
@@ -26,14 +26,10 @@ def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def kept(root: Path, env: str, inventory: str) -> str:
-    writing = BackupWriter(root / "kept")
-    writing.begin()
     packed = (
         b'{"folder": "inventory", "inventory": [{"path": "x.yml"}], "state": [{"path": "secrets/redis"}]}'
     )
-    writing.write(CONTROLLER, packed)
-    writing.end({"env": env, "inventory": inventory, "runs_on": "hosts"})
-    return str(writing.place)
+    return str(written(root / "kept", {NAME: packed}, env=env, inventory=inventory))
 
 
 def test_an_unknown_environment_gets_them(root: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -61,6 +57,24 @@ def test_an_environment_that_is_known_gets_what_the_servers_held(root: Path) -> 
 
 
 def test_another_environment_s_backup_brings_no_inventory(root: Path) -> None:
+    (root / ".state/local/secrets").mkdir(parents=True)
     with pytest.raises(StackError, match="known"):
         restore(source=kept(root, "shop", "inventory/shop.yml"), yes=True, root=root)
     assert not (root / "inventory/x.yml").exists()
+
+
+def test_on_a_new_controller_the_backup_says_which_environment_is_meant(
+    root: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    place = kept(root, "shop", "inventory/shop.yml")
+    restore(source=place, yes=True, root=root)
+    assert f"./inv restore {place} --env shop" in capsys.readouterr().out
+    with pytest.raises(StackError, match="the backup is of `shop`") as refused:
+        restore(source=place, yes=True, root=root)
+    assert refused.value.hint == f"./inv restore {place} --env shop"
+
+
+def test_a_new_controller_is_told_that_a_backup_has_no_inventory(root: Path) -> None:
+    with pytest.raises(StackError, match="has no inventory and no passwords") as refused:
+        restore(source=str(written(root / "kept", {})), yes=True, root=root)
+    assert refused.value.hint.startswith("./inv new app shop && ./inv up --env shop")

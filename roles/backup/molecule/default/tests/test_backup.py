@@ -18,9 +18,9 @@ def manifest(machine: Remote) -> str:
 
 def test_the_first_backup_comes_at_once(machine: Remote) -> None:
     found = json.loads(wait_until(lambda: manifest(machine), 60, "there is a backup"))
-    assert found["encrypted"] and set(found["files"]) == {"definitions.json", "redis.jsonl"}
-    begins = machine.run(f"head -qc 8 {FOLDER}/*/*.json {FOLDER}/*/*.jsonl").out
-    assert begins.count("Salted__") == 2
+    assert found["encrypted"] and set(found["files"]) == {"definitions.json", "redis.jsonl", "schedule.json"}
+    begins = machine.run(f"head -qc 21 {FOLDER}/*/*").out
+    assert begins.count("age-encryption.org/v1") == 4
     assert machine.run(["ls", FOLDER], user="nobody", check=False).rc != 0
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 import threading
 from collections.abc import Iterator
@@ -13,14 +12,25 @@ from socketserver import StreamRequestHandler, ThreadingTCPServer
 from typing import Any, ClassVar
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.backup import content, service
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup import (
+    age,
+    archive,
+    controller_copy,
+    folder,
+    listing,
+    service,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.exported import EXCHANGES
+from ansible_collections.rabbitry.stack.plugins.module_utils.redis.client import NotReady
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.backup_key import backup_recipient
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.controller_files import controller_files
 
-from rabbitry.backup import redis_keys
 from rabbitry.backup.archive import opened
-from rabbitry.commands.backup import DEFINITIONS, KEYS
 from rabbitry.errors import StackError
+from tests.unit.backups import install_age
 
+DEFINITIONS, KEYS = archive.DEFINITIONS, archive.KEYS
+NIGHT, NAME = datetime(2026, 12, 20, 3, 15), "20261220-031500"
 KEEP = {"days": 3, "weeks": 2, "months": 2}
 
 
@@ -43,21 +53,32 @@ class Api(BaseHTTPRequestHandler):
 
 
 class Redis(StreamRequestHandler):
-    """A master with a key of bytes in one database, and one that is not worth keeping."""
+    """A master with a key of bytes in one database, a lock, and keys that are not worth keeping.
 
+    It answers DUMP and PTTL only when all of them have come: a client that waits for each gets nothing.
+    """
+
+    NAMES = (b"k\xff", b"lock", b"expired", b"rabbitry:written")
     ANSWERS: ClassVar = {
         b"PING": b"+PONG",
-        b"INFO": b"$45\r\nrole:master\r\n# Keyspace\r\ndb2:keys=2,expires=0",
-        b"SCAN": b"*2\r\n$1\r\n0\r\n*2\r\n$2\r\nk\xff\r\n$16\r\nrabbitry:written",
+        b"INFO": b"$45\r\nrole:master\r\n# Keyspace\r\ndb2:keys=4,expires=0",
+        b"SCAN": b"*2\r\n$1\r\n0\r\n*4" + b"".join(b"\r\n$%d\r\n%s" % (len(name), name) for name in NAMES),
+        b"MEMORY": b"-NOPERM this user has no permissions",
+        b"TIME": b"*2\r\n$3\r\n100\r\n$4\r\n2000",
         b"DUMP": b"$7\r\n\x00\xfe\r\n\xc3\xa9\xc3",
-        b"PTTL": b":-1",
+        b"PTTL k\xff": b":-1",
+        b"PTTL lock": b":5000",
+        b"PTTL expired": b":-2",
     }
 
     def handle(self) -> None:
+        answers = b""
         while count := self.rfile.readline()[1:].strip():
             words = [self.rfile.read(int(self.rfile.readline()[1:]) + 2)[:-2] for _ in range(int(count))]
-            is_known = words[0] != b"DUMP" or words[1] in (b"k\xff", b"rabbitry:written")
-            self.wfile.write((self.ANSWERS.get(words[0], b"+OK") if is_known else b"$-1") + b"\r\n")
+            answers += self.ANSWERS.get(b" ".join(words), self.ANSWERS.get(words[0], b"+OK")) + b"\r\n"
+            if words[0] not in (b"DUMP", b"PTTL") or words == [b"PTTL", b"expired"]:
+                self.wfile.write(answers)
+                answers = b""
 
 
 @pytest.fixture
@@ -70,7 +91,14 @@ def settings(tmp_path: Path) -> Iterator[dict[str, Any]]:
         "directory": str(tmp_path / "backups"),
         "keep": KEEP,
         "key_file": "",
+        "salt": "rabbitry/local",
         "command": "",
+        "at": "03:15",
+        "state": str(tmp_path / "state"),
+        "host": "web1",
+        "applications": {"app": "/opt/rabbitry", "blog": "/opt/rabbitry/apps/blog"},
+        "only_data": False,
+        "other_hosts": [],
         "env": "local",
         "inventory": "inventory/local.yml",
         "broker": {"url": f"http://127.0.0.1:{server.server_port}", "username": "a", "password": "b"},
@@ -82,13 +110,14 @@ def settings(tmp_path: Path) -> Iterator[dict[str, Any]]:
 
 
 def test_restore_reads_it(settings: dict[str, Any]) -> None:
-    service.back_up(settings, datetime(2026, 12, 20, 3, 15))
-    kept = opened(Path(settings["directory"]) / "20261220-031500")
+    service.back_up(settings, NIGHT)
+    kept = opened(Path(settings["directory"]) / NAME)
     assert [one["name"] for one in kept.read(DEFINITIONS)["exchanges"]] == ["inner"]
     assert [json.loads(line) for line in kept.lines(KEYS)] == [
-        {"db": 2, "key": "a/8=", "left": 0, "value": "AP4NCsOpww=="}
+        {"db": 2, "key": "a/8=", "ends": 0, "value": "AP4NCsOpww=="},
+        {"db": 2, "key": "bG9jaw==", "ends": 105_002, "value": "AP4NCsOpww=="},
     ]
-    assert (kept.manifest["keys"], kept.manifest["rabbitmq"]) == (1, "4.3.6")
+    assert (kept.manifest["keys"], kept.manifest["rabbitmq"]) == (2, "4.3.6")
     assert kept.manifest["messages"] == {"app/default": 3}
     assert {"env", "inventory", "runs_on", "time"} <= set(kept.manifest)
 
@@ -98,20 +127,112 @@ def test_tasks_that_redis_carries_are_left_out(settings: dict[str, Any]) -> None
     service.back_up(
         {**carried, "redis": {**settings["redis"], "without": [2]}}, datetime(2026, 12, 20, 3, 15)
     )
-    kept = opened(Path(settings["directory"]) / "20261220-031500")
+    kept = opened(Path(settings["directory"]) / NAME)
     assert (kept.has(DEFINITIONS), list(kept.lines(KEYS)), kept.manifest["rabbitmq"]) == (False, [], "")
 
 
-def test_it_is_opened_with_the_key_that_the_role_was_given(settings: dict[str, Any], tmp_path: Path) -> None:
-    (tmp_path / "own").write_text("sesame\n", encoding="utf-8")
-    (tmp_path / "on-host").write_text(hashlib.sha256(b"sesame").hexdigest() + "\n", encoding="utf-8")
-    service.back_up({**settings, "key_file": str(tmp_path / "on-host")}, datetime(2026, 12, 20, 3, 15))
-    place = Path(settings["directory"]) / "20261220-031500"
-    assert b"inner" not in (place / DEFINITIONS).read_bytes()
-    assert opened(place, str(tmp_path / "own")).read(DEFINITIONS)["rabbitmq_version"] == "4.3.6"
+def give_key(settings: dict[str, Any], root: Path, key: str) -> None:
+    """What `up` does with a key: the host gets the public key, and the controller's files."""
+    recipient = backup_recipient(key, settings["salt"])
+    files = {
+        "own": f"{key}\n",
+        "on-host": f"{recipient}\n",
+        "inventory/shop.yml": "",
+        ".state/shop/secrets/redis": "pw",
+    }
+    for name, text in files.items():
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_text(text, encoding="utf-8")
+    settings["key_file"] = str(root / "on-host")
+    content = controller_files(str(root / "inventory/shop.yml"), [], str(root / ".state/shop"))
+    assert controller_copy.keep(root / "state/backup", content, recipient, check=True)
+    assert controller_copy.keep(root / "state/backup", content, recipient)
+    assert not controller_copy.keep(root / "state/backup", content, recipient)
+
+
+def give_data(root: Path, name: str) -> None:
+    (root / "state" / name).mkdir(parents=True)
+    (root / "state" / name / "bills").write_text("precious", encoding="utf-8")
+
+
+def test_with_its_key_it_has_all_that_a_new_controller_needs(
+    settings: dict[str, Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    install_age(tmp_path, monkeypatch)
+    give_key(settings, tmp_path, "sesame")
+    give_data(tmp_path, "data-blog")
+    service.back_up(settings, NIGHT)
+    place = Path(settings["directory"]) / NAME
+    on_host = b"".join(
+        path.read_bytes() for path in (*place.iterdir(), *(tmp_path / "state/backup").iterdir())
+    )
+    assert not any(secret in on_host for secret in (b"inner", b"precious", b"secrets/redis"))
+    kept = opened(place, str(tmp_path / "own"))
+    assert kept.manifest["inventory"] == "inventory/shop.yml"
+    assert [(one["path"], one["text"]) for one in kept.read(archive.CONTROLLER)["state"]] == [
+        ("secrets/redis", "pw")
+    ]
+    assert kept.manifest["data"] == [{"file": "data-1.tar", "host": "web1", "app": "blog"}]
+    with kept.open("data-1.tar") as stream:
+        assert [*folder.digests(folder.members(stream))] == ["bills"]
     (tmp_path / "own").write_text("other", encoding="utf-8")
     with pytest.raises(StackError, match="does not decrypt"):
         opened(place, str(tmp_path / "own"))
+
+
+def test_a_new_key_and_a_restore_bring_a_backup_at_once(
+    settings: dict[str, Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def reason(hours: float, set_up: float = -9) -> str:
+        return service.reason_now(settings, NIGHT + timedelta(hours=set_up), NIGHT + timedelta(hours=hours))
+
+    install_age(tmp_path, monkeypatch)
+    assert (reason(1), reason(1, set_up=0.5)) == (archive.DAILY, archive.AFTER_UP)
+    service.back_up(settings, NIGHT)
+    assert not opened(Path(settings["directory"]) / NAME).has(archive.CONTROLLER), "no key, no passwords"
+    for key in ("one", "two"):
+        assert reason(1) == ""
+        give_key(settings, tmp_path, key)
+        assert reason(1) == archive.AFTER_UP
+        service.back_up(settings, NIGHT + timedelta(minutes=5))
+    assert (reason(1), reason(24)) == ("", archive.DAILY)
+    (tmp_path / "state/backup" / service.RESTORED).touch()
+    assert reason(1) == archive.AFTER_RESTORE
+
+
+def test_another_host_saves_its_data_under_its_name(settings: dict[str, Any], tmp_path: Path) -> None:
+    settings |= {"only_data": True, "host": "web2"}
+    assert service.reason_now(settings, NIGHT, NIGHT) == ""
+    give_data(tmp_path, "data")
+    assert service.reason_now(settings, NIGHT, NIGHT)
+    service.back_up(settings, NIGHT)
+    manifest = opened(Path(settings["directory"]) / f"{NAME}-web2").manifest
+    assert (manifest["part"], [*manifest["files"]]) == ("web2", [archive.HISTORY, "data-1.tar"])
+
+
+def test_a_backup_that_fails_leaves_nothing(
+    settings: dict[str, Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    killed = Path(settings["directory"], f"{archive.UNFINISHED}killed")
+    killed.mkdir(parents=True)
+    with pytest.raises(NotReady):
+        service.back_up({**settings, "redis": {**settings["redis"], "hosts": []}}, NIGHT)
+    install_age(tmp_path, monkeypatch)
+    give_key(settings, tmp_path, "sesame")
+    install_age(tmp_path, monkeypatch, "#!/bin/sh\necho 'age: no space left' >&2; exit 1\n")
+    with pytest.raises(age.CannotEncrypt, match="no space left"):
+        service.back_up(settings, NIGHT)
+    assert list(killed.parent.iterdir()) == []
+
+
+def test_the_directory_of_a_running_backup_stays(tmp_path: Path) -> None:
+    with archive.unfinished(tmp_path) as one, archive.unfinished(tmp_path):
+        assert one.exists()
+
+
+def test_last_night_s_backup_outlives_later_ones_of_the_day() -> None:
+    times = [NIGHT + timedelta(hours=hours) for hours in (9, 5, 0)]
+    assert service.superfluous(times, KEEP) == [times[1]]
 
 
 def test_the_newest_of_each_day_week_and_month_stays() -> None:
@@ -144,15 +265,23 @@ def test_a_missed_backup_is_made_at_once(last: str | None, due: str) -> None:
 
 
 def test_a_command_that_failed_gets_the_backup_again(settings: dict[str, Any], tmp_path: Path) -> None:
-    service.back_up(settings, datetime(2026, 12, 20, 3, 15))
-    with pytest.raises(service.NotTaken, match="only on this host"):
-        service.take_away({**settings, "command": "exit 3"})
+    service.back_up(settings, NIGHT)
+    with pytest.raises(service.NotTaken, match="only on this host") as failed:
+        service.take_away({**settings, "command": "exit 3 # token"})
+    assert "token" not in str(failed.value)
+    assert [one["taken"] for one in listing.backups(Path(settings["directory"]))] == [False]
     away = {**settings, "command": f'cp -r "$1" {tmp_path}/ && echo x >>{tmp_path}/times'}
     service.take_away(away)
     service.take_away(away)
-    assert opened(tmp_path / "20261220-031500")
+    assert opened(tmp_path / NAME)
     assert (tmp_path / "times").read_text(encoding="utf-8") == "x\n"
+    assert [one["taken"] for one in listing.backups(Path(settings["directory"]))] == [True]
 
 
-def test_both_programs_skip_the_same_keys() -> None:
-    assert {one.encode() for one in content.TEMPORARY} == set(redis_keys.TEMPORARY)
+def test_the_command_is_neither_among_the_shell_s_arguments_nor_in_its_children_s_variables(
+    settings: dict[str, Any], capfd: pytest.CaptureFixture[str]
+) -> None:
+    service.back_up(settings, NIGHT)
+    service.take_away({**settings, "command": "ps -ww -o args= -p $$; env; echo done # s3cr3t"})
+    said = capfd.readouterr().out
+    assert "done" in said and "s3cr3t" not in said

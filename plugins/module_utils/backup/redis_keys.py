@@ -1,0 +1,134 @@
+"""Reads all keys of Redis for a backup, a thousand in three round trips."""
+
+from __future__ import annotations
+
+import base64
+import ssl
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.redis.client import (
+    NotReady,
+    Refused,
+    Session,
+    command,
+)
+
+# Keys that are not saved: those of health checks, and the lock of the active beat.
+TEMPORARY = ("rabbitry:healthy", "rabbitry:written", "redbeat::lock")
+BYTES = "surrogateescape"
+BATCH = 1000
+# Bytes of values that are asked for at once: Redis holds answers in its memory until they are read.
+MOST = 8 * 2**20
+
+
+class Node(NamedTuple):
+    """The address of a Redis, and what checks its certificate."""
+
+    host: str
+    port: int
+    context: ssl.SSLContext | None = None
+
+
+@dataclass(frozen=True)
+class Redis:
+    """The nodes of which one is the master. `only` are the databases to read, None is all but `without`."""
+
+    nodes: Sequence[Node]
+    password: str = field(repr=False)
+    username: str = ""
+    without: Collection[int] = ()
+    only: Collection[int] | None = None
+
+
+class Pipelined(Session):
+    """A connection to Redis that sends many commands at once; its texts stand for any bytes."""
+
+    errors = BYTES
+    timeout = 60.0
+
+    def many(self, commands: Sequence[Sequence[str]], *, or_none: bool = False) -> list[Any]:
+        """The answers to commands; with `or_none` None for each refused one. Raises NotReady, Refused."""
+        answers: list[Any] = []
+        try:
+            self._socket.sendall(b"".join(command(*words, errors=BYTES) for words in commands))
+            for _ in commands:
+                try:
+                    answers.append(self._read())
+                except Refused:
+                    if not or_none:
+                        raise
+                    answers.append(None)
+        except OSError as error:
+            raise NotReady(f"no answer from {self.address} ({error})") from error
+        return answers
+
+
+def master(redis: Redis) -> Pipelined:
+    """A connection to the Redis that takes writes. Raises NotReady when there is none."""
+    fault = "none is known"
+    for node in redis.nodes:
+        try:
+            session = Pipelined(node.host, node.port, redis.password, node.context, redis.username)
+            if len(redis.nodes) == 1 or session.info("replication")["role"] == "master":
+                return session
+            session.close()
+            fault = f"{node.host} is a replica"
+        except (NotReady, Refused) as error:
+            fault = str(error)
+    raise NotReady(f"no Redis can be read: {fault}")
+
+
+def databases(session: Session, redis: Redis) -> dict[int, int]:
+    """{database: its number of keys} of those that belong in the backup."""
+    sizes = {
+        int(name[2:]): int(facts.partition(",")[0].removeprefix("keys="))
+        for name, facts in session.info("keyspace").items()
+        if name.startswith("db")
+    }
+    return {
+        number: sizes[number]
+        for number in sorted(sizes)
+        if number not in redis.without and (redis.only is None or number in redis.only)
+    }
+
+
+def batches(session: Pipelined, database: int) -> Iterator[list[bytes]]:
+    """Lines of JSON, one for each key of a database. Raises NotReady, Refused.
+
+    `ends` is when the key expires, in milliseconds since 1970 by the clock of Redis, or 0.
+    """
+    session.call("SELECT", str(database))
+    cursor = ""
+    while cursor != "0":
+        ((cursor, found),) = session.many([("SCAN", cursor or "0", "COUNT", str(BATCH))])
+        for names in _groups(session, [name for name in found if name not in TEMPORARY]):
+            asked = [(verb, name) for name in names for verb in ("DUMP", "PTTL")]
+            (seconds, microseconds), *answers = session.many([("TIME",), *asked])
+            now = int(seconds) * 1000 + int(microseconds) // 1000
+            yield [
+                b'{"db": %d, "key": "%s", "ends": %d, "value": "%s"}\n'
+                % (database, _base64(name), 0 if left == -1 else now + left, _base64(value))
+                for name, value, left in zip(names, answers[::2], answers[1::2], strict=True)
+                # The key may have expired since it was listed.
+                if value is not None and left != -2
+            ]
+
+
+def _groups(session: Pipelined, names: Sequence[str]) -> Iterator[list[str]]:
+    """The names in groups whose values take about MOST bytes; somebody else's Redis may not tell sizes."""
+    sizes = session.many([("MEMORY", "USAGE", name) for name in names], or_none=True)
+    group, total = list[str](), 0
+    for name, size in zip(names, sizes, strict=True):
+        group.append(name)
+        total += size or MOST // 100
+        if total >= MOST:
+            yield group
+            group, total = [], 0
+    if group:
+        yield group
+
+
+def _base64(text: str) -> bytes:
+    return base64.b64encode(text.encode(errors=BYTES))

@@ -1,0 +1,64 @@
+#!/usr/bin/python
+"""Module `backup_inventory`: keeps the controller's inventory and passwords on a host, encrypted."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: backup_inventory
+short_description: Keep an encrypted copy of the inventory and the passwords for the daily backups
+description:
+  - Encrypts the files with the program C(age) for a public key, so that the host cannot read its own copy.
+  - The copy is written again when the files or the key have changed.
+author: The Rabbitry authors
+options:
+  directory:
+    description: The directory of the service for backups.
+    type: path
+    required: true
+  content:
+    description: The answer of the filter C(rabbitry.stack.controller_files).
+    type: str
+    required: true
+  recipient:
+    description: The answer of the filter C(rabbitry.stack.backup_recipient).
+    type: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Keep the inventory for the daily backups
+  rabbitry.stack.backup_inventory:
+    directory: /var/lib/rabbitry/backup
+    content: "{{ inventory_file | rabbitry.stack.controller_files(groups, '.state/shop') }}"
+    recipient: "{{ vault_backup_key | rabbitry.stack.backup_recipient('rabbitry/shop') }}"
+"""
+
+RETURN = r"""
+hint:
+  description: A command that helps to find the cause.
+  type: str
+  returned: failure
+"""
+
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup import age, controller_copy
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.module import ansible_module
+
+SECRET = {"type": "str", "required": True, "no_log": True}
+ARGUMENTS = {"directory": {"type": "path", "required": True}, "content": SECRET, "recipient": SECRET}
+
+
+def main() -> None:
+    with ansible_module(ARGUMENTS, names_host=True) as module:
+        folder, content, recipient = (module.params[name] for name in ARGUMENTS)
+        try:
+            changed = controller_copy.keep(Path(folder), content, recipient, check=module.check_mode)
+        except age.CannotEncrypt as error:
+            raise HintedError(f"the inventory cannot be encrypted: {error}", "./inv up --full") from error
+        module.exit_json(changed=changed)
+
+
+if __name__ == "__main__":
+    main()

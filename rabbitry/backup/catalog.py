@@ -1,0 +1,141 @@
+"""Finds an environment's backups, on this machine and on its hosts, and fetches one from a host."""
+
+from __future__ import annotations
+
+import sys
+import tarfile
+import time
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup import archive, folder, listing, service
+
+from rabbitry.backup import host_folders
+from rabbitry.errors import Fault, StackError
+from rabbitry.hosts import services
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import COMPOSE, Host, Stack
+
+SERVICE = "stack-backup"
+# In the environment's state: the directories that `--to` has named, one a line.
+ELSEWHERE = "backups-elsewhere.txt"
+UNITS = ((2 * 86400, 86400, "day"), (2 * 3600, 3600, "hour"), (120, 60, "minute"), (0, 1, "second"))
+
+
+@dataclass(frozen=True)
+class Entry:
+    """A backup, on `host` or else on this machine; `is_taken` says whether it has left its host."""
+
+    place: str
+    manifest: Mapping[str, Any]
+    size: int
+    host: Host | None = None
+    is_taken: bool = False
+    is_elsewhere: bool = False
+
+    @property
+    def source(self) -> str:
+        """What `restore` takes for it."""
+        return f"{self.host.name}:{self.place}" if self.host else self.place
+
+    @property
+    def time(self) -> float:
+        return float(self.manifest["time"])
+
+    @property
+    def reason(self) -> str:
+        return str(self.manifest.get("reason") or (archive.DAILY if self.host else archive.BY_HAND))
+
+
+def age(made: float) -> str:
+    """How long ago a time was: `3 hours`."""
+    seconds = max(0.0, time.time() - made)
+    number, unit = next((int(seconds // size), unit) for least, size, unit in UNITS if seconds >= least)
+    return f"{number} {unit}{'s' * (number != 1)}"
+
+
+def remember(environment: Environment, place: Path) -> None:
+    """Note a backup outside of the state, for the list."""
+    places = [one for one in _elsewhere(environment) if one != place.absolute() and one.exists()]
+    text = "".join(f"{one}\n" for one in (*places, place.absolute()))
+    (environment.state / ELSEWHERE).touch(mode=0o600)
+    (environment.state / ELSEWHERE).write_text(text, encoding="utf-8", errors="surrogateescape")
+
+
+def _elsewhere(environment: Environment) -> list[Path]:
+    path = environment.state / ELSEWHERE
+    text = path.read_text(encoding="utf-8", errors="surrogateescape") if path.exists() else ""
+    return [Path(line) for line in text.splitlines()]
+
+
+def entries(environment: Environment, hosts: Sequence[Host]) -> tuple[list[Entry], list[Fault]]:
+    """(the backups of this machine and of `hosts`, newest first; a fault for each silent host)."""
+    own = (environment.state / "backup").absolute()
+    found = [Entry(one["place"], one["manifest"], one["bytes"]) for one in listing.backups(own)]
+    for place in _elsewhere(environment):
+        if place.parent != own and (other := listing.described(place)):
+            found.append(Entry(other["place"], other["manifest"], other["bytes"], is_elsewhere=True))
+    faults = []
+    program = Path(listing.__file__).read_text(encoding="utf-8")
+    for host in hosts:
+        prefix = host_folders.prefix(host)
+        paths = [f"{prefix}/etc/rabbitry/backup.json", f"{prefix}/var/backups/rabbitry"]
+        python = sys.executable if host.is_local else "python3"
+        try:
+            there = services.read_json(environment, host, [python, "-BIS", "-c", program, *paths])
+        except StackError as error:
+            reason = error.detail[-1] if error.detail else error.message
+            faults.append(Fault(f"the backups on {host.name} are not known: {reason}", error.hint))
+            continue
+        found += [Entry(one["place"], one["manifest"], one["bytes"], host, one["taken"]) for one in there]
+    return sorted(found, key=lambda one: one.time, reverse=True), faults
+
+
+def with_service(stack: Stack) -> list[Host]:
+    """The hosts that make daily backups."""
+    return [host for host in stack.hosts if any(one.name == SERVICE for one in host.services)]
+
+
+def with_backups(stack: Stack) -> list[Host]:
+    """The hosts that make daily backups, and the one that has kept those of earlier days."""
+    if stack.runs_on == COMPOSE:
+        return []
+    return with_service(stack) or [stack.host(stack.broker_endpoint.on)]
+
+
+def newest(found: Sequence[Entry], env: str) -> Entry | None:
+    """The backup that `restore` takes without a name, of entries that are newest first.
+
+    One that a host made right after `up` comes last, because new hosts have nothing in them yet.
+    """
+    whole = [
+        one
+        for one in found
+        if not (one.is_elsewhere or one.manifest.get("part") or one.reason == archive.BEFORE_RESTORE)
+        and (one.host is None or one.manifest["env"] == env)
+    ]
+    return min(whole, key=lambda one: one.reason == archive.AFTER_UP, default=None)
+
+
+def fetch(environment: Environment, host: Host, place: str, scratch: Path) -> Path:
+    """Copy a backup from a host into `scratch`; returns its directory."""
+    packed, copy = scratch / "fetched.tar", scratch / Path(place).name
+    host_folders.run(environment, "pack", [(host_folders.Folder(host, place), packed)])
+    copy.mkdir(mode=0o700)
+    try:
+        with packed.open("rb") as stream:
+            folder.unpack(copy, stream)
+    except (OSError, ValueError, tarfile.TarError) as error:
+        raise StackError(f"`{place}` cannot be fetched from {host.name}: {error}", "df -h .") from error
+    packed.unlink()
+    if not (copy / archive.MANIFEST).exists():
+        raise StackError(f"there is no backup `{place}` on {host.name}", "./inv backup --list")
+    return copy
+
+
+def ask_for_daily(environment: Environment, host: Host) -> None:
+    """Let a host's service make a backup soon: its newest one is of the time before a restore."""
+    flag = f"{host_folders.prefix(host)}/var/lib/rabbitry/backup/{service.RESTORED}"
+    services.run_command(environment, host, ["touch", flag])

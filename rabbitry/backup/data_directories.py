@@ -1,0 +1,153 @@
+"""Saves, compares and restores the applications' data directories, which `RABBITRY_DATA` names."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import shutil
+import tarfile
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup import archive, folder, writer
+
+from rabbitry.backup import host_folders
+from rabbitry.backup.archive import Backup
+from rabbitry.backup.host_folders import Folder
+from rabbitry.containers import docker
+from rabbitry.errors import StackError
+from rabbitry.hosts import ansible
+from rabbitry.hosts.planned import planned
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import COMPOSE, Stack
+
+PLAYBOOK = "app_services"
+
+
+@dataclass(frozen=True)
+class Change:
+    """What the archive `file` of a backup does to a directory: the names that it adds and replaces."""
+
+    target: Folder
+    file: Path
+    added: Sequence[str]
+    replaced: Sequence[str]
+
+
+@dataclass
+class Plan:
+    """The directories that change, and a sentence for each saved one that the stack has no place for."""
+
+    changes: list[Change] = field(default_factory=list)
+    remarks: list[str] = field(default_factory=list)
+
+
+def of(stack: Stack) -> list[Folder]:
+    """The data directory of each application on each of its hosts."""
+    return [
+        Folder(host, folder.of_application(state, "data", app.name, app.home), app)
+        for host in stack.hosts
+        for state in [f"{host_folders.prefix(host)}/var/lib/rabbitry"]
+        for app in stack.apps
+        if any(service.name in app.services for service in host.services)
+    ]
+
+
+def fetch(
+    environment: Environment, folders: Sequence[Folder], scratch: Path
+) -> tuple[list[writer.Data], list[str]]:
+    """(those of the directories that are not empty, remarks); their archives are in `scratch`."""
+    files = [(one, scratch / f"live-{number}.tar") for number, one in enumerate(folders)]
+    remarks = host_folders.run(environment, "pack", files)
+    found = [
+        writer.Data(one.host.name, one.app.name, archive.file_chunks(file))
+        for one, file in files
+        if one.app and not _is_empty(file)
+    ]
+    return found, remarks
+
+
+def _is_empty(file: Path) -> bool:
+    with tarfile.open(file) as tar:
+        return tar.next() is None
+
+
+def plan(environment: Environment, stack: Stack, backup: Backup, scratch: Path) -> Plan:
+    """Compare the backup's directories with the stack's; their decrypted archives stay in `scratch`."""
+    answer, saved = Plan(), backup.manifest.get("data", [])
+    targets = places([(one["host"], one["app"]) for one in saved], of(stack))
+    pairs = []
+    for number, (one, target) in enumerate(zip(saved, targets, strict=True)):
+        if target is None:
+            answer.remarks.append(
+                f"left out: the data directory of `{one['app']}` on {one['host']}, "
+                "for which the stack has no host or no application"
+            )
+            continue
+        file = scratch / f"saved-{number}.tar"
+        with backup.open(one["file"]) as source, file.open("wb") as plain:
+            shutil.copyfileobj(source, plain)
+        pairs.append((target, file))
+    host_folders.run(environment, "digests", [(target, file.with_suffix(".json")) for target, file in pairs])
+    for target, file in pairs:
+        live = json.loads(file.with_suffix(".json").read_bytes())
+        try:
+            with file.open("rb") as stream:
+                names = folder.digests(folder.members(stream))
+        except (ValueError, tarfile.TarError) as error:
+            raise StackError(
+                f"`{backup.place}` is not a usable backup: {error}", "./inv backup --list"
+            ) from error
+        added = [name for name in names if name not in live]
+        replaced = [name for name, digest in names.items() if live.get(name, digest) != digest]
+        if added or replaced:
+            answer.changes.append(Change(target, file, added, replaced))
+    return answer
+
+
+def places(saved: Sequence[tuple[str, str]], live: Sequence[Folder]) -> list[Folder | None]:
+    """The directory for each (host, application) of a backup.
+
+    It is on the host of the same name. The others go, in their order, to hosts that the backup lacks.
+    """
+    free = {(one.host.name, one.app.name): one for one in live if one.app}
+    named = [free.pop(pair, None) for pair in saved]
+    found = []
+    for (_, app), one in zip(saved, named, strict=True):
+        other = next((pair for pair in free if pair[1] == app), None)
+        found.append(free.pop(other) if one is None and other else one)
+    return found
+
+
+def load(environment: Environment, changes: Sequence[Change]) -> None:
+    """Unpack the archives; their applications must be `stopped`."""
+    host_folders.run(environment, "unpack", [(one.target, one.file) for one in changes])
+
+
+@contextlib.contextmanager
+def stopped(environment: Environment, stack: Stack, folders: Sequence[Folder]) -> Iterator[None]:
+    """Stop the services that may use these directories, until the block ends. Workers finish their tasks."""
+    services: dict[str, list[str]] = {}
+    for one in folders:
+        names = [each.name for each in one.host.services if one.app and each.name in one.app.services]
+        services.setdefault(one.host.name, []).extend(names)
+    with planned(environment, stack, "restore"):
+        try:
+            _switch(environment, stack, services, "stopped")
+            yield
+        finally:
+            _switch(environment, stack, services, "started")
+
+
+def _switch(environment: Environment, stack: Stack, services: dict[str, list[str]], state: str) -> None:
+    if stack.runs_on != COMPOSE:
+        ansible.run(PLAYBOOK, environment, extra={"rabbitry_services": services, "rabbitry_state": state})
+        return
+    containers = docker.by_service(environment, docker.client())
+    for one in (containers[name] for names in services.values() for name in names if name in containers):
+        if state == "started":
+            one.start()
+        else:
+            seconds = one.attrs["Config"].get("StopTimeout") or 10
+            docker.client(seconds + docker.PATIENCE).api.stop(str(one.id), timeout=seconds)

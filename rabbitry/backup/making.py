@@ -1,0 +1,124 @@
+"""Makes a backup from the controller: finds the ways to what belongs in it, and gives them to the writer."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import shlex
+from collections.abc import Callable, Iterator, Mapping
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup import age, archive, writer
+
+from rabbitry.backup import beat_schedule, controller_files, data_directories, definitions, redis_keys
+from rabbitry.backup.keys import Key
+from rabbitry.errors import StackError
+from rabbitry.hosts import ansible, ssh_tunnel
+from rabbitry.probes import redis_queues
+from rabbitry.probes.blame import count
+from rabbitry.probes.clients import Clients
+from rabbitry.report import Progress
+from rabbitry.stack import secrets
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.health import BROKER
+from rabbitry.stack.model import Stack
+
+
+def new_place(environment: Environment, suffix: str = "") -> Path:
+    """A directory for a backup of this moment, in the environment's state."""
+    return archive.free_place(environment.state / "backup", datetime.now(), suffix)
+
+
+@contextlib.contextmanager
+def scratch(environment: Environment) -> Iterator[Path]:
+    """A private directory for archives on their way from and to the hosts, until the block ends."""
+    try:
+        with archive.unfinished(environment.state / "backup") as folder:
+            yield folder
+    except OSError as error:
+        hint = f"df -h {shlex.quote(str(environment.state))} /var/tmp"
+        raise StackError(f"a file of the backup cannot be copied: {error}", hint) from error
+
+
+def by_hand(
+    environment: Environment, stack: Stack, place: Path, key: Key | None, progress: Progress
+) -> Mapping[str, Any]:
+    """Write a backup of everything; returns its manifest. Files that cannot be read only give a remark."""
+    sources = writer.Sources()
+    with scratch(environment) as folder, ssh_tunnel.addresses(environment, stack) as addresses:
+        with progress.step("Files of the hosts") as phase:
+            _read_hosts(environment, stack, sources, folder)
+            phase.remark = "read"
+        with progress.step("Backup") as phase:
+            clients = Clients(stack, secrets.read(environment), addresses)
+            manifest = write(environment, clients, place, archive.BY_HAND, key, sources, progress.tell)
+            phase.changed, phase.remark = 1, "written"
+    return manifest
+
+
+def _read_hosts(environment: Environment, stack: Stack, sources: writer.Sources, folder: Path) -> None:
+    """Add beat's times and the data directories to `sources`."""
+    try:
+        sources.history = beat_schedule.read(environment, stack)
+    except StackError as error:
+        _remark(sources, "the last runs of beat's schedule", error)
+    for name in (name for name, entries in (sources.history or {}).items() if entries is None):
+        sources.remarks.append(
+            f"the schedule of `{name}` is in a database, which is saved only from the data directory"
+        )
+    try:
+        sources.data, remarks = data_directories.fetch(environment, data_directories.of(stack), folder)
+        sources.remarks += remarks
+    except StackError as error:
+        _remark(sources, "the applications' data directories", error)
+
+
+def _remark(sources: writer.Sources, what: str, error: StackError) -> None:
+    if error.exit_code == ansible.INTERRUPTED:
+        raise error
+    sources.remarks.append(f"not in the backup: {what}: {error.message}")
+
+
+def write(
+    environment: Environment,
+    clients: Clients,
+    place: Path,
+    reason: str,
+    key: Key | None,
+    sources: writer.Sources,
+    tell: Callable[[str], None],
+) -> Mapping[str, Any]:
+    """Write a backup of the servers, the controller's files and `sources`; returns its manifest."""
+    stack, packed = clients.stack, controller_files.pack(environment)
+    sources.controller = json.dumps(packed, indent=1).encode()
+    sources.redis = redis_keys.source(clients)
+    if has_definitions(stack):
+        sources.broker = definitions.management(clients)
+    else:
+        sources.messages = {name: number for name, number in _waiting(clients) if number}
+    origin = writer.Origin(stack.env, packed["path"], stack.runs_on, reason)
+    try:
+        return writer.write(place, origin, sources, key.for_age() if key else None, tell)
+    except (OSError, age.CannotEncrypt) as error:
+        hint = f"df -h {shlex.quote(str(place.parent))}"
+        raise StackError(f"the backup `{place}` cannot be written: {error}", hint) from error
+    except writer.FAULTS as error:
+        raise StackError(f"no backup was made: {error}", "./inv status") from error
+
+
+def has_definitions(stack: Stack) -> bool:
+    """Whether the stack has a RabbitMQ of its own."""
+    return stack.endpoints.management is not None and BROKER not in stack.managed
+
+
+def _waiting(clients: Clients) -> Iterator[tuple[str, int | None]]:
+    """(name, number of tasks) of the applications' queues, in Redis or in somebody else's RabbitMQ."""
+    for stack in clients.stack.per_app():
+        own = Clients(stack, clients.secrets, clients.addresses)
+        for queue in stack.app.queues:
+            if stack.has_amqp:
+                yield f"{stack.app.vhost}/{queue}", count(own, queue)[1]
+            else:
+                yield f"{stack.app.name}/{queue}", redis_queues.length(own.queues(), queue)

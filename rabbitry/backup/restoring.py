@@ -1,0 +1,196 @@
+"""Works out what a backup would change in a running stack, says so, and does it."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup import writer
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup.archive import (
+    BEFORE_RESTORE,
+    DEFINITIONS,
+    HISTORY,
+    KEYS,
+)
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.restore import Parts, names
+
+from rabbitry.backup import beat_schedule, data_directories, definitions, making, redis_keys
+from rabbitry.backup.archive import Backup
+from rabbitry.errors import StackError
+from rabbitry.probes.clients import Clients
+from rabbitry.report import Progress
+from rabbitry.stack.environment import Environment
+
+EXAMPLES = 5
+
+
+@dataclass
+class Restoring:
+    """One restore: first `compare`, then `save` and `load` in `quiet`, then `resume_beat`."""
+
+    environment: Environment
+    clients: Clients
+    backup: Backup
+    scratch: Path
+    overwrite: bool
+    broker: definitions.Plan = field(default_factory=definitions.Plan)
+    keys: redis_keys.Counts = field(default_factory=redis_keys.Counts)
+    data: data_directories.Plan = field(default_factory=data_directories.Plan)
+    beat: writer.History = field(default_factory=dict)
+    live_beat: writer.History | None = None
+
+    def compare(self, progress: Progress) -> None:
+        """Find what would change, and change nothing."""
+        stack, backup = self.clients.stack, self.backup
+        with progress.step("Compare") as phase:
+            if backup.has_definitions and making.has_definitions(stack):
+                self.broker = self._plan_broker()
+            self.keys = self._keys(progress, check=True)
+            self.data = data_directories.plan(self.environment, stack, backup, self.scratch)
+            if backup.has(HISTORY) and any((saved := backup.read(HISTORY)).values()):
+                self.live_beat = beat_schedule.read(self.environment, stack)
+                self.beat = beat_schedule.news(stack, saved, self.live_beat)
+            phase.remark = "the backup and the stack"
+
+    def _plan_broker(self) -> definitions.Plan:
+        saved, live = self.backup.read(DEFINITIONS), definitions.read(self.clients)
+        return definitions.plan(saved, self.backup.manifest["time"], live, overwrite=self.overwrite)
+
+    def _keys(self, progress: Progress, *, check: bool) -> redis_keys.Counts:
+        manifest, stack = self.backup.manifest, self.clients.stack
+        # A stack's own backup is older than all that it has; that of another stack may be newer.
+        is_own = (manifest["env"], manifest["runs_on"]) == (
+            stack.env,
+            stack.runs_on,
+        ) and not self.broker.restored
+        return redis_keys.restore(
+            self.clients,
+            redis_keys.saved(self.backup.lines(KEYS), manifest["time"]),
+            check=check,
+            winner="backup" if self.overwrite else "stack" if is_own else "later end",
+            tell=lambda done: progress.tell(f"Redis: {done:,} of {manifest['keys']:,} keys"),
+        )
+
+    @property
+    def replaces(self) -> bool:
+        """Whether anything that the stack has is overwritten."""
+        return bool(
+            self.broker.replaced or self.keys.replaced or any(one.replaced for one in self.data.changes)
+        )
+
+    @property
+    def changes(self) -> bool:
+        adds = self.broker.added or self.keys.added or self.keys.schedules or self.data.changes or self.beat
+        return self.replaces or bool(adds)
+
+    def rows(self) -> Iterator[tuple[str, str]]:
+        """(what happens, to what) for each part; what is replaced comes first."""
+        keys, broker = self.keys, self.broker
+        if keys.replaced:
+            yield (
+                "replaces",
+                f"{counted(keys.replaced, 'key')} of Redis: {_some(keys.examples, keys.replaced)}",
+            )
+        for one in self.data.changes:
+            if one.replaced:
+                yield (
+                    "replaces",
+                    f"{counted(len(one.replaced), 'file')} in {one.target}: {_some(one.replaced)}",
+                )
+        yield from _of_broker("replaces", broker.replaced)
+        if keys.added:
+            yield "adds", f"{counted(keys.added, 'key')} of Redis"
+        for one in self.data.changes:
+            if one.added:
+                yield "adds", f"{counted(len(one.added), 'file')} in {one.target}: {_some(one.added)}"
+        yield from _of_broker("adds", broker.added)
+        if self.beat or keys.schedules:
+            yield "adds", "when beat last sent its tasks, unless it has sent them since"
+        if keys.kept:
+            yield "keeps", f"{counted(keys.kept, 'key')} of Redis: the same, or newer in the stack"
+        yield from _of_broker("keeps", broker.changed, ", as changed since")
+        if keys.ended:
+            yield "leaves out", f"{counted(keys.ended, 'key')} of Redis whose lifetime is over"
+        yield from _of_broker("leaves out", broker.deleted, ", deleted since")
+        for one in self.data.changes:
+            name = one.target.app.name if one.target.app else ""
+            yield "stops", f"the services of `{name}` on {one.target.host.name}, while its files are written"
+
+    @contextlib.contextmanager
+    def quiet(self, progress: Progress) -> Iterator[None]:
+        """Stop the applications whose files change, so that none writes between `save` and `load`."""
+        with contextlib.ExitStack() as running:
+            if not self.data.changes:
+                yield
+                return
+            folders = [one.target for one in self.data.changes]
+            with progress.step("Stop the application") as phase:
+                running.enter_context(data_directories.stopped(self.environment, self.clients.stack, folders))
+                phase.changed = len(folders)
+            yield
+            with progress.step("Start the application") as phase:
+                running.close()
+                phase.changed = len(folders)
+
+    def save(self, progress: Progress) -> Path:
+        """Back up the servers and the directories that change, with the key of the restored backup."""
+        place = making.new_place(self.environment, "-before-restore")
+        with progress.step("Save") as phase:
+            folders = [one.target for one in self.data.changes]
+            data, remarks = data_directories.fetch(self.environment, folders, self.scratch)
+            for one in self.data.changes:
+                lost = [
+                    text for text in remarks for name in one.replaced if f"{one.target.path}/{name}`" in text
+                ]
+                if lost := [text for text in lost if text.startswith("not in the backup")]:
+                    raise StackError("a file that would be replaced cannot be saved first", "./inv up", lost)
+            sources = writer.Sources(history=self.live_beat, data=data, remarks=remarks)
+            key = self.backup.key
+            making.write(self.environment, self.clients, place, BEFORE_RESTORE, key, sources, progress.tell)
+            phase.changed, phase.remark = 1, place.name
+        return place
+
+    def load(self, progress: Progress) -> None:
+        """Write definitions, keys and files."""
+        if self.broker.added or self.broker.replaced or self.broker.restored:
+            with progress.step("Definitions") as phase:
+                # Somebody may have changed the broker while the question waited.
+                wanted = self._plan_broker()
+                definitions.load(self.clients, self.backup.read(DEFINITIONS), wanted)
+                phase.changed = len(names(wanted.added)) + len(names(wanted.replaced))
+        with progress.step("Redis") as phase:
+            written = self._keys(progress, check=False)
+            phase.changed = written.added + written.replaced
+        if self.data.changes:
+            with progress.step("Data directory") as phase:
+                data_directories.load(self.environment, self.data.changes)
+                phase.changed = sum(len(one.added) + len(one.replaced) for one in self.data.changes)
+
+    def resume_beat(self, progress: Progress) -> None:
+        """Give the running beats the times that they lack."""
+        if self.beat:
+            with progress.step("Schedule") as phase:
+                beat_schedule.resume(self.environment, self.beat)
+                phase.changed = len(self.beat)
+
+
+def counted(number: int, noun: str) -> str:
+    """`1 key`, `2,000 keys`."""
+    return f"{number:,} {noun}{'s' * (number != 1)}"
+
+
+def _some(items: Sequence[str], total: int = 0) -> str:
+    shown = ", ".join(f"`{one[:60]}`" for one in items[:EXAMPLES])
+    more = (total or len(items)) - EXAMPLES
+    return f"{shown} and {more:,} more" if more > 0 else shown
+
+
+def _of_broker(action: str, parts: Parts, ending: str = "") -> Iterator[tuple[str, str]]:
+    """A row for each user and each right, and for the first other definitions."""
+    access = names({kind: parts[kind] for kind in parts if kind in definitions.ACCESS})
+    others = names({kind: parts[kind] for kind in parts if kind not in definitions.ACCESS})
+    yield from ((action, f"{one}{ending}") for one in (*access, *others[:EXAMPLES]))
+    if len(others) > EXAMPLES:
+        yield action, f"{counted(len(others) - EXAMPLES, 'more definition')} of RabbitMQ{ending}"

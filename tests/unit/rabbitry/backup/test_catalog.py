@@ -1,0 +1,94 @@
+"""Which backups are listed, which one `restore` takes without a name, and where saved directories go."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import time
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup import archive
+
+from rabbitry.backup import catalog, data_directories
+from rabbitry.backup.host_folders import Folder
+from rabbitry.commands.backup import missing_messages
+from rabbitry.errors import StackError
+from rabbitry.hosts import services
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Host, Stack
+from tests.unit.backups import written
+from tests.unit.stack_document import document
+
+
+def host(name: str, prefix: object = "") -> Host:
+    return Host(name, name, "local", "launchd", f"{prefix}/var/log/rabbitry", (), ())
+
+
+def test_all_are_listed_newest_first(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def read_json(_: Environment, where: Host, argv: list[str]) -> Any:
+        if where.name == "gone":
+            raise StackError("no route", "ssh gone true")
+        return json.loads(subprocess.run(argv, capture_output=True, check=True, timeout=60).stdout)
+
+    monkeypatch.setattr(services, "read_json", read_json)
+    environment, daily = (
+        Environment("shop", tmp_path / "shop.yml", tmp_path),
+        tmp_path / "var/backups/rabbitry",
+    )
+    written(environment.state / "backup/own", {}, time=1)
+    written(environment.state / f"backup/{archive.UNFINISHED}x", {}, time=9)
+    for name, made in (("left", 2), ("stayed", 4)):
+        written(daily / name, {}, time=made)
+    (daily / ".taken").write_text("left")
+    catalog.remember(environment, written(tmp_path / "usb", {}, time=3))
+    found, faults = catalog.entries(environment, [host("web1", tmp_path), host("gone")])
+    assert [(one.source, one.is_taken) for one in found] == [
+        (f"web1:{daily}/stayed", False),
+        (str(tmp_path / "usb"), False),
+        (f"web1:{daily}/left", True),
+        (str(environment.state / "backup/own"), False),
+    ]
+    assert [one.message for one in faults] == ["the backups on gone are not known: no route"]
+
+
+@pytest.mark.parametrize(
+    ("newer", "is_taken"),
+    [
+        ({"reason": archive.DAILY}, True),
+        ({}, True),
+        ({"reason": archive.AFTER_UP}, False),
+        ({"reason": archive.BEFORE_RESTORE}, False),
+        ({"reason": archive.DAILY, "part": "web2"}, False),
+        ({"reason": archive.DAILY, "env": "blog"}, False),
+    ],
+)
+def test_a_newer_one_of_a_host_is_taken_if_it_is_of_the_whole_stack(
+    newer: dict[str, str], is_taken: bool
+) -> None:
+    found = [catalog.Entry("new", {"env": "shop", **newer}, 0, host("web1")), catalog.Entry("old", {}, 0)]
+    assert catalog.newest(found, "shop") is found[0 if is_taken else 1]
+
+
+@pytest.mark.parametrize(
+    ("seconds", "said"), [(-50, "0 seconds"), (600, "10 minutes"), (90_000, "25 hours"), (9e6, "104 days")]
+)
+def test_the_age_is_in_words(seconds: float, said: str) -> None:
+    assert catalog.age(time.time() - seconds - 0.01) == said
+
+
+def test_a_directory_goes_to_its_host_or_to_a_new_one_in_its_place() -> None:
+    shop: Any = SimpleNamespace(name="shop")
+    live = [Folder(host(name), "/data", shop) for name in ("web2", "new")]
+    saved = [("web1", "shop"), ("web2", "shop"), ("web3", "shop"), ("web2", "blog")]
+    assert data_directories.places(saved, live) == [live[1], live[0], None, None]
+
+
+def test_advice_on_messages_can_be_followed() -> None:
+    stack = Stack.from_data(document())
+    names = (stack.app.queues[0], stack.app.dead_letters, "celery_delayed_3", "celery_delayed_12", "other")
+    delayed, own, dead, other = missing_messages(stack, {f"{stack.app.vhost}/{name}": 2 for name in names})
+    assert delayed.endswith("4 tasks with a countdown or a retry") and "let the workers empty" in own
+    assert dead.endswith("./inv dead-letters") and other.endswith("/other")
