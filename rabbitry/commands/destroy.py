@@ -138,7 +138,8 @@ def summarize(environment: Environment, hosts: Sequence[HostPlan], overview: Ove
     rows += [("files", text) for text in _files(hosts)] or [("files", "the applications have written none")]
     kinds = Counter(one["kind"] for one in removed)
     counts = [counted(kinds.pop(kind), kind) for kind in KINDS if kind in kinds]
-    rows.append(("also goes", ", ".join([*counts, f"{counted(kinds.total(), 'path')} of the installation"])))
+    counts += [f"{counted(kinds.total(), 'path')} of the installation"] if kinds else []
+    rows.append(("also goes", ", ".join(counts)))
     if kept := list(dict.fromkeys(f"{one['kind']} {one['name']}" for host in hosts for one in host.kept)):
         rows.append(("stays", contents.some(kept)))
     rows.append(("whole list", "./inv destroy --verbose"))
