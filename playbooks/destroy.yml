@@ -28,6 +28,13 @@
   vars:
     destroy_keeps: "{{ not rabbitry_delete_data | default(false) | bool }}"
   tasks:
+    # On all hosts, before any host stops its broker: tasks that are ending still need the servers.
+    - name: Stop what uses the servers
+      rabbitry.stack.services:
+        state: stopped
+        servers: false
+      when: not (wiring_contained or ansible_check_mode)
+
     - name: Remove everything that Rabbitry installed
       rabbitry.stack.retire:
         keep_data: "{{ destroy_keeps }}"

@@ -15,6 +15,13 @@
   gather_facts: false
   become: true
   tasks:
+    # On all hosts, before any host stops its broker: tasks that are ending still need the servers.
+    - name: Stop what uses the servers
+      rabbitry.stack.services:
+        state: stopped
+        servers: false
+      when: not wiring_contained
+
     - name: Stop every service
       rabbitry.stack.services:
         state: stopped
