@@ -13,7 +13,7 @@ import yaml
 from ansible import constants as C
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible_collections.rabbitry.stack.plugins.plugin_utils import passwords
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import files_read, passwords
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import (
     COLLECTION,
     located,
@@ -29,6 +29,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import (
     broker_change,
     deploy,
     encryption,
+    python,
     questions,
     unchanged,
 )
@@ -102,6 +103,7 @@ class ActionModule(ActionBase):
         """Check the inventory, then the host's facts. Raises AnsibleActionFail for wrong arguments."""
         result: Vars = super().run(tmp, task_vars)
         _, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
+        read = files_read.noted()
         inventory = self.read_inventory(dict(task_vars or {}), arguments)
         given, stack, target, faults = inventory.given, inventory.stack, inventory.target, inventory.faults
         fetched = self.fetch_sources(inventory)
@@ -111,7 +113,8 @@ class ActionModule(ActionBase):
         answer = self.probe(asked, given)
         if answer.get("failed"):
             message, hint = answer.get("msg", "the probe failed"), answer.get("hint", "./inv up -v")
-            return {**answer, **result, **refusal([*faults, Fault(str(message), str(hint))])}
+            fault = self.python_fault(answer, inventory) or Fault(str(message), str(hint))
+            return {**answer, **result, **refusal([*faults, fault])}
         facts = answer["facts"]
         facts["drift"] = [entry for entry in facts["drift"] if entry["owner"] not in unused_roles(target)]
         engine = self.engine(given) if stack.get("stack_runs_on") == "compose" else None
@@ -128,11 +131,14 @@ class ActionModule(ActionBase):
         if given.get("ansible_connection") == "local" and not engine and not self._task.check_mode:
             # Certificates have to be renewed in time, although nothing changes.
             has_tls, is_alone = host.role_variables[0].get("rabbitmq_tls_port"), len(inventory.hosts) < 2
-            if warnings or has_tls or arguments["upgrades"] or not is_alone:
+            if host.warnings() or has_tls or arguments["upgrades"] or not is_alone:
                 unchanged.forget(inventory.state)
             elif inventory.state.is_dir():
-                unchanged.record(inventory.state, asked, host.wanted, digest, list(fetched.values()))
-        standing = ({"message": text, "hint": "./inv deploy"} for text in facts["standing"])
+                # The run itself writes to these folders.
+                inputs = files_read.inputs(read, [inventory.state, C.ANSIBLE_HOME, C.DEFAULT_LOCAL_TMP])
+                unchanged.record(inventory.state, asked, host.wanted, digest, list(fetched.values()), inputs)
+        standing = [{"message": text, "hint": "./inv deploy"} for text in facts["standing"]]
+        standing += unchanged.additions(facts, target.host)
         return {
             **result,
             **work,
@@ -211,6 +217,20 @@ class ActionModule(ActionBase):
             seen = answer["facts"]
             seen["ahead"] = [seen["time"] - time.time(), seen["time"] - began]
         return answer
+
+    def python_fault(self, answer: Vars, inventory: Inventory) -> Fault | None:
+        """The fault of the host's Python, if that is why the probe has failed with this answer."""
+        if answer.get("hint") or answer.get("unreachable"):
+            return None
+        facts = {**inventory.given.get("ansible_facts", {}), **answer.get("ansible_facts", {})}
+        named = self._templar.template(inventory.given.get("ansible_python_interpreter"))
+        discovered = facts.get("discovered_interpreter_python")
+        interpreter = named if named and not named.startswith("auto") else discovered
+        return python.judge_failed_module(
+            lambda command: self._low_level_execute_command(command, sudoable=False)["stdout"],
+            str(interpreter or "python3"),
+            inventory.target.host,
+        )
 
     def engine(self, given: Vars) -> Vars:
         """Docker's versions, limits and published ports on this machine."""

@@ -81,6 +81,7 @@ def judge(seen: Seen, wanted: Wanted) -> tuple[list[Fault], list[str]]:
     if not faults:
         # On an unsupported system missing packages would only add noise.
         faults += system.judge_sources(seen, wanted.host, wanted.groups, bool(wanted.vendor_version))
+    notes += system.unknown_servers(seen, wanted.host, wanted.groups, wanted.vendor_version)
     faults += judge_python(seen, wanted.host)
     faults += judge_privileges(seen, wanted)
     faults += judge_host_name(seen, wanted)

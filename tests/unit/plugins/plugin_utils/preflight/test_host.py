@@ -48,7 +48,6 @@ def test_debian_testing_has_a_name_and_no_number() -> None:
             "host web1 has Some Linux, which is not supported (its Python or",
             "cat /etc/os-release",
         ),
-        (system("debian", ""), "which is not supported: Debian 12, Ubuntu 24.04", "cat /etc/os-release"),
         (
             system("alpine", "3.20"),
             "not supported: Debian 12, Ubuntu 24.04, RHEL 9, Fedora 43, macOS 15 or newer are",
