@@ -2,7 +2,7 @@
 galaxy_info:
   role_name: backup
   author: Rabbitry
-  description: A backup of RabbitMQ and Redis each day
+  description: A backup of RabbitMQ, Redis and the data directories each day
   license: MIT
   min_ansible_version: "2.19"
   platforms:
