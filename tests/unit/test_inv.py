@@ -209,6 +209,15 @@ def test_the_python_that_a_hint_installs_is_taken(
     assert checkout.run("up", HOME=str(tmp_path / "home"))[:2] == (0, "verb tasks.py up")
 
 
+def test_a_python_of_uv_is_called_by_its_own_path(checkout: Checkout, tmp_path: Path) -> None:
+    checkout.give("python3", "#!/bin/sh\necho 3.15\n")
+    checkout.give(str(tmp_path / "cpython/python3.14"), PYTHON.replace('echo "venv"', 'echo "$0"'))
+    (tmp_path / ".local/bin").mkdir(parents=True)
+    (tmp_path / ".local/bin/python3.14").symlink_to(tmp_path / "cpython/python3.14")
+    checkout.run(HOME=str(tmp_path))
+    assert checkout.noted()[0] == str((tmp_path / "cpython/python3.14").resolve())
+
+
 @pytest.mark.parametrize(
     ("offered", "has_python", "hint"),
     [
