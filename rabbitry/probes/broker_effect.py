@@ -26,12 +26,11 @@ def read(clients: Clients) -> BrokerObjects:
 
 def policy_faults(stack: Stack, objects: BrokerObjects) -> list[Fault]:
     """The faults of policies, each with its hint."""
+    declare = task_routes.declaring(stack)
     return [
         Fault(
             one.message,
-            f"write this into your group_vars and run `./inv topology`\n{one.lines}"
-            if one.lines
-            else task_routes.DECLARE,
+            f"write this into your group_vars and run `{declare}`\n{one.lines}" if one.lines else declare,
         )
         for one in dead_letter_policies.judge(stack.app, objects)
     ]

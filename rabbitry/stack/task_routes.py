@@ -8,13 +8,13 @@ from urllib.parse import quote
 
 from rabbitry.errors import Fault
 from rabbitry.stack.broker_objects import Binding, BrokerObjects, named
+from rabbitry.stack.health import BROKER
 from rabbitry.stack.model import Stack
 
 # kombu's native delayed delivery: a countdown's bits stand before the routing key, and each level holds a
 # task whose bit is 1.
 LEVELS, DELAYED = 28, "celery_delayed_"
 FIRST_LEVEL = f"{DELAYED}{LEVELS - 1}"
-DECLARE = "./inv topology"
 
 Route = tuple[Binding, ...]
 
@@ -38,18 +38,18 @@ def judge(stack: Stack, objects: BrokerObjects) -> list[Fault]:
                 lost.setdefault(what, []).append(name)
             for other in sorted(routes.keys() & queues - {name}):
                 doubled.setdefault(_culprit(routes[other]), (name, other))
-    place = f"on vhost `{app.vhost}`"
+    place, declare = f"on vhost `{app.vhost}`", declaring(stack)
     faults = [
-        Fault(f"no binding leads {what} to {named(names)} {place}: they are lost", DECLARE)
+        Fault(f"no binding leads {what} to {named(names)} {place}: they are lost", declare)
         for what, names in lost.items()
     ]
     if holding := [one for one in _levels_without_binding(router) if is_delayed and one in objects.queues]:
-        faults.append(Fault(f"no binding leads to {named(holding)} {place}: countdowns are lost", DECLARE))
+        faults.append(Fault(f"no binding leads to {named(holding)} {place}: countdowns are lost", declare))
     dead = app.dead_letters
     if dead in objects.queues and not any(
         (b.source, b.destination) == (dead, dead) for b in objects.bindings
     ):
-        faults.append(Fault(f"no binding leads to {named([dead])} {place}: dead letters are lost", DECLARE))
+        faults.append(Fault(f"no binding leads to {named([dead])} {place}: dead letters are lost", declare))
     return faults + [
         Fault(
             f"the binding `{one.source}` -> `{one.destination}` by `{one.key}` {place} leads tasks of the "
@@ -58,6 +58,11 @@ def judge(stack: Stack, objects: BrokerObjects) -> list[Fault]:
         )
         for one, (name, other) in doubled.items()
     ]
+
+
+def declaring(stack: Stack) -> str:
+    """The command that declares the stack's objects; `up` also says what only an administrator may do."""
+    return "./inv up --full" if BROKER in stack.managed else "./inv topology"
 
 
 class Router:

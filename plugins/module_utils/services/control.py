@@ -71,6 +71,9 @@ class Control:
         """{path: text} of further files, whose change needs no restart: for order.py and oom.py."""
         return {}
 
+    def apply_side_files(self, service: Service, pid: int) -> None:
+        """Put changed side files into effect for the service's running process."""
+
     def limits_memory(self) -> bool:
         """Whether it enforces a service's `memory_limit` on this host."""
         return False

@@ -17,7 +17,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permissio
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.place import Placement
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import (
     data_dir,
-    oom,
     readiness,
     started_with,
     supervisor,
@@ -196,8 +195,8 @@ class Converge:
         is_stale = written or adjusted or any(state.stale for state in before.values())
         if not self.check and (disabled or is_stale):
             self.control.reload(disabled, [])
-            for service in adjusted:
-                oom.adjust(service, before[service.name].pid)
+            for service in (one for one in adjusted if before[one.name].pid):
+                self.control.apply_side_files(service, before[service.name].pid)
         return before
 
     def wait(self, services: Sequence[Service]) -> None:

@@ -249,6 +249,9 @@ class Supervisord(Control):
         # libexec/launch reads it.
         return {f"{PROGRAMS}/{service.name}.oom_score_adj": f"{oom.score(service)}\n"}
 
+    def apply_side_files(self, service: Service, pid: int) -> None:
+        oom.adjust(service, pid)
+
     def installed(self) -> bool:
         return shutil.which("supervisord", path="/usr/local/bin:/usr/bin:/bin") is not None
 

@@ -97,10 +97,30 @@ def render_side(service: Service) -> str:
         return ""
     score = f"OOMScoreAdjust={oom.score(service)}"
     if not order.is_client(service):
-        return f"{HEADER}[Service]\n{score}\n"
+        wants = f"[Unit]\nWants={delay_unit(service)}\n\n" if delay_unit(service) else ""
+        return f"{HEADER}{wants}[Service]\n{score}\n"
     after = " ".join(f"{name}.service" for name in SERVER_UNITS)
     # By default systemd stops the whole service when the kernel has killed one of its processes.
     return f"{HEADER}[Unit]\nAfter={after}\n\n[Service]\n{score}\nOOMPolicy=continue\n"
+
+
+def delay_unit(service: Service) -> str:
+    """The name of the unit that `render_delay` describes; "" for a service that needs none."""
+    return f"rabbitry-delay-{service.name}.service" if service.name in (order.RABBITMQ, order.REDIS) else ""
+
+
+def render_delay(service: Service) -> str:
+    """The text of a unit that delays each stop of a server by a second.
+
+    `systemctl stop SERVER WORKER` asks for one stop after the other, and `After=` orders only stops that have
+    not begun. During the delay the worker's stop arrives, and the server's then waits for it.
+    """
+    unit = unit_name(service)
+    return (
+        f"{HEADER}[Unit]\nDescription=Lets workers that stop with {service.name} end first\n"
+        f"PartOf={unit}\nAfter={unit}\nStartLimitIntervalSec=0\n\n"
+        "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStop=/bin/sleep 1\n"
+    )
 
 
 def _unit(service: Service) -> list[str]:
@@ -186,8 +206,17 @@ class Systemd(Control):
         return {unit_path(service): render(service)}
 
     def side_files(self, service: Service) -> dict[str, str]:
-        text = render_side(service)
-        return {f"/etc/systemd/system/{unit_name(service)}.d/rabbitry-order.conf": text} if text else {}
+        texts = {}
+        if text := render_side(service):
+            texts[f"/etc/systemd/system/{unit_name(service)}.d/rabbitry-order.conf"] = text
+        if unit := delay_unit(service):
+            texts[f"/etc/systemd/system/{unit}"] = render_delay(service)
+        return texts
+
+    def apply_side_files(self, service: Service, pid: int) -> None:
+        oom.adjust(service, pid)
+        if unit := delay_unit(service):
+            run(["systemctl", "--no-block", "start", unit])
 
     def limits_memory(self) -> bool:
         return oom.has_memory_controller()
@@ -214,6 +243,9 @@ class Systemd(Control):
     def start(self, services: Sequence[Service]) -> None:
         programs = Path(LAUNCH).parent
         selinux.restore([programs, *programs.glob("*")])
+        if delays := [unit for service in services if (unit := delay_unit(service))]:
+            # During a delay the old process would still answer, as if it were the new one.
+            run(["systemctl", "stop", *delays])
         self._do("restart", services, "--no-block")
 
     def stop(self, services: Sequence[Service]) -> None:

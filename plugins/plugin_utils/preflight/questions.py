@@ -33,7 +33,6 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import (
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.between_hosts import check_reach
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import Wanted
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ports import WantedPort
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.forms import size
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.option import Option
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import (
     DISTRIBUTION_PORT,
@@ -43,6 +42,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import
     PORTS,
     STACK,
 )
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.sizes import size
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import brokers, celery_programs
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import variable_of
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versions import incompatibility

@@ -9,18 +9,8 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-UNITS = {
-    "": 1,
-    "k": 10**3,
-    "m": 10**6,
-    "g": 10**9,
-    "t": 10**12,
-    "ki": 2**10,
-    "mi": 2**20,
-    "gi": 2**30,
-    "ti": 2**40,
-}
-SIZE = re.compile(r"(\d+(?:\.\d+)?)\s*([kmgt]i?)?b?", re.IGNORECASE)
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.sizes import is_size, size
+
 HOST_NAME = re.compile(r"(?!-)[A-Za-z0-9_-]{1,63}(?:\.[A-Za-z0-9_-]{1,63})*\.?")
 
 
@@ -41,19 +31,6 @@ def pattern(expression: str) -> Callable[[Any], bool]:
 def printable(value: Any, longest: int = 255) -> bool:
     """Any characters but control characters, at most so many bytes (AMQP's short string)."""
     return isinstance(value, str) and len(value.encode()) <= longest and value.isprintable()
-
-
-def size(value: Any) -> int:
-    """Bytes of a size such as "200MB" or "1.5GiB"; ValueError when it is none. B alone counts bytes."""
-    found = SIZE.fullmatch(str(value).strip())
-    if not found:
-        raise ValueError(f"`{value}` is no size")
-    return int(float(found.group(1)) * UNITS[(found.group(2) or "").lower()])
-
-
-def is_size(value: Any) -> bool:
-    """Whether a value is a size."""
-    return SIZE.fullmatch(str(value).strip()) is not None
 
 
 def is_watermark(value: Any) -> bool:

@@ -8,7 +8,7 @@ from typing import Any
 from urllib.parse import quote
 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.forms import is_size, size
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.sizes import is_size, size
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_settings import STOPPING, soft_limit
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]*")

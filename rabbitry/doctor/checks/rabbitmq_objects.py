@@ -19,7 +19,8 @@ def policy_overridden(stack: Stack, evidence: Evidence) -> Trouble | None:
     if not objects or not (faults := dead_letter_policies.judge(stack.app, objects)):
         return None
     first, *others = faults
-    return Trouble(first.message, tuple(one.message for one in others), lines=first.lines)
+    more = tuple(one.message for one in others)
+    return Trouble(first.message, more, lines=first.lines, command=task_routes.declaring(stack))
 
 
 def wrong_bindings(stack: Stack, evidence: Evidence) -> Trouble | None:

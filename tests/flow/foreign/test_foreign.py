@@ -6,6 +6,7 @@ import json
 from collections.abc import Iterator
 
 import pytest
+import yaml
 
 from tests.flow.foreign.servers import CA, QUOTED, REDIS_PASSWORD, Company, company
 from tests.support.checkout import CLONE
@@ -47,6 +48,30 @@ def test_with_all_rights_the_whole_stack_works(used: Company) -> None:
     assert "tasks-dead-letter" in used.ctl("list_policies", "-p", "shop")
     used.checkout.inv("up", "--full", seconds=600)
     assert used.checkout.changed() == 0
+
+
+def test_a_policy_of_the_provider_that_wins_is_named_with_the_lines_that_mend_it(used: Company) -> None:
+    places = {"stack_broker_url": broker("shop"), "stack_broker_api_url": "http://company:15672"}
+    used.ctl("set_policy", "-p", "shop", "theirs", ".*", '{"max-length": 8000000}', "--priority", "1")
+    assert "the policy `theirs` (priority 1) wins" in used.checkout.inv("up", seconds=600).err
+    for verb in ("smoke", "doctor", "topology"):
+        said = used.checkout.inv(verb, seconds=180, check=False)
+        assert said.rc == 1 and "the policy `theirs` (priority 1) wins" in said.text, said.text
+    lines = "stack_policies:" + said.text.partition("stack_policies:")[2].partition("\n\n")[0]
+    used.decide(**places, stack_backend_url=CACHE, **yaml.safe_load(lines))
+    assert "warning" not in used.checkout.inv("up", seconds=600).err
+    used.checkout.inv("doctor")
+
+
+def test_a_missing_binding_is_named_and_declared_again(used: Company) -> None:
+    resources = [
+        f'rabbit_misc:r(<<"shop">>, {one})' for one in ('exchange, <<"tasks">>', 'queue, <<"math">>')
+    ]
+    found = f"rabbit_binding:list_for_source_and_destination({', '.join(resources)})"
+    used.ctl("eval", f'[rabbit_binding:remove(B, <<"admin">>) || B <- {found}].')
+    assert "no binding leads tasks to the queue `math`" in used.checkout.inv("doctor", check=False).out
+    assert "2 to add" in used.checkout.inv("topology", seconds=300).out
+    used.checkout.inv("doctor")
 
 
 def test_with_tls_every_client_checks_the_certificate(used: Company) -> None:

@@ -80,7 +80,23 @@ def restart_broker(stack):
     stack.inv("restart", "rabbitmq-server", seconds=300)
 
 
-@pytest.mark.parametrize("event", [reboot, down_and_up, restart_broker])
+def stop_by_hand(stack):
+    if stack.host.boot == "systemd":
+        # The servers come first, and systemctl asks for each stop in turn.
+        units = ["rabbitmq-server", "redis-server"]
+        units += [
+            f"stack-{kind}"
+            for app in APPS
+            for kind in (f"worker-{app['name']}-default", f"program-{app['name']}-sender")
+        ]
+        commands = [["systemctl", verb, *units] for verb in ("stop", "start")]
+    else:
+        commands = [[STARTER, "--stop"], [STARTER]]
+    for command in commands:
+        stack.host.run(command, seconds=200)
+
+
+@pytest.mark.parametrize("event", [reboot, down_and_up, restart_broker, stop_by_hand])
 def test_no_task_is_lost_or_runs_twice(stack, event):
     streams = [Stream(stack.host, app["name"]) for app in APPS]
     for stream in streams:

@@ -24,7 +24,7 @@ def note(name, text):
 @app.task(name="orders.step")
 def step(order, name, seconds=0):
     note("began", f"{order}:{name}")
-    time.sleep(seconds)
+    threading.Event().wait(seconds)
     note("ran", f"{order}:{name}")
 
 

@@ -1,0 +1,32 @@
+"""Reads sizes as users write them, such as `200MB`."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+UNITS = {
+    "": 1,
+    "k": 10**3,
+    "m": 10**6,
+    "g": 10**9,
+    "t": 10**12,
+    "ki": 2**10,
+    "mi": 2**20,
+    "gi": 2**30,
+    "ti": 2**40,
+}
+SIZE = re.compile(r"(\d+(?:\.\d+)?)\s*([kmgt]i?)?b?", re.IGNORECASE)
+
+
+def size(value: Any) -> int:
+    """Bytes of a size such as "200MB" or "1.5GiB"; ValueError when it is none. B alone counts bytes."""
+    found = SIZE.fullmatch(str(value).strip())
+    if not found:
+        raise ValueError(f"`{value}` is no size")
+    return int(float(found.group(1)) * UNITS[(found.group(2) or "").lower()])
+
+
+def is_size(value: Any) -> bool:
+    """Whether a value is a size."""
+    return SIZE.fullmatch(str(value).strip()) is not None
