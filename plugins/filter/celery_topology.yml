@@ -14,7 +14,9 @@ DOCUMENTATION:
     redelivered too often, to the queue ``<exchange>.dead``; the queue of beat's ticks has no such policy.
     Another policy lets dead letters be looked at; its priority lets a user's own policy for them win.
     Quorum queues also get kombu's native delayed delivery, declared here because a countdown published
-    before the first worker started is lost otherwise; Celery does not use it with classic queues.
+    before the first worker started is lost otherwise; Celery does not use it with classic queues. A name that
+    ends another queue's, or is among the routing keys ``exact``, is bound so that it matches no longer one.
     Raises ValueError for an unknown queue type, a repeated or a reserved queue name.
 EXAMPLES: |
-  {{ queues | rabbitry.stack.celery_topology(vhost, exchange, queue_type='quorum', own=None) }}
+  {{ queues | rabbitry.stack.celery_topology(vhost, exchange, queue_type='quorum', own=None, exact=())
+      }}

@@ -6,8 +6,9 @@ DOCUMENTATION:
   description: |-
     Return a service for each worker, named stack-worker-<name>, or stack-worker-<app>-<name>.
 
-    In the directory `run` each worker writes a file when it is ready.
+    In the directory `run` each worker writes a file when it is ready. `exact_keys` are routing keys that
+    also end a longer one of the application, and that workers must therefore bind exactly.
     Raises ValueError with every fault of every worker in one sentence each, joined by "; ".
 EXAMPLES: |
   {{ workers | rabbitry.stack.celery_worker_services(home, user, group, module, environment_file,
-      longest_task=300, wait_for=(), open_files=None, run='/run/rabbitry', app='') }}
+      longest_task=300, wait_for=(), open_files=None, run='/run/rabbitry', app='', exact_keys=()) }}

@@ -7,6 +7,7 @@ import re
 import shlex
 import sys
 import time
+from collections import Counter
 from collections.abc import Iterator
 from datetime import datetime
 from pathlib import Path
@@ -56,6 +57,8 @@ def logs(
     if chosen_lines:
         found = [line for one, names in chosen for line in _read(environment, one, names, lines, after, task)]
         _print(sorted(found, key=lambda line: float(line["time"])), as_json)
+        if since or task:
+            _note_cut(found)
         return 0
     if stack.runs_on == COMPOSE:
         read = docker.follow if follow else docker.logs
@@ -139,3 +142,10 @@ def _print(found: list[dict[str, Any]], as_json: bool) -> None:
         report.foreign(f"{written} {line['host']} {line['service']}: {line['text']}")
     if not found:
         report.note("no such lines")
+
+
+def _note_cut(found: list[dict[str, Any]]) -> None:
+    """Name the services of which older lines may have been left out."""
+    for (host, service), count in Counter((line["host"], line["service"]) for line in found).items():
+        if count >= log_lines.MOST:
+            report.note(f"only the newest {count:,} such lines of `{service}` on {host} are shown")

@@ -47,6 +47,19 @@ def test_the_lines_of_all_hosts_are_in_the_order_of_their_times(
     ]
 
 
+@pytest.mark.parametrize(("most", "notes"), [(1, 2), (2, 0)])
+def test_a_note_says_when_older_lines_are_left_out(
+    environment: Environment,
+    most: int,
+    notes: int,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    monkeypatch.setattr(verb.log_lines, "MOST", most)
+    verb.logs(environment, "worker-default", since="2h")
+    assert capsys.readouterr().err.count("only the newest 1 such lines") == notes
+
+
 def test_lines_to_come_are_not_old_ones(environment: Environment) -> None:
     with pytest.raises(StackError, match="new lines only"):
         verb.logs(environment, follow=True, since="10m")
