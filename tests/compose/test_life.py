@@ -37,7 +37,7 @@ def test_up_proves_that_tasks_come_back(stack: Contained) -> None:
 
 def test_smoke_keeps_every_promise(stack: Contained) -> None:
     answer = json.loads(stack.inv("smoke", "--json").out)
-    assert answer["kept"] and len(answer["promises"]) == 21
+    assert answer["kept"] and len(answer["promises"]) == 23
 
 
 def test_a_second_up_changes_nothing(stack: Contained) -> None:
