@@ -113,7 +113,7 @@ def newest(found: Sequence[Entry], env: str) -> Entry | None:
     whole = [
         one
         for one in found
-        if not (one.is_elsewhere or one.manifest.get("part") or one.reason == archive.BEFORE_RESTORE)
+        if not (one.is_elsewhere or one.manifest.get("only_data") or one.reason == archive.BEFORE_RESTORE)
         and (one.host is None or one.manifest["env"] == env)
     ]
     return min(whole, key=lambda one: one.reason == archive.AFTER_UP, default=None)

@@ -76,9 +76,9 @@ def _is_empty(file: Path) -> bool:
 def plan(environment: Environment, stack: Stack, backup: Backup, scratch: Path) -> Plan:
     """Compare the backup's directories with the stack's; their decrypted archives stay in `scratch`."""
     answer, saved = Plan(), backup.manifest.get("data", [])
-    targets = places([(one["host"], one["app"]) for one in saved], of(stack))
     pairs = []
-    for number, (one, target) in enumerate(zip(saved, targets, strict=True)):
+    for number, one in enumerate(saved):
+        target = place(one["host"], one["app"], backup.manifest.get("app_hosts", ()), of(stack))
         if target is None:
             answer.remarks.append(
                 f"left out: the data directory of `{one['app']}` on {one['host']}, "
@@ -106,18 +106,15 @@ def plan(environment: Environment, stack: Stack, backup: Backup, scratch: Path) 
     return answer
 
 
-def places(saved: Sequence[tuple[str, str]], live: Sequence[Folder]) -> list[Folder | None]:
-    """The directory for each (host, application) of a backup.
+def place(host: str, app: str, hosts_then: Sequence[str], live: Sequence[Folder]) -> Folder | None:
+    """Where the directory goes that an application had on one of the hosts `hosts_then`.
 
-    It is on the host of the same name. The others go, in their order, to hosts that the backup lacks.
+    A host that the stack still has gets its own. New hosts stand for those that are gone, in order of name.
     """
-    free = {(one.host.name, one.app.name): one for one in live if one.app}
-    named = [free.pop(pair, None) for pair in saved]
-    found = []
-    for (_, app), one in zip(saved, named, strict=True):
-        other = next((pair for pair in free if pair[1] == app), None)
-        found.append(free.pop(other) if one is None and other else one)
-    return found
+    now = {one.host.name for one in live}
+    gone, new = sorted({host, *hosts_then} - now), sorted(now - {host, *hosts_then})
+    wanted = host if host in now else dict(zip(gone, new, strict=False)).get(host)
+    return next((one for one in live if one.app and (one.host.name, one.app.name) == (wanted, app)), None)
 
 
 def load(environment: Environment, changes: Sequence[Change]) -> None:

@@ -98,7 +98,8 @@ def write(
         sources.broker = definitions.management(clients)
     else:
         sources.messages = {name: number for name, number in _waiting(clients) if number}
-    origin = writer.Origin(stack.env, packed["path"], stack.runs_on, reason)
+    app_hosts = sorted({one.host.name for one in data_directories.of(stack)})
+    origin = writer.Origin(stack.env, packed["path"], stack.runs_on, reason, app_hosts)
     try:
         return writer.write(place, origin, sources, key.for_age() if key else None, tell)
     except (OSError, age.CannotEncrypt) as error:

@@ -115,7 +115,7 @@ def _row(one: catalog.Entry) -> tuple[str, ...]:
         time.strftime("%Y-%m-%d %H:%M", time.localtime(one.time)),
         catalog.age(one.time),
         one.reason,
-        "-" if manifest.get("part") else f"{manifest['keys']:,}",
+        "-" if manifest.get("only_data") else f"{manifest['keys']:,}",
         "yes" if manifest.get("data") else "no",
         size,
         "yes" if manifest.get("encrypted") else "no",

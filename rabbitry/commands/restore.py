@@ -77,8 +77,8 @@ def _introduce(kept: Backup, source: str, environment: Environment, key: str) ->
     """Say what the backup is of, and how old."""
     manifest = kept.manifest
     content = f"{counted(manifest['keys'], 'key')} of Redis"
-    if manifest.get("part"):
-        content = f"the data directories of {manifest['part']}"
+    if manifest.get("only_data"):
+        content = f"the data directories of {manifest['host']}"
     if kept.has_definitions:
         content += f" and the definitions of RabbitMQ {manifest['rabbitmq']}"
     made = time.strftime("%Y-%m-%d %H:%M", time.localtime(manifest["time"]))
@@ -115,8 +115,8 @@ def _remarks(restoring: Restoring, command: str) -> Iterator[str]:
     yield from (*manifest.get("remarks", ()), *restoring.data.remarks)
     if restoring.backup.has_definitions and BROKER in restoring.clients.stack.managed:
         yield "left out: the definitions of RabbitMQ, which somebody else runs"
-    if not manifest.get("part"):
-        for host in manifest.get("parts", ()):
+    if manifest.get("host") and not manifest["only_data"]:
+        for host in (one for one in manifest["app_hosts"] if one != manifest["host"]):
             yield f"files of the application on {host} are in its own daily backups, named TIME-{host}"
     if restoring.broker.changed or restoring.broker.deleted:
         yield f"to bring back the backup's users, rights and policies too: {command} --overwrite"

@@ -174,7 +174,13 @@ class TestDailyBackupsAlone:
     @classmethod
     def site(cls) -> Iterator[ssh.Site]:
         with ssh.site("trixie", ("db1", "web1"), label="daily") as site:
-            places = {"brokers": "db1", "backends": "db1", "workers": "web1", "scheduler": "web1"}
+            places = {
+                "brokers": "db1",
+                "backends": "db1",
+                "workers": "web1",
+                "scheduler": "web1",
+                "dashboard": "web1",
+            }
             groups = {group: {"hosts": {name: None}} for group, name in places.items()}
             tree = {"all": {"vars": {"ansible_user": "ops"}, "children": {ENV: {"children": groups}}}}
             backup = {"key": KEY, "command": f'mkdir -p {cls.AWAY} && cp -r "$1" {cls.AWAY}/'}

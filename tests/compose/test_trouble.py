@@ -14,6 +14,10 @@ from tests.support.docker import docker
 from tests.support.repository import ROOT
 
 EVERY = ("redis-server", "rabbitmq-server", "stack-worker-default", "stack-beat", "stack-flower")
+SQLITE = (
+    *("/opt/rabbitry/venv/bin/python", "-c"),
+    "import sqlite3, sys; print(list(sqlite3.connect('/var/lib/rabbitry/data/db').execute(sys.argv[1])))",
+)
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
@@ -103,13 +107,15 @@ def test_a_backup_comes_back_into_a_new_stack(
 ) -> None:
     redis = running.clients().redis()
     redis.set("kept", "by a user", ex=3600)
+    running.exec("stack-worker-default", *SQLITE, "CREATE TABLE orders AS SELECT 42")
     place = tmp_path_factory.mktemp("backup") / "first"
     running.inv("backup", "--to", str(place))
     assert {path.stat().st_mode & 0o777 for path in place.iterdir()} == {0o600}
     running.inv("destroy", "--yes", seconds=300)
     running.inv("up", "--on", "compose", seconds=UP)
     assert running.clients().redis().get("kept") is None
-    running.inv("restore", str(place), "--yes")
+    running.inv("restore", str(place), "--yes", seconds=300)
     store = running.clients().redis()
     assert store.get("kept") == "by a user" and 0 < store.ttl("kept") <= 3600
+    assert running.exec("stack-worker-default", *SQLITE, "SELECT * FROM orders").out == "[(42,)]\n"
     assert running.inv("smoke").rc == 0

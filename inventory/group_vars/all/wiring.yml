@@ -397,7 +397,7 @@ backup_command: "{{ stack_backup.command | default('') }}"
 backup_applications: >-
   {{ dict(wiring_apps | map(attribute='label') | zip(wiring_apps | map(attribute='home'))) if backup_enabled else {} }}
 backup_only_data: "{{ backup_enabled and inventory_hostname != wiring_backup_on }}"
-backup_other_hosts: "{{ wiring_app_hosts | reject('eq', wiring_backup_on) | list if backup_enabled and not backup_only_data else [] }}"
+backup_app_hosts: "{{ wiring_app_hosts | sort if backup_enabled else [] }}"
 backup_environment: "{{ stack_env }}"
 backup_inventory: "{{ inventory_file | default('') | relpath(wiring_root) }}"
 backup_broker_host: "{{ wiring_broker_host if wiring_rabbitmq_on else '' }}"

@@ -73,8 +73,8 @@ def back_up(settings: Settings, now: datetime, reason: str = archive.BY_HAND) ->
     sources, inventory = _sources(settings), settings["inventory"]
     if copy := _controller_copy(settings):
         sources.controller, sources.is_controller_encrypted, inventory = copy.encrypted, True, copy.inventory
-    part = settings["host"] if settings["only_data"] else ""
-    origin = writer.Origin(settings["env"], inventory, "hosts", reason, part, settings["other_hosts"])
+    hosts = settings["app_hosts"], settings["host"], settings["only_data"]
+    origin = writer.Origin(settings["env"], inventory, "hosts", reason, *hosts)
     place = archive.free_place(directory, now, suffix(settings))
     manifest = writer.write(
         place, origin, sources, age.Program(recipient, settings["salt"]) if recipient else None

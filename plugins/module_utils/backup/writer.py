@@ -27,16 +27,17 @@ History = Mapping[str, Mapping[str, Any] | None]
 class Origin:
     """What a backup is of, and why it was made.
 
-    `inventory` is a path in the folder of Rabbitry. `part` is the host of a backup that has only this host's
-    data directories, `parts` are the hosts that make such backups beside this one.
+    `inventory` is a path in the folder of Rabbitry. `app_hosts` are all hosts with data directories. A daily
+    backup has only those of its `host`; with `only_data` it has nothing of the servers.
     """
 
     env: str
     inventory: str
     runs_on: str
     reason: str
-    part: str = ""
-    parts: Sequence[str] = ()
+    app_hosts: Sequence[str] = ()
+    host: str = ""
+    only_data: bool = False
 
 
 @dataclass(frozen=True)

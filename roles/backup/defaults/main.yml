@@ -8,7 +8,7 @@ backup_key: ""
 backup_command: ""
 backup_applications: {}
 backup_only_data: false
-backup_other_hosts: []
+backup_app_hosts: []
 backup_environment: local
 backup_inventory: ""
 backup_broker_host: 127.0.0.1

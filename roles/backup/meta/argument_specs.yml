@@ -44,8 +44,8 @@ argument_specs:
         description: Whether another host saves RabbitMQ and Redis; a backup here is then named after this host, and made only if there is data.
         type: bool
         default: false
-      backup_other_hosts:
-        description: Hosts that save their own data directories, of which `restore` reminds.
+      backup_app_hosts:
+        description: All hosts of the applications, by which `restore` finds the new host for a data directory.
         type: list
         elements: str
         default: []

@@ -30,7 +30,7 @@ __backup_settings:
   host: "{{ inventory_hostname }}"
   applications: "{{ backup_applications }}"
   only_data: "{{ backup_only_data | bool }}"
-  other_hosts: "{{ backup_other_hosts }}"
+  app_hosts: "{{ backup_app_hosts }}"
   env: "{{ backup_environment }}"
   inventory: "{{ backup_inventory }}"
   broker:

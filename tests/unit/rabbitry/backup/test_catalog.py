@@ -61,7 +61,7 @@ def test_all_are_listed_newest_first(tmp_path: Path, monkeypatch: pytest.MonkeyP
         ({}, True),
         ({"reason": archive.AFTER_UP}, False),
         ({"reason": archive.BEFORE_RESTORE}, False),
-        ({"reason": archive.DAILY, "part": "web2"}, False),
+        ({"reason": archive.DAILY, "only_data": "yes"}, False),
         ({"reason": archive.DAILY, "env": "blog"}, False),
     ],
 )
@@ -81,9 +81,15 @@ def test_the_age_is_in_words(seconds: float, said: str) -> None:
 
 def test_a_directory_goes_to_its_host_or_to_a_new_one_in_its_place() -> None:
     shop: Any = SimpleNamespace(name="shop")
-    live = [Folder(host(name), "/data", shop) for name in ("web2", "new")]
-    saved = [("web1", "shop"), ("web2", "shop"), ("web3", "shop"), ("web2", "blog")]
-    assert data_directories.places(saved, live) == [live[1], live[0], None, None]
+    live = [Folder(host(name), "/data", shop) for name in ("web2", "new2", "new1")]
+    then = ["web1", "web2", "web3", "web4"]
+    assert [data_directories.place(one, "shop", then, live) for one in then] == [
+        live[2],
+        live[0],
+        live[1],
+        None,
+    ]
+    assert data_directories.place("web2", "blog", then, live) is None
 
 
 def test_advice_on_messages_can_be_followed() -> None:

@@ -98,7 +98,7 @@ def settings(tmp_path: Path) -> Iterator[dict[str, Any]]:
         "host": "web1",
         "applications": {"app": "/opt/rabbitry", "blog": "/opt/rabbitry/apps/blog"},
         "only_data": False,
-        "other_hosts": [],
+        "app_hosts": [],
         "env": "local",
         "inventory": "inventory/local.yml",
         "broker": {"url": f"http://127.0.0.1:{server.server_port}", "username": "a", "password": "b"},
@@ -207,7 +207,7 @@ def test_another_host_saves_its_data_under_its_name(settings: dict[str, Any], tm
     assert service.reason_now(settings, NIGHT, NIGHT)
     service.back_up(settings, NIGHT)
     manifest = opened(Path(settings["directory"]) / f"{NAME}-web2").manifest
-    assert (manifest["part"], [*manifest["files"]]) == ("web2", [archive.HISTORY, "data-1.tar"])
+    assert (manifest["only_data"], [*manifest["files"]]) == (True, [archive.HISTORY, "data-1.tar"])
 
 
 def test_a_backup_that_fails_leaves_nothing(
