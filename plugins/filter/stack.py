@@ -95,6 +95,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
     "broker_users": rabbitmq_entries.users,
     "broker_secrets": rabbitmq_entries.secrets,
     "broker_plugins": rabbitmq_entries.plugins,
+    "celery_watched": celery_workers.watched,
     "definitions_document": objects.document,
     "layout": layout.host_layout,
     "survivor_refusal": cluster.refusal,

@@ -126,6 +126,10 @@ __celery_app_files: "{{ __celery_app_own_files + ([__celery_app_ca_entry] if cel
 # Programs read it again for each connection.
 __celery_app_ca_entry: {path: "{{ celery_app_trusted_ca_file }}", content: "{{ celery_app_trusted_ca }}", mode: "0644"}
 __celery_app_own_files:
+  # First: other files here import it.
+  - path: "{{ celery_app_home }}/lib/rabbitry_patches.py"
+    content: "{{ lookup('ansible.builtin.file', 'lib/rabbitry_patches.py', rstrip=false) }}"
+    mode: "0644"
   - path: "{{ celery_app_home }}/lib/stack_settings.py"
     content: "{{ lookup('ansible.builtin.file', 'lib/stack_settings.py', rstrip=false) }}"
     mode: "0644"
@@ -134,9 +138,6 @@ __celery_app_own_files:
     mode: "0644"
   - path: "{{ celery_app_home }}/lib/rabbitry_loader.py"
     content: "{{ lookup('ansible.builtin.file', 'lib/rabbitry_loader.py', rstrip=false) }}"
-    mode: "0644"
-  - path: "{{ celery_app_home }}/lib/rabbitry_request.py"
-    content: "{{ lookup('ansible.builtin.file', 'lib/rabbitry_request.py', rstrip=false) }}"
     mode: "0644"
   - path: "{{ celery_app_home }}/lib/rabbitry_probe.py"
     content: "{{ lookup('ansible.builtin.file', 'lib/rabbitry_probe.py', rstrip=false) }}"

@@ -66,10 +66,4 @@ __flower_service:
     http: "{{ __flower_scheme }}://{{ __flower_host }}:{{ flower_port }}{{ __flower_path }}/healthcheck"
     status: 200
     timeout: 60
-  watch:
-    - "{{ __flower_config_file }}"
-    - "{{ flower_home }}/venv"
-    - "{{ flower_home }}/current"
-    - "{{ flower_home }}/lib/stack_settings.json"
-    - "{{ flower_home }}/lib/stack_settings.py"
-    - "{{ flower_home }}/lib/rabbitry_loader.py"
+  watch: "{{ [__flower_config_file] + flower_home | rabbitry.stack.celery_watched }}"

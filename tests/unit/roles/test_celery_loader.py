@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import importlib
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -133,7 +135,7 @@ def test_an_application_that_takes_the_stack_s_settings_is_as_before(tmp_path: P
         "queues": ["default", "math"],
         "settings": settings | {"task_default_exchange_type": "topic"},
     }
-    for name in ("stack_settings.py", "rabbitry_loader.py"):
+    for name in ("stack_settings.py", "rabbitry_loader.py", "rabbitry_patches.py"):
         (tmp_path / name).write_text((LIB / name).read_text(encoding="utf-8"), encoding="utf-8")
     (tmp_path / "stack_settings.json").write_text(json.dumps(document), encoding="utf-8")
     case: object = {"taken over": ("'stack_settings'", "", {})}
@@ -143,76 +145,15 @@ def test_an_application_that_takes_the_stack_s_settings_is_as_before(tmp_path: P
     assert answer["taken over"]["late"] and answer["taken over"]["sent"] == "math"
 
 
-GIVEN_BACK = """
-import json
-from types import SimpleNamespace
-from celery import Celery
-from celery.utils.imports import symbol_by_name
+def test_the_loader_knows_the_old_names_as_celery_does(monkeypatch: pytest.MonkeyPatch) -> None:
+    from celery.app.defaults import _TO_OLD_KEY
 
-app = Celery("shop")
-app.loader.init_worker()
-
-@app.task
-def leak(): pass
-
-def given_back(headers):
-    said = []
-    kind = symbol_by_name(leak.Request)
-    request = kind.__new__(kind)
-    request._message, request._connection_errors = SimpleNamespace(headers=headers), ()
-    request.acknowledged, request._on_reject = False, lambda log, errors, requeue: said.append(requeue)
-    request.send_event = lambda *words, **more: None
-    request.reject(requeue=True)
-    return said[0]
-
-print(json.dumps([given_back(one) for one in ({}, {"x-acquired-count": 19}, {"x-acquired-count": 20})]))
-"""
-
-
-def test_a_task_that_always_kills_its_child_ends_as_a_dead_letter() -> None:
-    """RabbitMQ 4.3 counts how often a message was given back, and leaves it to the worker to end it."""
-    environment = {**os.environ, **STACK, "PYTHONPATH": str(LIB)}
-    done = subprocess.run(
-        [sys.executable, "-c", GIVEN_BACK], env=environment, capture_output=True, text=True, check=False
-    )
-    assert done.returncode == 0, done.stderr
-    assert json.loads(done.stdout) == [True, True, False]
-
-
-POISON = """
-import json, logging
-from types import SimpleNamespace
-import rabbitry_request
-from rabbitry_request import LimitedRequest
-
-ended = []
-logging.basicConfig()
-
-class One(LimitedRequest):
-    id, name, argsrepr, kwargsrepr, store_errors, _context = "a", "shop.leak", "(1,)", "{}", True, None
-    task = SimpleNamespace(backend=SimpleNamespace(mark_as_failure=lambda name, why, **_: ended.append(name)))
-    acknowledged = False
-
-def given_back():
-    said, request = [], One.__new__(One)
-    request._message, request._connection_errors = SimpleNamespace(headers={}), ()
-    request._on_reject = lambda log, errors, requeue: said.append(requeue)
-    request.send_event = lambda *words, **more: None
-    request.reject(requeue=True)
-    return said[0]
-
-print(json.dumps([[given_back() for _ in range(21)].index(False), ended, len(rabbitry_request.given_back)]))
-"""
-
-
-def test_redis_has_no_dead_letters_and_a_task_that_always_kills_its_child_ends_as_a_failure() -> None:
-    environment = {**os.environ, **STACK, "PYTHONPATH": str(LIB), "CELERY_BROKER_URL": "redis://h/15"}
-    done = subprocess.run(
-        [sys.executable, "-c", POISON], env=environment, capture_output=True, text=True, check=False
-    )
-    assert done.returncode == 0, done.stderr
-    assert json.loads(done.stdout) == [20, ["a"], 0]
-    assert "shop.leak[a] given up after 20 returns to the queue: (1,) {}" in done.stderr
+    monkeypatch.syspath_prepend(str(LIB))
+    monkeypatch.setattr(sys, "dont_write_bytecode", True)
+    loader = importlib.import_module("rabbitry_loader")
+    names = set(re.findall(r'"(\w+)"', (LIB / "rabbitry_loader.py").read_text())) & set(_TO_OLD_KEY)
+    assert {"task_queues", "broker_use_ssl"} < names
+    assert {name: loader.old_name(name) for name in names} == {name: _TO_OLD_KEY[name] for name in names}
 
 
 def test_an_application_of_its_own_settings_knows_when_redis_gives_a_task_away(tmp_path: Path) -> None:

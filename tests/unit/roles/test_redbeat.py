@@ -16,7 +16,6 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_settin
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.urls import sentinel_url
 from celery.beat import Scheduler
 from redis.exceptions import LockNotOwnedError
-from redis.sentinel import Sentinel
 
 from rabbitry.stack.environment import ROOT
 from tests.support.wait import wait_until
@@ -33,32 +32,20 @@ def rabbitry_redbeat(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     return importlib.import_module("rabbitry_redbeat")
 
 
-def shop(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, port: int = 6379, **settings: Any) -> Any:
+def shop(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, **settings: Any) -> Any:
     """An application with the stack's settings, as several Redis make them."""
     shutil.copy(LIB / "stack_settings.py", tmp_path)
-    document = json.dumps(celery_settings(["default"], master="stack", master_port=port))
+    document = json.dumps(celery_settings(["default"], master="stack", master_port=6379))
     (tmp_path / "stack_settings.json").write_text(document, encoding="utf-8")
     monkeypatch.syspath_prepend(str(tmp_path))
     monkeypatch.delitem(sys.modules, "stack_settings", raising=False)
     monkeypatch.setenv("CELERY_RESULT_BACKEND", URL)
-    # The settings replace it, and this takes them back.
-    monkeypatch.setattr(Sentinel, "discover_master", Sentinel.discover_master)
     from celery import Celery
 
     app = Celery("shop", set_as_current=False)
     app.config_from_object("stack_settings")
     app.conf.update(settings)
     return app
-
-
-def test_the_master_s_port_is_the_one_that_clients_use(
-    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
-) -> None:
-    """While a stack changes over to TLS, sentinels name the port without it, or clients still have that."""
-    monkeypatch.setattr(Sentinel, "discover_master", lambda self, name: ("10.0.0.1", 6379))
-    assert shop(monkeypatch, tmp_path, port=6380).conf.task_queues
-    found = [Sentinel([]).discover_master(name) for name in ("stack", "another")]
-    assert found == [("10.0.0.1", 6380), ("10.0.0.1", 6379)]
 
 
 def test_the_lock_is_where_the_results_are(

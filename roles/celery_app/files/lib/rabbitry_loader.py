@@ -9,7 +9,7 @@ import os
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from celery.app.task import Task
+import rabbitry_patches
 from celery.app.utils import Settings
 from celery.loaders.app import AppLoader
 from kombu import Queue
@@ -26,20 +26,36 @@ CLASSIC = {"x-max-priority", "x-queue-mode"}
 class Loader(AppLoader):
     """Celery's own loader, which adds the stack's defaults to the settings that it reads."""
 
+    def __init__(self, *args: Any, **options: Any) -> None:
+        super().__init__(*args, **options)
+        # An application has its loader before its first connection.
+        rabbitry_patches.patch_client()
+
     def config_from_object(self, obj: Any, silent: bool = False) -> bool:
         found: bool = super().config_from_object(obj, silent)
-        # As app.add_defaults does, which fails while settings are read for a second time. Celery asks once it
-        # knows all that the application says.
-        self.app._pending_defaults.append(lambda: defaults(self.app.conf))
+        if self.app.configured:
+            # `app.add_defaults` fails while settings are read for a second time.
+            self.app.on_after_configure.connect(add_defaults)
+        else:
+            # Celery asks once it knows all that the application says, and before any receiver of that signal.
+            self.app.add_defaults(lambda: defaults(self.app.conf))
         return found
 
     def on_worker_init(self) -> None:
-        """Limit how often a task is given back, and what is logged of each."""
-        # A task with a request class of its own keeps that.
-        Task.Request = "rabbitry_request:LimitedRequest"
+        """Limit what is logged of each task."""
         if os.environ.get("RABBITRY_TASK_LOG") == "no":
             for name in ("celery.worker.strategy", "celery.app.trace"):
                 logging.getLogger(name).setLevel(logging.WARNING)
+
+
+def add_defaults(source: Settings, **_: object) -> None:
+    """Complete the settings that an application has read anew."""
+    source.add_defaults(defaults(source))
+
+
+def old_name(name: str) -> str:
+    """What Celery 3 called a setting that this file reads; applications may still use these names."""
+    return name.replace("task_", "celery_", 1).upper()
 
 
 def defaults(conf: Settings) -> dict[str, Any]:
@@ -51,7 +67,7 @@ def defaults(conf: Settings) -> dict[str, Any]:
     if not names:
         return {}
     kind = os.environ.get("RABBITRY_QUEUE_TYPE", "classic")
-    own = Settings({}, conf.maps[:-1], keys=conf._keys, prefix=conf.prefix)
+    own = Settings({}, conf.maps[:-1], keys=(old_name,), prefix=conf.prefix)
     if own.get("task_queue_max_priority"):
         # Celery gives it to each of its queues.
         kind = "classic"

@@ -19,7 +19,7 @@ from pathlib import Path
 from pkgutil import resolve_name
 from types import SimpleNamespace
 from typing import Any
-from urllib.parse import urlsplit
+from urllib.parse import unquote, urlsplit
 from uuid import uuid4
 
 SWITCH = "RABBITRY_PATCHES_OFF"
@@ -126,6 +126,7 @@ def patch_worker(instance: Any, **_: object) -> None:
     wanted = [delivery_limit, gathered_events]
     if instance.app.connection_for_read().transport.driver_type == "amqp":
         wanted += [unconfirmed_events, command_queue, delayed_delivery]
+        wanted += [exact_bindings] if os.environ.get("RABBITRY_EXACT_KEYS") else []
         # The address on loopback may be a proxy before a cluster.
         if refused_commands.name not in applied:
             refused_commands.apply()
@@ -315,6 +316,49 @@ def delayed_delivery(worker: Any) -> None:
         return {connection.as_uri(include_password=True)} if connection else usual(*args, **options)
 
     DelayedDelivery._validate_broker_urls = connected_node
+
+
+@patch(
+    "celery",
+    "celery.worker.consumer.delayed_delivery:bind_queue_to_native_delayed_delivery_exchange",
+    since=(5, 5),
+    before=(6,),
+)
+def exact_bindings(worker: Any) -> None:
+    """Bind the routing keys in RABBITRY_EXACT_KEYS exactly for countdown tasks.
+
+    Celery binds a key as `#.KEY` with each connection, by which `mails` gets the tasks of `bulk.mails` too.
+    """
+    from celery.worker.consumer import delayed_delivery as step
+    from kombu import Queue
+
+    keys = [unquote(key) for key in os.environ["RABBITRY_EXACT_KEYS"].split(",")]
+    usual = step.bind_queue_to_native_delayed_delivery_exchange
+
+    def bind(connection: Any, queue: Queue, *more: Any, **options: Any) -> None:
+        for one in [queue] if queue.exchange else queue.bindings:
+            if one.routing_key in keys and one.exchange.type != "direct":
+                bind_exactly(connection, queue.name, one.exchange, one.routing_key)
+            else:
+                usual(connection, Queue(queue.name, one.exchange, one.routing_key), *more, **options)
+
+    step.bind_queue_to_native_delayed_delivery_exchange = bind
+
+
+def bind_exactly(connection: Any, queue: str, exchange: Any, key: str) -> None:
+    """Bind a queue for countdown tasks with this routing key and no other, as the stack does."""
+    patterns = [one for times in range(1, 5) if len((one := "*." * 28 * times + key).encode()) <= 255]
+    loose, delivery = f"#.{key}", "celery_delayed_delivery"
+    with connection.channel() as channel:
+        if exchange.type == "topic":
+            channel.exchange_bind(exchange.name, delivery, loose)
+            bind, unbind, ends = channel.queue_bind, channel.queue_unbind, (queue, exchange.name)
+        else:  # a fanout exchange looks at no key, so the step before it must
+            channel.queue_bind(queue, exchange.name, loose)
+            bind, unbind, ends = channel.exchange_bind, channel.exchange_unbind, (exchange.name, delivery)
+        for pattern in patterns:
+            bind(*ends, pattern)
+        unbind(*ends, loose)
 
 
 @patch("redis", since=(3,))

@@ -7,6 +7,7 @@ from threading import Event, Thread
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
+import rabbitry_patches
 from celery import Celery
 from redis.exceptions import RedisError
 
@@ -82,17 +83,16 @@ def holding(scheduler: Any) -> Iterator[None]:
     """
     scheduler.lock.extend(int(scheduler.lock_timeout))
     sent = Event()
-    Thread(target=_keep, args=(scheduler, scheduler.lock.local.token, sent), daemon=True).start()
+    if rabbitry_patches.shared_lock.apply(scheduler.lock):
+        Thread(target=_keep, args=(scheduler, sent), daemon=True).start()
     try:
         yield
     finally:
         sent.set()
 
 
-def _keep(scheduler: Any, token: bytes, sent: Event) -> None:
+def _keep(scheduler: Any, sent: Event) -> None:
     """Extend the lock for as long as the broker that is connected holds up a message."""
-    # redis-py knows the owner by its thread.
-    scheduler.lock.local.token = token
     while not sent.wait(LOOP):
         if blocked.is_set() and scheduler.connection.connected:
             with suppress(RedisError):

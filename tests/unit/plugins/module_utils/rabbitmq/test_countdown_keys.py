@@ -11,13 +11,14 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import cou
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import document
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_topology import celery_topology
 
-from tests.unit.roles.test_worker_events import LIB
+from tests.support.celery_faults.cases import LIB
 
 LOOSE = "binding `tasks` -> `mails` by `#.mails` on vhost `app`"
 WORKER = """
 import json
 from unittest.mock import MagicMock
-import rabbitry_probe
+import rabbitry_patches
+assert rabbitry_patches.exact_bindings.apply(None)
 from celery.worker.consumer.delayed_delivery import DelayedDelivery
 from celery import Celery
 from kombu import Exchange, Queue

@@ -1,0 +1,64 @@
+"""Runs the scenes of scenes.py in a Python, and says what each returns without its patch and with it."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_settings import celery_settings
+
+from rabbitry.stack.environment import ROOT
+
+LIB = ROOT / "roles" / "celery_app" / "files" / "lib"
+SWITCH = "RABBITRY_PATCHES_OFF"
+CLUSTER = {
+    "CELERY_LOADER": "rabbitry_loader:Loader",
+    "CELERY_BROKER_URL": ";".join(f"amqp://app:a%2Fb@{node}:5672/shop" for node in ("q1", "q2", "q3")),
+    "CELERY_RESULT_BACKEND": "sentinel://:secret@r1:26380/0;sentinel://:secret@r2:26380/0",
+    "RABBITRY_QUEUES": "default,math",
+    "RABBITRY_QUEUE_TYPE": "quorum",
+    "RABBITRY_EXCHANGE": "tasks",
+    "PYTHONWARNINGS": "ignore",
+}
+# {patch: (what its scene in scenes.py returns without the patch, and with it)}
+FAULTS = {
+    "refused_commands": ("refused", "sent 1 by q2"),
+    "sentinel_port": ([6379, 6379], [6380, 6379]),
+    "delivery_limit": ([30, []], [20, []]),
+    "unconfirmed_events": ([True, True, True], [False, True, True]),
+    "gathered_events": ([10, 10], [0, 1]),
+    "command_queue": ("refused", "listens at q2"),
+    "delayed_delivery": (["q1", "q2", "q3"], ["q2"]),
+    "exact_bindings": ([["bulk.mails", "mails"], ["mails"]], [["bulk.mails"], ["mails"]]),
+    "shared_lock": (False, True),
+}
+CASES = {
+    **{name: (name, {}) for name in FAULTS},
+    **{f"{name} off": (name, {SWITCH: name}) for name in FAULTS},
+    **{
+        name: (name, {})
+        for name in ("refused_messages", "last_events", "settings_read_twice", "only_settings")
+    },
+    "own_transport": ("own_transport", {}),
+    "redis": ("delivery_limit", {"CELERY_BROKER_URL": "redis://r1/15"}),
+}
+
+
+def play(python, folder, cases):
+    """What the scenes of {name: (scene, variables)} tell, with the files of a cluster's host."""
+    lib = shutil.copytree(LIB, folder / "lib", ignore=shutil.ignore_patterns("__pycache__"))
+    settings = celery_settings(["default", "math"], brokers=3, master="stack", master_port=6380)
+    (lib / "stack_settings.json").write_text(json.dumps(settings), encoding="utf-8")
+    done = subprocess.run(
+        [python, Path(__file__).with_name("scenes.py")],
+        input=json.dumps(list(cases.values())),
+        env={"PATH": "/usr/bin:/bin", "PYTHONPATH": str(lib), "PYTHONDONTWRITEBYTECODE": "1", **CLUSTER},
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=300,
+    )
+    assert done.returncode == 0, done.stderr
+    return dict(zip(cases, json.loads(done.stdout), strict=True))

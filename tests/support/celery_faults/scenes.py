@@ -1,0 +1,276 @@
+"""Causes the fault of each patch, in whichever Python runs this file; no scene opens a socket.
+
+Reads a list of [scene, variables] and prints what each scene returns. Each runs in a process of its own.
+"""
+
+import json
+import logging
+import multiprocessing
+import os
+import re
+import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from importlib.util import find_spec
+from types import SimpleNamespace
+
+import celery
+import celery.apps.worker
+import kombu
+import redis
+from amqp.exceptions import MessageNacked, ResourceLocked
+from broker import Cluster, Endless
+from celery.utils.imports import symbol_by_name
+from kombu.transport import pyamqp
+
+LOG = []
+
+
+def shop(**settings):
+    """An application that takes the stack's settings."""
+    app = celery.Celery("shop")
+    app.config_from_object("stack_settings")
+    app.conf.update(settings)
+    return app
+
+
+def worker(app):
+    """The consumer of a worker that was set up as by `celery worker -I rabbitry_probe`, and connected."""
+    celery.signals.setup_logging.connect(lambda **_: None, weak=False)
+    made = app.Worker(pool_cls="threads", include=["rabbitry_probe"], quiet=True, redirect_stdouts=False)
+    made.on_start()
+    made.consumer.connection = app.connection_for_read()
+    return made.consumer
+
+
+def start(consumer, name):
+    """Start one of the consumer's steps; False when this Celery has none of that name."""
+    steps = [step for step in consumer.blueprint.steps.values() if type(step).__name__ == name]
+    for step in steps:
+        step.start(consumer)
+    return bool(steps)
+
+
+def events(consumer):
+    """The dispatcher that the worker makes for its events."""
+    consumer.amqheartbeat = 0  # the stand-in has no descriptor for the loop
+    start(consumer, "Events")
+    return consumer.event_dispatcher
+
+
+def refused_commands(cluster):
+    """A web server revokes a task, while the first node is down."""
+    cluster.down, cluster.refusing = {"q1"}, {"celery.pidbox"}
+    try:
+        shop().control.revoke("a")
+    except (Endless, MessageNacked):  # the oldest py-amqp raises; with the others kombu repeats
+        return "refused"
+    return f"sent {len(cluster.published)} by {cluster.connects[-1]}"
+
+
+def refused_messages(cluster):
+    """The exchanges whose refusal reaches the sender."""
+    cluster.refusing = {"celery.pidbox", "reply.celery.pidbox", "celeryev", "tasks", ""}
+    producer, found = shop().connection_for_write().Producer(), []
+    for name in sorted(cluster.refusing):
+        try:
+            producer.publish("text", exchange=name)
+        except MessageNacked:
+            found.append(name)
+    return found
+
+
+def own_transport(cluster):
+    """Whether a class in `broker_transport` is in use before and after a failover."""
+    own = type("Own", (pyamqp.Transport,), {})
+    connection = shop(broker_transport=own).connection_for_write()
+    before = isinstance(connection.transport, own)
+    connection.maybe_switch_next()
+    return [before, isinstance(connection.transport, own)]
+
+
+def sentinel_port(cluster):
+    """The ports at which a web server looks for the stack's master, and for another one."""
+    state = {"ip": "10.0.0.1", "port": 6379, "is_master": True, "is_sdown": False, "is_odown": False}
+    state["num-other-sentinels"] = 2
+    redis.Redis.sentinel_masters = lambda *_, **__: {"stack": state, "another": state}
+    pool = shop().backend.client.connection_pool
+    return [pool.get_master_address()[1], pool.sentinel_manager.discover_master("another")[1]]
+
+
+def delivery_limit(cluster):
+    """How often a task that always kills its child is given back, of 30 times; and the failures stored."""
+    app, failures, said = shop(), [], []
+
+    @app.task(name="shop.leak")
+    def task(number): ...
+
+    task.backend = SimpleNamespace(mark_as_failure=lambda name, why, **_: failures.append([name, str(why)]))
+    worker(app)
+    is_redis = os.environ["CELERY_BROKER_URL"].startswith("redis")
+    while len(said) < 30 and all(said):
+        headers, properties, body, _ = app.amqp.as_task_v2("a", task.name, (1,))
+        headers |= {} if is_redis or not said else {"x-acquired-count": len(said)}
+        message = SimpleNamespace(headers=headers, properties=properties, delivery_info={}, body=body)
+        request = symbol_by_name(task.Request)(
+            message, app=app, task=task, decoded=True, on_reject=lambda _, __, requeue: said.append(requeue)
+        )
+        request.reject(requeue=True)
+    return [sum(said), failures]
+
+
+def unconfirmed_events(cluster):
+    """Whether a confirm is waited for: of the worker's event, of a task's own event, of a task."""
+    app = shop()
+    events(worker(app)).send("worker-heartbeat")
+    with app.events.default_dispatcher() as own:
+        own.send("task-progress")
+    app.send_task("shop.sell", ignore_result=True)
+    return [confirmed for _, confirmed in cluster.published]
+
+
+def gathered_events(cluster):
+    """Messages for the events of ten tasks, with a turn of the loop after each: at once, and later."""
+    consumer = worker(shop())
+    dispatcher, hub = events(consumer), consumer.hub
+    for _ in range(10):
+        for name in ("received", "started", "succeeded"):
+            dispatcher.send(f"task-{name}")
+        for callback in list(hub._ready):
+            callback()
+        hub._ready.clear()
+    at_once = len(cluster.published)
+    for scheduled in hub.timer.queue:
+        scheduled.entry()
+    return [at_once, len(cluster.published)]
+
+
+def last_events(cluster):
+    """Messages of events before and after the worker's loop ends."""
+    consumer = worker(shop())
+    events(consumer).send("task-succeeded")
+    before = len(cluster.published)
+    consumer.hub.close()
+    return [before, len(cluster.published)]
+
+
+def command_queue(cluster):
+    """A worker loses its node, and listens for commands at the next one."""
+    consumer = worker(shop())
+    start(consumer, "Control")
+    cluster.down = {"q1"}
+    consumer.connection.maybe_switch_next()
+    try:
+        start(consumer, "Control")
+    except (ResourceLocked, kombu.exceptions.InconsistencyError):
+        return "refused"
+    return f"listens at {cluster.connects[-1]}"
+
+
+def delayed_delivery(cluster):
+    """The nodes at which a worker of the second one declares the queues of countdown tasks."""
+    consumer = worker(shop())
+    consumer.connection.maybe_switch_next()
+    return sorted(set(cluster.connects)) if start(consumer, "DelayedDelivery") else "no such step"
+
+
+def exact_bindings(cluster):
+    """The queues that a countdown task with the routing key `bulk.mails` reaches, and one with `mails`."""
+    os.environ["RABBITRY_EXACT_KEYS"] = "mails"
+    from stack_settings import stack_queue
+
+    queues = [stack_queue("mails"), stack_queue("bulk.mails")]
+    if not start(worker(shop(task_queues=queues, task_default_queue="mails")), "DelayedDelivery"):
+        return "no such step"
+
+    def reached(key):
+        patterns = [(queue, one.replace(".", r"\.").replace("*", "[^.]+")) for queue, one in cluster.bindings]
+        found = {queue for queue, one in patterns if re.fullmatch(one.replace("#", ".*"), "0." * 28 + key)}
+        return sorted(found & {"mails", "bulk.mails"})
+
+    return [reached("bulk.mails"), reached("mails")]
+
+
+def shared_lock(cluster):
+    """Whether another thread extends beat's lock while the broker holds up a message."""
+    import rabbitry_redbeat
+
+    extended = threading.Event()
+
+    def execute(client, command, *words, **options):
+        if command == "EVALSHA" and threading.current_thread() is not threading.main_thread():
+            extended.set()
+        return 1
+
+    redis.Redis.execute_command = execute
+    app = shop(redbeat_redis_url="redis://r1", redbeat_redis_options={})
+    scheduler = SimpleNamespace(app=app, lock_key="lock", lock_timeout=6, max_interval=1)
+    scheduler.connection = SimpleNamespace(connected=True)
+    if find_spec("redbeat"):
+        from redbeat.schedulers import acquire_distributed_beat_lock
+
+        acquire_distributed_beat_lock(SimpleNamespace(scheduler=scheduler))
+    else:  # as that function does
+        scheduler.lock = redis.Redis("r1").lock("lock", timeout=6, sleep=1)
+        scheduler.lock.acquire()
+    rabbitry_redbeat.LOOP = 0.01
+    rabbitry_redbeat.blocked.set()
+    with rabbitry_redbeat.holding(scheduler), suppress(redis.exceptions.LockError, AttributeError):
+        if "shared_lock" in sys.modules["rabbitry_patches"].applied:
+            extended.wait(30)
+        else:  # no thread of ours tries it then
+            ThreadPoolExecutor().submit(scheduler.lock.extend, 6).result()
+    return extended.is_set()
+
+
+def settings_read_twice(cluster):
+    """The default queue and exchange that the loader leaves an application with, after each reading."""
+    app, found = celery.Celery("shop"), []
+    for settings in ({"task_serializer": "json"}, {"CELERY_DEFAULT_QUEUE": "math"}):
+        app.config_from_object(settings)
+        found.append([app.conf.task_default_queue, app.conf.task_default_exchange])
+    return found
+
+
+def only_settings(cluster):
+    """The functions and classes of the libraries that an import of the stack's modules replaces."""
+    import celery.app.amqp
+    import celery.app.events
+
+    owners = pyamqp.Connection, redis.Sentinel, celery.app.amqp.AMQP, celery.app.events.Events, celery.Task
+    before = [dict(vars(owner)) for owner in owners]
+    for name in ("stack_settings", "stack_django", "rabbitry_patches", "rabbitry_probe", "rabbitry_beat"):
+        __import__(name)
+    return [owner.__name__ for owner, was in zip(owners, before, strict=True) if vars(owner) != was]
+
+
+def a_web_server(cluster):
+    shop().send_task("shop.sell", ignore_result=True)
+
+
+def a_worker(cluster):
+    """A worker after the statement in the variable `BEFORE`, which stands for another release."""
+    exec(os.environ.get("BEFORE", ""))
+    events(worker(shop())).send("worker-heartbeat")
+    return len(cluster.published)
+
+
+def play(case):
+    scene, variables = case
+    os.environ.update(variables)
+    handler = logging.Handler()
+    handler.emit = lambda record: LOG.append(record.getMessage())
+    logging.getLogger("rabbitry_patches").addHandler(handler)
+    logging.getLogger("rabbitry_patches").setLevel(logging.INFO)
+    seen = globals()[scene](Cluster())
+    applied = getattr(sys.modules.get("rabbitry_patches"), "applied", ())
+    return {"seen": seen, "applied": sorted(applied), "log": LOG, "celery": celery.VERSION[:2]}
+
+
+if __name__ == "__main__":
+    with multiprocessing.get_context("fork").Pool(1, maxtasksperchild=1) as pool:
+        print(json.dumps(pool.map(play, json.load(sys.stdin), chunksize=1)))
+        # Not by a signal, which a scene's worker would answer on standard output.
+        pool.close()
+        pool.join()
