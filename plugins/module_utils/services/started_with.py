@@ -10,11 +10,13 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import is_darwin
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import State
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import RUN, Service
 
 STARTED = Path(RUN) / "started"
-SLACK = 0.02  # seconds; the start of a process is known to 10 ms
+# Seconds by which a start may seem too early: Linux tells it to 10 ms, `ps` in whole seconds.
+SLACK, SLACK_OF_PS = 0.02, 2.0
 SAME = 2  # seconds between two readings of one start time, which is computed from two clocks
 
 
@@ -41,7 +43,8 @@ def outdated(service: Service, texts: Mapping[str, str], state: State, root: Pat
     if _same(recorded, state):
         return bool(recorded.get("digest") != digest(service, texts))
     paths = [*map(Path, texts), *watched(service)]
-    return any(_changed(path) > state.since + SLACK for path in paths)
+    slack = SLACK_OF_PS if is_darwin() else SLACK
+    return any(_changed(path) > state.since + slack for path in paths)
 
 
 def is_recorded(service: Service, state: State, root: Path = STARTED) -> bool:

@@ -90,7 +90,7 @@ def memory_limit(entry: Mapping[str, Any]) -> int | None:
 def watched(home: str) -> list[str]:
     """The paths whose change makes a restart of workers, beat and Flower necessary."""
     settings = ("stack_settings.json", "stack_settings.py", "stack_django.py")
-    lib = (*settings, "rabbitry_loader.py", "rabbitry_request.py", "rabbitry_patches.py", "rabbitry_probe.py")
+    lib = (*settings, "rabbitry_loader.py", "rabbitry_patches.py", "rabbitry_probe.py")
     return [f"{home}/venv", f"{home}/current", *(f"{home}/lib/{name}" for name in lib)]
 
 
