@@ -112,4 +112,4 @@ class TestFirstRelease(Steps):
 
 class TestRelease100(Steps):
     commit = RELEASES[1]
-    restarted: ClassVar[dict[str, str]] = {}
+    restarted = dict.fromkeys(CLIENTS, "the patches of Celery, which it loads at its start, are in one file")
