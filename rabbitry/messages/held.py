@@ -38,9 +38,9 @@ def connected(clients: Clients) -> Iterator[Any]:
 class Held:
     """The messages that were taken from `queue`: `seen` of the `total` that it had at the beginning.
 
-    Neither this process nor the broker has more than a batch of them in memory. Each batch has a channel of
-    its own: RabbitMQ returns the messages of one consumer in their order when its channel closes, but neither
-    those of several consumers nor those that are rejected.
+    They are asked for in batches, because the broker reads all that a consumer may get from its disk at once.
+    Each batch has a channel of its own: RabbitMQ returns the messages of one consumer in their order when its
+    channel closes, but neither those of several consumers nor those that are rejected.
     """
 
     def __init__(self, connection: Any, queue: str) -> None:
