@@ -70,6 +70,8 @@ class TestAppleSilicon:
     def test_up_ends_with_a_working_stack(self, flow: Flow) -> None:
         flow.mac.inv("up", seconds=UP)
         assert flow.ports() >= PORTS
+        log = flow.host.read(f"{flow.mac.prefix}/var/log/rabbitry/rabbitmq-server.log")
+        assert "SIGTERM" not in log, "the broker was restarted"
 
     def test_the_servers_are_newer_than_debians(self, flow: Flow) -> None:
         if reason := servers.why_not():

@@ -15,8 +15,13 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import layout
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import brew
-from ansible_collections.rabbitry.stack.plugins.module_utils.services import brew_services, launchctl, launchd
-from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import SupervisorError
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import (
+    brew_services,
+    launchctl,
+    launchd,
+    started_with,
+)
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import State, SupervisorError
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
 UID = os.getuid()
@@ -186,6 +191,18 @@ def test_an_agent_is_the_users_own(mac: layout.Layout) -> None:
     assert "Disabled" not in job and {"Aqua", "Background"} <= set(job["LimitLoadToSessionType"])
     off = launchd.Launchd().files(service(), enabled=False)[path]
     assert plistlib.loads(off.encode())["Disabled"] is True
+
+
+def test_a_file_of_the_second_in_which_a_service_started_does_not_restart_it(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """`ps` cuts off the fraction of a second, and RabbitMQ does not survive a restart in its first boot."""
+    monkeypatch.setattr(started_with, "is_darwin", lambda: True, raising=False)
+    file = tmp_path / "rabbitmq.conf"
+    file.touch()
+    watching, written = service(watch=[str(file)]), file.stat().st_ctime
+    assert not started_with.outdated(watching, {}, State(pid=7, since=written - 0.99), tmp_path)
+    assert started_with.outdated(watching, {}, State(pid=7, since=written - 5), tmp_path)
 
 
 def test_nobody_elses_account_can_be_asked_for(mac: layout.Layout) -> None:
