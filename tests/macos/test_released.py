@@ -10,6 +10,7 @@ import pytest
 from tests.macos.mac import CLONE, OLD_BREW, Mac
 from tests.support.checkout import ORIGIN, Checkout
 from tests.support.released.version import clone_released, pull_today
+from tests.support.wait import wait_until
 
 RELEASE = "8e389a4b"
 OLD = ("homebrew.mxcl.rabbitmq", "homebrew.mxcl.redis")
@@ -63,3 +64,9 @@ class TestAMacOfTheRelease:
     def test_the_stack_starts_from_the_new_kegs(self, mac: Mac) -> None:
         mac.inv("up", seconds=UP)
         assert all(map(mac.pid, ("sh.brew.rabbitmq", "rabbitry.stack-watch", "rabbitry.stack-backup")))
+
+    def test_a_key_for_backups_brings_the_formula_age(self, mac: Mac) -> None:
+        mac.run(f"echo a-long-key-of-the-test >key && sed -i 's|days: 2|key: ~/key|' {SETTINGS}")
+        mac.inv("up", seconds=UP)
+        encrypted = f"grep -rl age-encryption.org/v1 {mac.prefix}/var/backups/rabbitry"
+        wait_until(lambda: mac.run(encrypted, check=False).out, 120, "an encrypted backup is made")
