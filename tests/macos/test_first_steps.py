@@ -66,3 +66,4 @@ def test_from_pip_install_invoke_to_destroy(mac: Mac, celery: str) -> None:
         assert "says 6\n" in shell.type(CALL).text
         shell.type("invoke destroy --env mine", answers=["y"], seconds=UP)
     assert mac.snapshot()["ports"] == [] and mac.run("launchctl list").out.splitlines()[1:] == []
+    assert not mac.host.exists(f"{HOME}/.erlang.cookie")

@@ -193,7 +193,8 @@ class TestAppleSilicon:
         flow.mac.inv("destroy", "--yes", seconds=UP)
         after = flow.mac.snapshot()
         # brew has upgraded Python meanwhile, which gave its keg another name.
-        changed = set(after["paths"]) ^ set(flow.before["paths"])
+        # After an upgrade only a time of creation, which Linux does not tell, says whose the cookie is.
+        changed = (set(after["paths"]) ^ set(flow.before["paths"])) - {f"{HOME}/.erlang.cookie"}
         assert sorted(path for path in changed if f"/Cellar/python@{PYTHON}/" not in path) == []
         assert flow.mac.run("launchctl list").out.splitlines()[1:] == []
         assert after["ports"] == []

@@ -138,6 +138,8 @@ class Homebrew(Manager):
         if "rabbitmq" not in names or not path.is_file():
             return set()
         since = float(self.cellar.receipt("rabbitmq").get("time") or 0)
+        # `brew upgrade` writes a new receipt, and keeps the directory of the formula's kegs.
+        since = min(since, getattr(self.cellar.keg("rabbitmq").parent.stat(), "st_birthtime", since))
         status = path.stat()
         # Erlang sets the cookie's modification time to midnight, so use its creation time.
         created = getattr(status, "st_birthtime", status.st_ctime)

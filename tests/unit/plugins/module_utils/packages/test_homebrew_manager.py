@@ -6,6 +6,7 @@ import json
 import os
 import subprocess
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -173,3 +174,23 @@ def test_brew_is_told_which_domain_is_meant(monkeypatch: pytest.MonkeyPatch) -> 
     assert "SSH_TTY" not in brew.environment("gui/501")
     assert brew.environment("user/501")["SSH_TTY"]
     assert brew.environment()["HOMEBREW_NO_AUTO_UPDATE"] == "1"
+
+
+@pytest.mark.parametrize(("created", "stays"), [(INSTALLED - 500, False), (INSTALLED - 2000, True)])
+def test_after_an_upgrade_the_first_installation_says_whose_the_cookie_is(
+    homebrew: Homebrew, monkeypatch: pytest.MonkeyPatch, created: int, stays: bool
+) -> None:
+    cookie = Path(homebrew.here.user_home, ".erlang.cookie")
+    cookie.touch()
+    born, stat = {cookie: created, homebrew.prefix / "Cellar/rabbitmq": INSTALLED - 1000}, Path.stat
+
+    def as_on_a_mac(path: Path, **options: Any) -> Any:
+        real = stat(path, **options)
+        if path not in born:
+            return real
+        return SimpleNamespace(st_mode=real.st_mode, st_ctime=real.st_ctime, st_birthtime=born[path])
+
+    monkeypatch.setattr(Path, "stat", as_on_a_mac)
+    answers(monkeypatch)
+    homebrew.purge(["rabbitmq"])
+    assert cookie.exists() is stays
