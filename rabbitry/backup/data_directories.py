@@ -20,9 +20,11 @@ from rabbitry.errors import StackError
 from rabbitry.hosts import ansible
 from rabbitry.hosts.planned import planned
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.model import COMPOSE, Stack
+from rabbitry.stack.model import COMPOSE, App, Host, Stack
 
 PLAYBOOK = "app_services"
+# The same as in roles/celery_app/tasks/contained.yml.
+IN_CONTAINERS = "/var/tmp"
 
 
 @dataclass(frozen=True)
@@ -46,12 +48,17 @@ class Plan:
 def of(stack: Stack) -> list[Folder]:
     """The data directory of each application on each of its hosts."""
     return [
-        Folder(host, folder.of_application(state, "data", app.name, app.home), app)
+        Folder(host, _path(host, app), app)
         for host in stack.hosts
-        for state in [f"{host_folders.prefix(host)}/var/lib/rabbitry"]
         for app in stack.apps
         if any(service.name in app.services for service in host.services)
     ]
+
+
+def _path(host: Host, app: App) -> str:
+    if host.supervisor == COMPOSE:
+        return IN_CONTAINERS
+    return folder.of_application(f"{host_folders.prefix(host)}/var/lib/rabbitry", "data", app.name, app.home)
 
 
 def fetch(

@@ -35,7 +35,7 @@ class Folder:
 
 def prefix(host: Host) -> str:
     """What stands before /etc and /var in Rabbitry's paths on a host: Homebrew's prefix on a Mac."""
-    return "" if host.supervisor == COMPOSE else host.logs.removesuffix("/var/log/rabbitry")
+    return host.logs.removesuffix("/var/log/rabbitry")
 
 
 def run(environment: Environment, verb: Verb, files: Sequence[tuple[Folder, Path]]) -> list[str]:

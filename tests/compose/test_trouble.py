@@ -16,7 +16,7 @@ from tests.support.repository import ROOT
 EVERY = ("redis-server", "rabbitmq-server", "stack-worker-default", "stack-beat", "stack-flower")
 SQLITE = (
     *("/opt/rabbitry/venv/bin/python", "-c"),
-    "import sqlite3, sys; print(list(sqlite3.connect('/var/lib/rabbitry/data/db').execute(sys.argv[1])))",
+    "import sqlite3, sys; print(list(sqlite3.connect('/var/tmp/db').execute(sys.argv[1])))",
 )
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]

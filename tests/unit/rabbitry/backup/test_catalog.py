@@ -19,6 +19,7 @@ from rabbitry.errors import StackError
 from rabbitry.hosts import services
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Host, Stack
+from tests.support.repository import text
 from tests.unit.backups import written
 from tests.unit.stack_document import document
 
@@ -90,6 +91,12 @@ def test_a_directory_goes_to_its_host_or_to_a_new_one_in_its_place() -> None:
         None,
     ]
     assert data_directories.place("web2", "blog", then, live) is None
+
+
+def test_in_containers_the_data_directory_is_where_the_role_puts_it() -> None:
+    assert f"__celery_app_data: {data_directories.IN_CONTAINERS}\n" in text(
+        "roles/celery_app/tasks/contained.yml"
+    )
 
 
 def test_advice_on_messages_can_be_followed() -> None:
