@@ -18,7 +18,7 @@ tags:
 dependencies: {}
 # What a playbook of somebody else can use, and the pages that README links to. (`manifest` would name what gets in, and ask
 # everybody who installs from git for distlib.)
-# Of inventory/ only the release's three files of group_vars/all may stay; a pattern cannot say `all but these`,
+# Of inventory/ only the release's two files of group_vars/all may stay; a pattern cannot say `all but these`,
 # so each line below leaves out the names that have another letter at one place.
 build_ignore:
   - .*
@@ -53,13 +53,13 @@ build_ignore:
   - inventory/group_vars/a[!l]*
   - inventory/group_vars/al[!l]*
   - inventory/group_vars/all[!/]*
-  - inventory/group_vars/all/[!csw]*
-  - inventory/group_vars/all/?[!oti]*
-  - inventory/group_vars/all/??[!nar]*
-  - inventory/group_vars/all/???[!nci]*
-  - inventory/group_vars/all/????[!ekn]*
-  - inventory/group_vars/all/?????[!c.g]*
-  - inventory/group_vars/all/??????[!ty.]*
-  - inventory/group_vars/all/???????[!imy]*
-  - inventory/group_vars/all/????????[!olm]*
+  - inventory/group_vars/all/[!cs]*
+  - inventory/group_vars/all/?[!ot]*
+  - inventory/group_vars/all/??[!na]*
+  - inventory/group_vars/all/???[!nc]*
+  - inventory/group_vars/all/????[!ek]*
+  - inventory/group_vars/all/?????[!c.]*
+  - inventory/group_vars/all/??????[!ty]*
+  - inventory/group_vars/all/???????[!im]*
+  - inventory/group_vars/all/????????[!ol]*
   - inventory/group_vars/all/*.yml?*

@@ -14,6 +14,6 @@
         documents:
           access.json:
             schema: 1
-            hosts: "{{ wiring_hosts | sort | map('extract', hostvars, ['access_result', 'access']) | list }}"
+            hosts: "{{ groups | rabbitry.stack.stack_hosts | sort | map('extract', hostvars, ['access_result', 'access']) | list }}"
       run_once: true
       changed_when: false

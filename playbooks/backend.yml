@@ -23,7 +23,7 @@
   vars: &vars
     # Do not wait, because steps/wait_until_ready.yml does. To repair changed settings, and to take a renewed certificate, Redis
     # must run.
-    redis_wait: "{{ 'redis' in ansible_facts.rabbitry.drifting or wiring_certificate | length > 0 }}"
+    redis_wait: "{{ 'redis' in ansible_facts.rabbitry.drifting or rabbitry_plan.redis.certificate | length > 0 }}"
   tasks: &tasks
     - name: Set Redis up
       ansible.builtin.include_role:

@@ -15,7 +15,7 @@
         tasks_from: controller_files
       vars:
         backup_controller_files: "{{ wiring_controller_files }}"
-      when: wiring_backs_up and stack_backup.key is defined
+      when: rabbitry_plan.backup.enabled and stack_backup.key is defined
 
 - name: Backups
   hosts: brokers:backends:workers:scheduler:dashboard:&rabbitry_stale
@@ -28,4 +28,4 @@
     - name: Make a backup each day
       ansible.builtin.include_role:
         name: rabbitry.stack.backup
-      when: wiring_backs_up
+      when: rabbitry_plan.backup.enabled

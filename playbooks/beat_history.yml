@@ -20,7 +20,7 @@
 
     - name: Read or restore the history of each application
       ansible.builtin.include_tasks: tasks/beat_history.yml
-      loop: "{{ wiring_apps | selectattr('beat') }}"
+      loop: "{{ rabbitry_plan.apps | selectattr('beat') }}"
       loop_control:
         loop_var: rabbitry_each_app
         label: "{{ rabbitry_each_app.label }}"

@@ -17,7 +17,7 @@
         name: rabbitry.stack.flower
         # Preflight has checked its variables.
         rolespec_validate: false
-      loop: "{{ wiring_apps }}"
+      loop: "{{ rabbitry_plan.apps }}"
       loop_control:
         loop_var: rabbitry_each_app
         label: "{{ rabbitry_each_app.label }}"

@@ -14,7 +14,7 @@
   # If the build fails on one host, no host uses the new release.
   any_errors_fatal: true
   vars:
-    wiring_app: "{{ wiring_apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
+    wiring_app: "{{ rabbitry_plan.apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
   tasks:
     - name: Build the release without using it
       block:
@@ -37,7 +37,7 @@
   serial: [1, 10%]
   any_errors_fatal: true
   vars:
-    wiring_app: "{{ wiring_apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
+    wiring_app: "{{ rabbitry_plan.apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
   tasks:
     - name: Workers
       ansible.builtin.import_role:
@@ -50,7 +50,7 @@
   gather_facts: false
   become: true
   vars:
-    wiring_app: "{{ wiring_apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
+    wiring_app: "{{ rabbitry_plan.apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
   tasks:
     - name: Beat and Flower
       ansible.builtin.import_role:

@@ -1,6 +1,8 @@
 # Writes the stack's model. Hosts are only read, for example to find their service manager.
 - name: Check whose stack the hosts have
   ansible.builtin.import_playbook: steps/guard.yml
+  vars:
+    rabbitry_plans_later: true
 
 - name: Look
   hosts: brokers:backends:workers:scheduler:dashboard
@@ -13,6 +15,7 @@
 
     - name: Check the model
       rabbitry.stack.model:
+        makes_keys: true
 
     - name: Look at the host
       rabbitry.stack.probe:
@@ -34,6 +37,9 @@
         os_family: "{{ describe_engine.family }}"
         cacheable: true
       when: wiring_contained
+
+    - name: Keep the plan
+      ansible.builtin.import_tasks: tasks/keep_plan.yml
 
     - name: Group hosts and containers
       ansible.builtin.group_by:

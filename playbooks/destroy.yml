@@ -3,6 +3,8 @@
 - name: Check whose stack the hosts have
   ansible.builtin.import_playbook: steps/guard.yml
   vars:
+    # A mistake in a variable must not keep a stack from being removed.
+    rabbitry_tolerant: true
     rabbitry_destroys: true
 - name: Begin
   ansible.builtin.import_playbook: steps/begin_change.yml
@@ -16,7 +18,7 @@
   tasks:
     - name: Take over the passwords, which the export needs
       ansible.builtin.import_tasks: tasks/take_over_passwords.yml
-      when: wiring_rabbitmq_on | length > 0
+      when: rabbitry_plan.broker.is_own_rabbitmq
 
 - name: Export
   ansible.builtin.import_playbook: steps/export_definitions.yml
@@ -45,7 +47,7 @@
       rabbitry.stack.containers:
         project: "{{ wiring_project }}"
         state: absent
-        paths: ["{{ wiring_containers }}", "{{ wiring_dotenv or omit }}"]
+        paths: ["{{ rabbitry_plan.containers.directory }}", "{{ rabbitry_plan.containers.dotenv or omit }}"]
         keep_data_in: "{{ stack_state_dir ~ '/data/' ~ now(fmt='%Y%m%d-%H%M%S') if destroy_keeps else '' }}"
       register: destroy_containers
       when: wiring_contained
@@ -63,7 +65,7 @@
       rabbitry.stack.document:
         directory: "{{ stack_state_dir }}"
         documents:
-          destroy.json: "{{ wiring_hosts | map('extract', hostvars) | rabbitry.stack.retired }}"
+          destroy.json: "{{ groups | rabbitry.stack.stack_hosts | map('extract', hostvars) | rabbitry.stack.retired }}"
       run_once: true
 
 - name: End

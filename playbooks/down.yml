@@ -1,6 +1,9 @@
 # Stops all services in reverse start order and disables them at boot. Data stays.
 - name: Check whose stack the hosts have
   ansible.builtin.import_playbook: steps/guard.yml
+  vars:
+    # A mistake in a variable must not keep a stack from being stopped.
+    rabbitry_tolerant: true
 - name: Begin
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:

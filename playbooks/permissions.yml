@@ -11,14 +11,14 @@
       block:
         - name: Put owners and modes right
           rabbitry.stack.ownership:
-            backend_password: "{{ stack_redis_password if inventory_hostname in wiring_redis_on else '' }}"
+            backend_password: "{{ rabbitry_plan.redis.password if 'backends' in group_names and not stack_backend_url else '' }}"
           register: permissions_result
       always:
         - name: Write the corrections to permissions.json
           rabbitry.stack.document:
             directory: "{{ stack_state_dir }}"
             documents:
-              permissions.json: "{{ wiring_hosts | map('extract', hostvars) | rabbitry.stack.restored }}"
+              permissions.json: "{{ groups | rabbitry.stack.stack_hosts | map('extract', hostvars) | rabbitry.stack.restored }}"
           become: false
           changed_when: false
           run_once: true

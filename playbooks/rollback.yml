@@ -21,13 +21,16 @@
         rabbitry: "{{ rollback_probe.facts }}"
         cacheable: true
 
+    - name: Keep the plan
+      ansible.builtin.import_tasks: tasks/keep_plan.yml
+
 - name: Workers
   hosts: workers
   gather_facts: false
   become: true
   serial: 1
   vars:
-    wiring_app: "{{ wiring_apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
+    wiring_app: "{{ rabbitry_plan.apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
   tasks:
     - name: Workers
       ansible.builtin.import_role:
@@ -40,7 +43,7 @@
   gather_facts: false
   become: true
   vars:
-    wiring_app: "{{ wiring_apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
+    wiring_app: "{{ rabbitry_plan.apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
   tasks:
     - name: Beat and Flower
       ansible.builtin.import_role:

@@ -36,7 +36,7 @@
   tasks:
     - name: Queues and exchanges of the broker
       ansible.builtin.include_tasks: tasks/declare_managed.yml
-      when: "'brokers' in wiring_managed"
+      when: rabbitry_plan.broker.is_managed
 
 - name: Write the model
   ansible.builtin.import_playbook: steps/write_description.yml

@@ -10,14 +10,14 @@
       ansible.builtin.include_tasks: tasks/declare_managed.yml
       vars:
         managed_plans: true
-      when: "'brokers' in wiring_managed"
+      when: rabbitry_plan.broker.is_managed
 
     - name: Give the plan to the verb
       ansible.builtin.set_stats:
         data:
-          rabbitry_answers: "{{ {wiring_managed_broker.hosts[0]: {'answers': true, 'plan': managed_objects.plan, 'undeclared': [], 'recorded': false}} }}"
+          rabbitry_answers: "{{ {rabbitry_plan.broker.hosts[0]: {'answers': true, 'plan': managed_objects.plan, 'undeclared': [], 'recorded': false}} }}"
       run_once: true
-      when: "'brokers' in wiring_managed"
+      when: rabbitry_plan.broker.is_managed
 
 - name: Plan
   hosts: brokers

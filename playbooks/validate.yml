@@ -1,6 +1,8 @@
 # Runs all checks on every host before anything is changed, and reports all faults at once.
 - name: Check whose stack the hosts have
   ansible.builtin.import_playbook: steps/guard.yml
+  vars:
+    rabbitry_plans_later: true
 
 - name: Preflight
   hosts: brokers:backends:workers:scheduler:dashboard
@@ -33,32 +35,8 @@
       run_once: true
       when: rabbitry_upgrade | default(false)
 
-    # Ansible evaluates these templates at each use, which takes most of the time of a run. As facts they are evaluated once.
-    - name: Resolve the applications once
-      ansible.builtin.set_fact:
-        stack_state_dir: "{{ stack_state_dir }}"
-        stack_runs_on: "{{ stack_runs_on }}"
-        wiring_alone: "{{ wiring_alone }}"
-        wiring_broker: "{{ wiring_broker }}"
-        wiring_rabbitmq_on: "{{ wiring_rabbitmq_on }}"
-        wiring_redis_on: "{{ wiring_redis_on }}"
-        wiring_managed: "{{ wiring_managed }}"
-        wiring_brokers_on: "{{ wiring_brokers_on }}"
-        wiring_clustered: "{{ wiring_clustered }}"
-        wiring_brokers: "{{ wiring_brokers }}"
-        wiring_broker_host: "{{ wiring_broker_host }}"
-        wiring_backend_host: "{{ wiring_backend_host }}"
-        wiring_nodes: "{{ wiring_nodes }}"
-        wiring_tls: "{{ wiring_tls }}"
-        wiring_local: "{{ wiring_local }}"
-        wiring_contained: "{{ wiring_contained }}"
-        wiring_layout: "{{ wiring_layout }}"
-        wiring_apps: "{{ wiring_apps }}"
-        wiring_topology: "{{ wiring_topology }}"
-        wiring_certificate: "{{ wiring_certificate }}"
-        wiring_trusted: "{{ wiring_trusted }}"
-      no_log: true
-      changed_when: false
+    - name: Keep the plan
+      ansible.builtin.import_tasks: tasks/keep_plan.yml
 
     - name: Group the hosts by the work that they need
       ansible.builtin.group_by:
@@ -74,4 +52,4 @@
           # A broker of a running cluster.
           - "{{ 'rabbitry_member' if validate_host.member else '' }}"
           # One of several Redis, which will be upgraded.
-          - "{{ 'redis_moving' if wiring_redis_on | length > 1 and 'redis' in validate_host.newer | map(attribute='role') else '' }}"
+          - "{{ 'redis_moving' if rabbitry_plan.redis.nodes | length > 1 and 'redis' in validate_host.newer | map(attribute='role') else '' }}"

@@ -21,4 +21,4 @@
     - name: Run Prometheus
       ansible.builtin.include_role:
         name: rabbitry.stack.monitoring
-      when: wiring_monitors
+      when: rabbitry_plan.monitoring.enabled

@@ -18,7 +18,7 @@
         name: rabbitry.stack.celery_worker
         # Preflight has checked its variables.
         rolespec_validate: false
-      loop: "{{ wiring_apps }}"
+      loop: "{{ rabbitry_plan.apps }}"
       loop_control:
         loop_var: rabbitry_each_app
         label: "{{ rabbitry_each_app.label }}"

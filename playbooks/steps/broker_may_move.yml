@@ -22,7 +22,7 @@
       ansible.builtin.group_by:
         key: rabbitry_member
       changed_when: false
-      when: gate_started is not skipped and wiring_clustered
+      when: gate_started is not skipped and rabbitry_plan.broker.is_clustered
 
     - name: Check the broker and enable its feature flags
       ansible.builtin.include_role:

@@ -6,9 +6,9 @@
   tasks:
     - name: Stop beat, so that it sends no more tasks
       rabbitry.stack.services:
-        names: "{{ wiring_apps | rabbitry.stack.app_services('beat') }}"
+        names: "{{ rabbitry_plan.apps | rabbitry.stack.app_services('beat') }}"
         state: stopped
-      when: wiring_apps | rabbitry.stack.app_services('beat') | length > 0
+      when: rabbitry_plan.apps | rabbitry.stack.app_services('beat') | length > 0
 
 - name: Drain
   hosts: brokers:backends
@@ -23,9 +23,9 @@
           kinds: [rabbitmq, redis]
           settle: 6 # RabbitMQ counts what is in a quorum queue every five seconds
           username: "{{ stack_admin_user }}"
-          password: "{{ stack_admin_password }}"
-          backend_password: "{{ stack_redis_password }}"
-          apps: "{{ wiring_apps }}"
+          password: "{{ rabbitry_plan.accounts.passwords.admin }}"
+          backend_password: "{{ rabbitry_plan.redis.password }}"
+          apps: "{{ rabbitry_plan.apps }}"
       register: drain_seen
       until: drain_seen.facts.tasks_left | length == 0
       retries: "{{ [1, rabbitry_drain | int // 2] | max }}"

@@ -6,10 +6,10 @@
   tasks:
     - name: Ask the broker for its definitions
       ansible.builtin.uri: &request
-        url: "{{ wiring_api }}/api/definitions"
-        ca_path: "{{ wiring_api_ca or omit }}"
+        url: "{{ rabbitry_plan.broker.api }}/api/definitions"
+        ca_path: "{{ rabbitry_plan.broker.api_ca_file or omit }}"
         url_username: "{{ stack_admin_user }}"
-        url_password: "{{ stack_admin_password }}"
+        url_password: "{{ rabbitry_plan.accounts.passwords.admin }}"
         force_basic_auth: true
         return_content: true
         timeout: 10
@@ -30,10 +30,10 @@
 
         - name: Start the broker's container
           rabbitry.stack.containers:
-            file: "{{ wiring_compose_file }}"
-            env_file: "{{ wiring_containers }}/.env"
+            file: "{{ rabbitry_plan.containers.compose_file }}"
+            env_file: "{{ rabbitry_plan.containers.directory }}/.env"
             project: "{{ wiring_project }}"
-            names: "{{ wiring_contained_brokers }}"
+            names: "{{ rabbitry_plan.containers.brokers }}"
           failed_when: false
           when: wiring_contained
 
@@ -48,10 +48,10 @@
 
     - name: Ask for internal exchanges, which newer releases do not export
       ansible.builtin.uri:
-        url: "{{ wiring_api }}{{ export_path }}"
-        ca_path: "{{ wiring_api_ca or omit }}"
+        url: "{{ rabbitry_plan.broker.api }}{{ export_path }}"
+        ca_path: "{{ rabbitry_plan.broker.api_ca_file or omit }}"
         url_username: "{{ stack_admin_user }}"
-        url_password: "{{ stack_admin_password }}"
+        url_password: "{{ rabbitry_plan.accounts.passwords.admin }}"
         force_basic_auth: true
         return_content: true
         timeout: 10

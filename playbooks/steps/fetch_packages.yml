@@ -6,7 +6,7 @@
   gather_facts: false
   become: true
   vars:
-    packages_roles: "{{ wiring_root }}/roles"
+    packages_roles: "{{ rabbitry_plan.root }}/roles"
     # The files with a role's package names for the platform, found in the same way as in the role.
     packages_platforms:
       - "{{ ansible_facts.os_family }}-{{ stack_redis_package }}.yml"
@@ -16,14 +16,14 @@
       brokers: "{{ lookup('ansible.builtin.first_found', packages_platforms, paths=packages_roles ~ '/rabbitmq/vars') }}"
       backends: "{{ lookup('ansible.builtin.first_found', packages_platforms, paths=packages_roles ~ '/redis/vars') }}"
     packages_facts: >-
-      {{ query('ansible.builtin.file', *(wiring_groups | select('in', packages_files) | map('extract', packages_files)))
+      {{ query('ansible.builtin.file', *(rabbitry_plan.groups | select('in', packages_files) | map('extract', packages_files)))
         | map('from_yaml') | map('dict2items') | flatten }}
     # The path as seen from playbooks/, as for site.yml and the role.
     packages_key: >-
-      {{ [wiring_root, 'playbooks', stack_rabbitmq_vendor_key | expanduser] | path_join if stack_rabbitmq_vendor_key
+      {{ [rabbitry_plan.root, 'playbooks', stack_rabbitmq_vendor_key | expanduser] | path_join if stack_rabbitmq_vendor_key
         else packages_roles ~ '/rabbitmq/files/rabbitmq-release-signing-key.asc' }}
     packages_vendor: >-
-      {{ ('brokers' in wiring_groups) | ternary(stack_rabbitmq_source, 'distribution')
+      {{ ('brokers' in rabbitry_plan.groups) | ternary(stack_rabbitmq_source, 'distribution')
         | rabbitry.stack.rabbitmq_vendor(ansible_facts, url=stack_rabbitmq_vendor_url,
           version=stack_rabbitmq_vendor_version, erlang_version=stack_rabbitmq_vendor_erlang_version,
           key=lookup('ansible.builtin.file', packages_key)) }}
@@ -31,7 +31,7 @@
     packages_names: >-
       {{ (packages_facts | selectattr('key', 'search', '_packages$') | map(attribute='value') | flatten)
         + (packages_vendor.names if not ansible_facts.rabbitry.packages['rabbitmq-server'].installed else [])
-        + (wiring_apps | map(attribute='packages') | flatten if group_names | intersect(['workers', 'scheduler', 'dashboard']) else [])
+        + (rabbitry_plan.apps | map(attribute='packages') | flatten if group_names | intersect(['workers', 'scheduler', 'dashboard']) else [])
         + (['supervisor'] if ansible_facts.rabbitry.supervisor == 'supervisord' else [])
         + (ansible_facts.rabbitry.newer | selectattr('role', 'eq', 'service') | map(attribute='pin') | list) }}
   tasks:

@@ -24,8 +24,19 @@
         # An inventory without servers is no stack. It names hosts that leave their stack, for `destroy`.
         guard_leaves: >-
           {{ rabbitry_destroys | default(false) and not wiring_contained
-            and not (groups.brokers | default([]) or groups.backends | default([]) or wiring_managed) }}
+            and not (groups.brokers | default([]) or groups.backends | default([]) or stack_broker_url or stack_backend_url) }}
         guard_takes_containers: "{{ rabbitry_new_passwords | default(false) and wiring_contained }}"
+
+    # A playbook that looks at the host and takes over its passwords plans after that.
+    - name: Plan
+      when: not rabbitry_plans_later | default(false)
+      block:
+        - name: Check the model
+          rabbitry.stack.model:
+          when: not rabbitry_tolerant | default(false)
+
+        - name: Keep the plan
+          ansible.builtin.import_tasks: ../tasks/keep_plan.yml
 
     - name: Remember that the host was asked
       ansible.builtin.group_by:

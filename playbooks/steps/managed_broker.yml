@@ -7,4 +7,4 @@
   tasks:
     - name: Declare queues and exchanges
       ansible.builtin.include_tasks: ../tasks/declare_managed.yml
-      when: "'brokers' in wiring_managed"
+      when: rabbitry_plan.broker.is_managed

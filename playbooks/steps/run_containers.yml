@@ -10,10 +10,10 @@
     # A running broker gets new accounts and queues before services that need them start.
     - name: Start broker and backend
       rabbitry.stack.containers:
-        file: "{{ wiring_compose_file }}"
-        env_file: "{{ wiring_containers }}/.env"
+        file: "{{ rabbitry_plan.containers.compose_file }}"
+        env_file: "{{ rabbitry_plan.containers.directory }}/.env"
         project: "{{ wiring_project }}"
-        names: "{{ wiring_contained_brokers + ['redis-server'] }}"
+        names: "{{ rabbitry_plan.containers.brokers + ['redis-server'] }}"
 
     - name: Accounts and queues of the broker
       ansible.builtin.include_role:
@@ -26,7 +26,7 @@
         name: rabbitry.stack.rabbitmq
         tasks_from: join_cluster
         rolespec_validate: false
-      when: wiring_clustered
+      when: rabbitry_plan.broker.is_clustered
 
     - name: Passwords of the backend
       ansible.builtin.include_role:
@@ -37,12 +37,12 @@
     # If a command fails, the running containers are not changed.
     - name: Commands of new images
       rabbitry.stack.container_commands:
-        file: "{{ wiring_compose_file }}"
-        env_file: "{{ wiring_containers }}/.env"
+        file: "{{ rabbitry_plan.containers.compose_file }}"
+        env_file: "{{ rabbitry_plan.containers.directory }}/.env"
         project: "{{ wiring_project }}"
         releases: "{{ contents_written.releases }}"
-        record: "{{ wiring_containers }}/released.json"
-        facts: {directory: "{{ stack_state_dir }}", apps: "{{ wiring_apps }}"}
+        record: "{{ rabbitry_plan.containers.directory }}/released.json"
+        facts: {directory: "{{ stack_state_dir }}", apps: "{{ rabbitry_plan.apps }}"}
 
     - name: Declare and consume queues that were found in an application
       when: ansible_facts.rabbitry_new_queues | default(false)
@@ -61,8 +61,8 @@
 
     - name: Start everything
       rabbitry.stack.containers:
-        file: "{{ wiring_compose_file }}"
-        env_file: "{{ wiring_containers }}/.env"
+        file: "{{ rabbitry_plan.containers.compose_file }}"
+        env_file: "{{ rabbitry_plan.containers.directory }}/.env"
         project: "{{ wiring_project }}"
 
     # This removes the former password, which no service uses any more.
@@ -77,6 +77,6 @@
       rabbitry.stack.document:
         directory: "{{ stack_state_dir }}"
         documents:
-          in-use.json: "{{ wiring_own_secrets }}"
+          in-use.json: "{{ rabbitry_plan.accounts.of_services }}"
       changed_when: false
       when: not ansible_check_mode

@@ -7,11 +7,11 @@
   tasks:
     - name: Wait for broker and backend
       rabbitry.stack.services:
-        names: "{{ (wiring_groups | intersect(['brokers']) | map('replace', 'brokers', 'rabbitmq-server'))
+        names: "{{ (rabbitry_plan.groups | intersect(['brokers']) | map('replace', 'brokers', 'rabbitmq-server'))
           + (group_names | intersect(['backends']) | map('replace', 'backends', 'redis-server')) }}"
         state: started
       # In check mode no service was started on a new host.
-      when: not ansible_check_mode and wiring_apps | map(attribute='release_commands') | flatten | length > 0
+      when: not ansible_check_mode and rabbitry_plan.apps | map(attribute='release_commands') | flatten | length > 0
 
 - name: Release commands
   hosts: workers:scheduler:dashboard:&rabbitry_stale
@@ -23,7 +23,7 @@
       ansible.builtin.include_role:
         name: rabbitry.stack.celery_app
         tasks_from: run_release_commands
-      loop: "{{ wiring_apps }}"
+      loop: "{{ rabbitry_plan.apps }}"
       loop_control:
         loop_var: rabbitry_each_app
         label: "{{ rabbitry_each_app.label }}"

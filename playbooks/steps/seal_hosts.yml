@@ -22,7 +22,7 @@
       rabbitry.stack.document:
         directory: "{{ stack_state_dir }}"
         documents:
-          in-use.json: "{{ wiring_used }}"
+          in-use.json: "{{ rabbitry_plan.accounts.in_use }}"
       become: false
       changed_when: false
       run_once: true

@@ -11,27 +11,27 @@
         names: [rabbitmq-server]
         state: started
       # In check mode no service was started on a new host.
-      when: not ansible_check_mode and 'brokers' in wiring_groups
+      when: not ansible_check_mode and 'brokers' in rabbitry_plan.groups
 
     - name: Accounts and queues of the broker
       ansible.builtin.import_role:
         name: rabbitry.stack.rabbitmq
         tasks_from: declare_objects
       # A broker that was not restarted has them already.
-      when: "'brokers' in wiring_groups and __rabbitmq_declared | default({}) is skipped"
+      when: "'brokers' in rabbitry_plan.groups and __rabbitmq_declared | default({}) is skipped"
 
     - name: Nodes and queues of the cluster
       ansible.builtin.import_role:
         name: rabbitry.stack.rabbitmq
         tasks_from: join_cluster
       # Only the first of the changed brokers does this for the cluster.
-      when: wiring_clustered and (groups['brokers'] | select('in', groups['rabbitry_stale']) | list)[:1] == [inventory_hostname]
+      when: rabbitry_plan.broker.is_clustered and (groups['brokers'] | select('in', groups['rabbitry_stale']) | list)[:1] == [inventory_hostname]
 
     - name: Feature flags of the broker
       ansible.builtin.import_role:
         name: rabbitry.stack.rabbitmq
         tasks_from: feature_flags
-      when: "'brokers' in wiring_groups and 'rabbitry_without_rabbitmq' not in group_names"
+      when: "'brokers' in rabbitry_plan.groups and 'rabbitry_without_rabbitmq' not in group_names"
 
     - name: Wait for every service
       rabbitry.stack.services:

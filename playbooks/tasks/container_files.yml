@@ -10,7 +10,7 @@
 
 - name: Describe the applications
   ansible.builtin.include_tasks: contained_application.yml
-  loop: "{{ wiring_apps }}"
+  loop: "{{ rabbitry_plan.apps }}"
   loop_control:
     loop_var: rabbitry_each_app
     label: "{{ rabbitry_each_app.label }}"
@@ -19,24 +19,24 @@
 
 - name: Write the configuration and programs of the containers
   rabbitry.stack.containment:
-    directory: "{{ wiring_containers }}"
+    directory: "{{ rabbitry_plan.containers.directory }}"
     project: "{{ wiring_project }}"
     servers:
       rabbitmq-server:
         files: "{{ rabbitmq_contained.files + contents_broker_secrets }}"
         watch: "{{ rabbitmq_contained.watch }}"
       redis-server:
-        files: "{{ redis_contained.files + [{'path': '/run/secrets/redis', 'content': stack_redis_password}] }}"
+        files: "{{ redis_contained.files + [{'path': '/run/secrets/redis', 'content': rabbitry_plan.redis.password}] }}"
         watch: "{{ redis_contained.watch }}"
     bind: "{{ stack_bind }}"
     programs: "{{ service_contained.files }}"
     apps: "{{ contents_apps }}"
-    variables: "{{ wiring_variables }}"
-    dotenv: "{{ wiring_dotenv }}"
+    variables: "{{ rabbitry_plan.containers.variables }}"
+    dotenv: "{{ rabbitry_plan.containers.dotenv }}"
     # Mount the applications' code from this machine over that of their images.
     live: "{{ rabbitry_live | default(false) }}"
   vars:
     contents_broker_secrets:
-      - {path: /run/secrets/monitor, content: "{{ stack_monitor_password }}"}
-      - {path: /run/secrets/cookie, content: "{{ stack_erlang_cookie }}"}
+      - {path: /run/secrets/monitor, content: "{{ rabbitry_plan.accounts.passwords.monitor }}"}
+      - {path: /run/secrets/cookie, content: "{{ rabbitry_plan.rabbitmq.cookie }}"}
   register: contents_written

@@ -4,29 +4,19 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import refusal
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import variables
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.resolve import OFTEN, Resolver
 
-Vars = dict[str, Any]
+from ..plugin_utils.fault import refusal
+from ..plugin_utils.plan.gather import planned, resolver_of
 
 
 class ActionModule(ActionBase):
-    """No arguments. Changes nothing, and fails with a list of all `faults`, as `preflight` does."""
+    """Changes no host, and fails with a list of all `faults`, as `preflight` does."""
 
-    def run(self, tmp: str | None = None, task_vars: Vars | None = None) -> Vars:
-        """Resolve every `stack_*` variable of the host, and check its value."""
-        result: Vars = super().run(tmp, task_vars)
-        resolver = Resolver(dict(task_vars or {}), self.templates, AnsibleError)
-        given = resolver.settled(resolver.given, OFTEN)
-        names = [name for name in given if name.startswith(variables.PREFIX)]
-        values, unresolved = resolver.values(names, given)
-        _, refused = variables.read_model(values)
-        faults = variables.model_faults(refused, unresolved)
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """With the argument `makes_keys`, also make the certificates that the plan needs."""
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        _, arguments = self.validate_argument_spec({"makes_keys": {"type": "bool", "default": False}})
+        found = planned(resolver_of(self._templar, task_vars or {}), makes_keys=arguments["makes_keys"])
+        faults = found.faults or found.failures
         return {**result, **refusal(faults)} if faults else {**result, "changed": False}
-
-    def templates(self, known: Vars) -> Any:
-        """The function that resolves a value with the variables `known`."""
-        return self._templar.copy_with_new_env(available_variables=known).template

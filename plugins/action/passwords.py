@@ -8,6 +8,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import passwords
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.gather import working_state
 
 NOTE = {"message": "missing passwords of the stack were copied from its hosts", "hint": "./inv secrets"}
 
@@ -23,7 +24,7 @@ class ActionModule(ActionBase):
         """Return {skipped} if no password is missing, else {content} of `file`; {notes} in a second call."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         given, arguments = task_vars or {}, self._task.args
-        state, every = Path(arguments["directory"]), bool(arguments["every"])
+        state, every = working_state(Path(arguments["directory"]), given), bool(arguments["every"])
         if "found" in arguments:
             answers = [
                 given["hostvars"][host].get(arguments["found"], {}) for host in given["ansible_play_hosts"]

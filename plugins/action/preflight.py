@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -11,7 +10,6 @@ from typing import Any
 
 import yaml
 from ansible import constants as C
-from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import files_read, passwords
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import (
@@ -24,7 +22,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import va
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.apps import applications, needs_others
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.broker_kind import check_server
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.programs import judge_packages
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.resolve import OFTEN, Resolver
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.resolve import Resolver
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan import gather
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import (
     broker_change,
     deploy,
@@ -156,11 +155,9 @@ class ActionModule(ActionBase):
     def read_inventory(self, given: Vars, arguments: Vars) -> Inventory:
         """Resolve and check the `stack_*` variables, for which no fact of the host is needed."""
         roles = role_options(COLLECTION / "roles", load)
-        resolver = Resolver(given, self.templates, AnsibleError)
-        given = resolver.settled(given, OFTEN)
-        values, unresolved = resolver.values(
-            [one for one in given if one.startswith(variables.PREFIX)], given
-        )
+        resolver = gather.resolver_of(self._templar, given)
+        planned = gather.planned(resolver, makes_keys=True)
+        values, stack = planned.values, planned.stack
         target = questions.TargetHost(
             host=str(given["inventory_hostname"]),
             groups=broker_kinds.used_groups(broker_kinds.kind_of(values), given["groups"]),
@@ -174,12 +171,12 @@ class ActionModule(ActionBase):
         target = replace(target, upgrades=arguments["upgrades"] and target.host in selected)
         faults += variables.unknown_names(given, *questions.names(roles))
         faults += variables.shadowed(resolver.in_file(), given, target.inventory)
-        stack, refused = variables.read_model(values)
         if needs_others(applications(stack)):
             # This resolves the applications of all other hosts, so it is only done if needed.
-            target = replace(target, workers_elsewhere=resolver.workers_elsewhere())
-        faults += variables.model_faults(refused, unresolved) + questions.check(stack, target)
+            target = replace(target, workers_elsewhere=resolver.workers_elsewhere(stack))
+        faults += planned.faults + questions.check(stack, target)
         faults += encryption.judge_files(stack, target.groups, target.host)
+        faults = faults or planned.failures
         if arguments["env"]:
             stack["stack_env"] = arguments["env"]
         return Inventory(
@@ -188,7 +185,7 @@ class ActionModule(ActionBase):
             roles=roles,
             values=values,
             stack=stack,
-            refused=[values[name] for name in refused],
+            refused=planned.refused,
             target=target,
             selected=target.host in selected,
             faults=faults,
@@ -237,11 +234,6 @@ class ActionModule(ActionBase):
         answer = self._execute_module(module_name="rabbitry.stack.engine", module_args={}, task_vars=given)
         return dict(answer["engine"])
 
-    def templates(self, known: Vars) -> Callable[[Any], Any]:
-        """The function that resolves a value with the variables `known`."""
-        template: Callable[[Any], Any] = self._templar.copy_with_new_env(available_variables=known).template
-        return template
-
 
 def read_roles(
     inventory: Inventory, fetched: dict[str, Application], facts: Vars, engine: Vars | None
@@ -256,11 +248,10 @@ def read_roles(
             environment = {} if engine else facts["applications"].get(app["label"], {}).get("venv", {})
             celery_set = fitting_set(environment.get("packages", {})) or fetched[app["label"]].celery_set
             remember(str(inventory.state), app["label"], celery_set=celery_set)
-    # Values that are resolved already are reused.
     ansible_facts = {**given.get("ansible_facts", {}), **host_facts(facts, {}, engine)}
-    known = {**given, **inventory.values, "ansible_facts": ansible_facts}
+    probed = replace(resolver, given={**given, "ansible_facts": ansible_facts})
     names = [name for options in inventory.roles.values() for name in options if name in given]
-    role_variables, unresolved = resolver.each(names, known)
+    role_variables, unresolved = gather.role_variables(probed, names)
     # After a fault in the inventory, the roles' variables that use the same value would only repeat it.
     faults += [] if faults else unresolved
     for variables_of_app in role_variables:
@@ -277,7 +268,7 @@ def read_roles(
         facts=facts,
         engine=engine,
     )
-    return host, resolver.values(["wiring_project"], known)[0].get("wiring_project", "")
+    return host, resolver.values(["wiring_project"], given)[0].get("wiring_project", "")
 
 
 def judge_host(inventory: Inventory, host: ProbedHost, project: str) -> list[str]:
@@ -292,5 +283,10 @@ def judge_host(inventory: Inventory, host: ProbedHost, project: str) -> list[str
         faults += of_system
     faults += host.faults()
     if not engine and not given.get("rabbitry_new_passwords"):
-        faults += passwords.judge(facts, inventory.state, str(host.stack["stack_env"]), host.target.host)
+        faults += passwords.judge(
+            facts,
+            gather.working_state(inventory.state, given),
+            str(host.stack["stack_env"]),
+            host.target.host,
+        )
     return warnings + host.warnings()

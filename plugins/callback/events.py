@@ -14,6 +14,7 @@ from ansible.errors import AnsibleError
 from ansible.playbook.task import Task
 from ansible.plugins.callback import CallbackBase
 from ansible.template import Templar
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import DECISIONS
 
 DOCUMENTATION = """
 name: events
@@ -28,9 +29,15 @@ requirements:
   - enable in configuration
 """
 
-# The variables of the roles, and the expressions that inventory/group_vars/all/wiring.yml sets them to.
+# The variables of the roles, and the expressions that plugins/plugin_utils/plan/table.yml sets them to.
 ROLE_VARIABLE = re.compile(r"\b(?:celery_(?:app|beat|worker)|flower|rabbitmq|redis|watch)_[a-z_]+\b")
-WIRED = re.compile(r"\{\{ (?:wiring_app\.(?P<key>\w+)|(?P<variable>stack_\w+))")
+WIRED = re.compile(r"\{\{ (?:wiring_app\.(?P<key>\w+)|(?P<variable>stack_\w+)|wiring_app_roles)")
+# Variables that the plan derives from one key of an application.
+PLANNED = {
+    "celery_app_environment": "environment",
+    "celery_app_index": "index",
+    "celery_app_pools": "workers",
+}
 
 
 class CallbackModule(CallbackBase):
@@ -133,10 +140,9 @@ def inventory_names(text: str, variables: Mapping[str, Any], application: str) -
 
     def inventory_name(match: re.Match[str]) -> str:
         wired = WIRED.match(str(variables.get(match[0], "")))
-        if wired and wired["key"]:
-            setting = re.search(r"stack_\w+", str(variables["wiring_one"].get(wired["key"], "")))
-            if setting:
-                return f"stack_apps ({application}).{wired['key']}" if application else setting[0]
+        key = wired and (wired["key"] or PLANNED.get(match[0]))
+        if key in DECISIONS:
+            return f"stack_apps ({application}).{key}" if application else DECISIONS[key]
         return wired["variable"] if wired and wired["variable"] else match[0]
 
     return ROLE_VARIABLE.sub(inventory_name, text)

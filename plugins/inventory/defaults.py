@@ -30,10 +30,10 @@ from typing import Any
 
 from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import COLLECTION, misfit
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import COLLECTION, TABLE, misfit
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import DEFAULTS_GROUP, GROUPS
 
-FILES = ("connection.yml", "stack.yml", "wiring.yml")
+FILES = (*(COLLECTION / "inventory/group_vars/all" / name for name in ("connection.yml", "stack.yml")), TABLE)
 # Groups that playbooks fill during a run. Ansible warns of each group in `hosts:` that does not exist.
 WITHOUT = ("rabbitmq", "redis", "celery_worker", "celery_beat", "flower", "shell_path")
 RUN_GROUPS = (
@@ -69,9 +69,8 @@ class InventoryModule(BaseInventoryPlugin):
         # What a hosts file gives to `all` would be weaker than any group's.
         given = inventory.groups["all"].vars
         for file in FILES:
-            source = str(COLLECTION / "inventory" / "group_vars" / "all" / file)
             for variable, value in loader.load_from_file(
-                source, cache="none", trusted_as_template=True
+                str(file), cache="none", trusted_as_template=True
             ).items():
                 if variable not in given:
                     inventory.set_variable(group, variable, value)

@@ -32,7 +32,7 @@ EXAMPLES = r"""
     programs: "{{ service_contained.files }}"
     apps: "{{ contents_apps }}"
     bind: 127.0.0.1
-    variables: "{{ wiring_variables }}"
+    variables: "{{ rabbitry_plan.containers.variables }}"
     dotenv: ""
     live: false
 """

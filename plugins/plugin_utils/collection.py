@@ -14,6 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.option impor
 from packaging.specifiers import InvalidSpecifier, SpecifierSet
 
 COLLECTION = Path(__file__).resolve().parents[2]
+TABLE = COLLECTION / "plugins/plugin_utils/plan/table.yml"
 
 
 def located(loader: Any, path: str) -> str:

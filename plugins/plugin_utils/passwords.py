@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import shlex
+import shutil
 import time
 from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
@@ -13,6 +14,7 @@ from typing import Any
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.passwords import read
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.locked_folder import locked
 
 SECRETS = "secrets"
 # What the services have had since the last `up`.
@@ -28,6 +30,22 @@ PLACES = {
     "secret_key": APPLICATION,
     "secret_keys": APPLICATION,
 }
+
+
+def copy_of(state: Path, below: Path) -> Path:
+    """A stand-in for the state, made once in a temporary folder, to which a run in check mode may write."""
+    copy = below / f"state-{hashlib.sha256(bytes(state)).hexdigest()[:12]}"
+    with locked(below):
+        if not copy.exists():
+            copy.mkdir(mode=0o700)
+            for path in state.glob("*"):
+                if path.name == SECRETS:
+                    shutil.copytree(path, copy / SECRETS)
+                elif path.name in (IN_USE, KNOWN):
+                    shutil.copy(path, copy)
+                else:
+                    (copy / path.name).symlink_to(path.absolute())
+    return copy
 
 
 def generated(state: Path) -> dict[str, str]:

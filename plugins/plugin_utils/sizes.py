@@ -19,12 +19,16 @@ UNITS = {
 SIZE = re.compile(r"(\d+(?:\.\d+)?)\s*([kmgt]i?)?b?", re.IGNORECASE)
 
 
-def size(value: Any) -> int:
-    """Bytes of a size such as "200MB" or "1.5GiB"; ValueError when it is none. B alone counts bytes."""
+def size(value: Any, *, binary: bool = False) -> int:
+    """Bytes of a size such as "200MB" or "1.5GiB"; ValueError when it is none. B alone counts bytes.
+
+    With `binary` a GB is a GiB, as for Docker.
+    """
     found = SIZE.fullmatch(str(value).strip())
     if not found:
         raise ValueError(f"`{value}` is no size")
-    return int(float(found.group(1)) * UNITS[(found.group(2) or "").lower()])
+    unit = (found.group(2) or "").lower()
+    return int(float(found.group(1)) * UNITS[f"{unit[0]}i" if binary and unit else unit])
 
 
 def is_size(value: Any) -> bool:

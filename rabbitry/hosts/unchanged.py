@@ -47,8 +47,6 @@ ELSEWHERE = re.compile(
     r"|\bis +(?:not +)?(?:ansible\.builtin\.)?(?:file|directory|exists|link|mount) *(?:}}|\)|else|and|or)"
     r"|\b(?:lookup|query|q) *\( *['\"](?!(?:ansible\.builtin\.)?(?:env|password|vars)\b)"
 )
-# Its lookups read files, which the run has listed.
-WIRING = "wiring.yml"
 
 
 class Part(NamedTuple):
@@ -132,7 +130,7 @@ def inputs(environment: Environment, recorded: Mapping[str, Any], before: float 
     for path in environment.inventory_files:
         text = path.read_text(encoding="utf-8", errors="replace")
         is_changed = before and path.stat().st_ctime >= before
-        if is_changed or os.access(path, os.X_OK) or (path.name != WIRING and ELSEWHERE.search(text)):
+        if is_changed or os.access(path, os.X_OK) or ELSEWHERE.search(text):
             return ""
         texts += f"{path}\0{text}\0"
     names = {name for name in os.environ if name.startswith("ANSIBLE_")} | set(VARIABLE.findall(texts))

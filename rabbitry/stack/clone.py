@@ -15,7 +15,7 @@ from rabbitry.errors import StackError
 from rabbitry.installation import PRODUCT
 
 DECISIONS = Path("inventory/group_vars/all/stack.yml")
-# These files come with each release and only pass on the variables of stack.yml, so they are never copied.
+# These files come with a release (wiring.yml until 1.0.0) and decide nothing, so they are never copied.
 WIRING = {DECISIONS.with_name("wiring.yml"), DECISIONS.with_name("connection.yml")}
 # A variable with all lines of its value and the comment above it.
 DECISION = re.compile(r"^(?:#.*\n)*(\w+):.*\n(?:[ -].*\n)*", re.M)

@@ -21,8 +21,9 @@ def imports(path: Path, types: bool = True, functions: bool = True) -> frozenset
         if isinstance(node, ast.Import):
             found |= {alias.name for alias in node.names}
         elif isinstance(node, ast.ImportFrom):
-            assert node.level == 0, f"{path}: a relative import hides where it goes, write the whole name"
-            found |= {f"{node.module}.{alias.name}" for alias in node.names}
+            above = name_of(path.parents[node.level - 1] / "__init__.py") if node.level else ""
+            module = ".".join(part for part in (above, node.module) if part)
+            found |= {f"{module}.{alias.name}" for alias in node.names}
         elif isinstance(node, ast.If) and not types and ast.unparse(node.test).endswith("TYPE_CHECKING"):
             waiting += node.orelse
         elif functions or not isinstance(node, (ast.FunctionDef, ast.AsyncFunctionDef)):

@@ -28,6 +28,9 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     ),
     # Both come with Ansible: they know what a package's requirement means, and make certificates.
     "plugins/plugin_utils/": (*PURE, "packaging", "cryptography"),
+    "plugins/plugin_utils/plan/gather.py": (*PURE, "ansible"),
+    "plugins/lookup/": (*PURE, "ansible"),
+    "plugins/vars/": (*PURE, "ansible"),
     "plugins/filter/": (*PURE, "ansible.errors"),
     "plugins/action/": (*PURE, *HOST_SIDE, "ansible", "yaml"),
     "plugins/callback/": (*PURE, "ansible"),

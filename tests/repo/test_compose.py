@@ -7,6 +7,7 @@ from typing import Any
 
 from rabbitry.commands import images
 from tests.support.repository import files, load, text
+from tests.unit.plans import planned
 
 COMPOSE, PROGRAM, EXAMPLE = "compose/compose.yaml", "compose/program.yaml", "compose/.env.example"
 VARIABLE = re.compile(r"\$\{(\w+)")
@@ -20,9 +21,9 @@ def test_the_example_has_every_variable_and_no_other() -> None:
     assert read | PROFILES == given
 
 
-def test_the_wiring_gives_what_only_the_model_knows() -> None:
+def test_the_plan_gives_what_only_the_model_knows() -> None:
     ours = {"RABBITRY_PROJECT", "RABBITRY_DIR", "RABBITRY_GID"}
-    given = set(load("inventory/group_vars/all/wiring.yml")["wiring_variables"])
+    given = set(planned().containers.variables)
     digests = {name for name in VARIABLE.findall(text(COMPOSE)) if name.endswith("_DIGEST")}
     assert set(VARIABLE.findall(text(COMPOSE))) == ours | (given - PROFILES) | digests
 

@@ -20,7 +20,7 @@ import yaml
 from tests.support.repository import ROOT, files, load, text
 
 STACK = "ansible_collections/rabbitry/stack"
-INVENTORY = {f"inventory/group_vars/all/{name}.yml" for name in ("connection", "stack", "wiring")}
+INVENTORY = {f"inventory/group_vars/all/{name}.yml" for name in ("connection", "stack")}
 # What a user of a checkout has in it and nobody else may get.
 PRIVATE = "the-password-of-this-team"
 OWN = (
@@ -29,7 +29,7 @@ OWN = (
     *("inventory/shop.yml", "inventory/groups.yml", "inventory/host_vars/db1/vault.yml"),
     *("inventory/group_vars/shop.yml", "inventory/group_vars/local.yml", "inventory/group_vars/all.yml"),
     *(f"inventory/group_vars/all/{name}" for name in ("vault.yml", "common.yml", "staging.yml", "wide.yml")),
-    *("inventory/group_vars/all/stack.yml.restored", "inventory/group_vars/all/wiring.yml.orig"),
+    *("inventory/group_vars/all/stack.yml.restored", "inventory/group_vars/all/connection.yml.orig"),
 )
 
 

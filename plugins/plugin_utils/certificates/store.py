@@ -40,14 +40,18 @@ class Store:
             self._write(f"{HOSTS}/{host}", pair)
             return pair
 
-    def trusted(self) -> str:
-        """The certificates of all CAs that clients are to trust, as one PEM text."""
-        with locked(self.folder):
-            self._ca()
-            if files.read(self.folder / f"{NEXT}.key") == WANTED:
-                self._write(NEXT, authority.new_ca())
-            pairs = [self._read(name) for name in (CA, NEXT, FORMER)]
-        return "".join(one.certificate for one in pairs if one)
+    def stored(self, host: str) -> Pair | None:
+        """The host's pair as it is."""
+        return self._read(f"{HOSTS}/{host}")
+
+    def trusted(self, make: bool = True) -> str:
+        """The certificates of all CAs that clients are to trust, as one PEM text; `make` adds missing CAs."""
+        if make:
+            with locked(self.folder):
+                self._ca()
+                if files.read(self.folder / f"{NEXT}.key") == WANTED:
+                    self._write(NEXT, authority.new_ca())
+        return "".join(pair.certificate for name in (CA, NEXT, FORMER) if (pair := self._read(name)))
 
     def _ca(self) -> Pair:
         """The CA; ValueError when its key alone is gone: clients trust it, so it is not replaced unasked."""

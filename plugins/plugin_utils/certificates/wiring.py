@@ -10,20 +10,21 @@ FILES = ("certificate", "key", "ca")
 
 
 def host_certificate(
-    secrets: str, host: str, names: Sequence[str], source: Mapping[str, str] | None = None
+    secrets: str, host: str, names: Sequence[str], source: Mapping[str, str] | None = None, make: bool = True
 ) -> dict[str, str]:
     """{certificate, key, ca}, all PEM, of a host whose clients call it by any of `names`.
 
     `secrets` is the folder of the environment's secrets, where they are made when they are not there; with a
-    `source`, paths of this machine by the same keys, they are read from it. Raises ValueError.
+    `source`, paths of this machine by the same keys, they are read from it. Raises ValueError. Without
+    `make` nothing is written, and a host without a certificate gets {}.
     """
     if source:
         return read_files(source)
     from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import store
 
     found = store.of(secrets)
-    pair = found.pair(host, names)
-    return {"certificate": pair.certificate, "key": pair.key, "ca": found.trusted()}
+    pair = found.pair(host, names) if make else found.stored(host)
+    return {"certificate": pair.certificate, "key": pair.key, "ca": found.trusted(make)} if pair else {}
 
 
 def read_files(source: Mapping[str, str], names: Sequence[str] = FILES) -> dict[str, str]:
@@ -41,14 +42,14 @@ def read_files(source: Mapping[str, str], names: Sequence[str] = FILES) -> dict[
     return texts
 
 
-def trusted_certificates(secrets: str, source: Mapping[str, str] | None = None) -> str:
+def trusted_certificates(secrets: str, source: Mapping[str, str] | None = None, make: bool = True) -> str:
     """The CAs that clients of the stack are to trust, as one PEM text."""
     if source:
         # Hosts with clients only need not have the others.
         return read_files(source, ["ca"])["ca"]
     from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import store
 
-    return store.of(secrets).trusted()
+    return store.of(secrets).trusted(make)
 
 
 def certificate_files(

@@ -2,41 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.apps import applications
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.variables import read_model
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import DEFAULTS_GROUP
 
 Vars = dict[str, Any]
-
-# Variables that wiring.yml uses many times, resolved once to save time. Those of AFTER_PROBE need the host's
-# facts.
-OFTEN = (
-    "stack_env",
-    "stack_state_dir",
-    "stack_runs_on",
-    "wiring_alone",
-    "wiring_managed_broker",
-    "wiring_managed_api",
-    "wiring_managed_backend",
-    "wiring_managed",
-    "wiring_broker",
-    "wiring_rabbitmq_on",
-    "wiring_redis_on",
-    "wiring_local",
-    "wiring_contained",
-    "wiring_contained_brokers",
-    "wiring_brokers_on",
-    "wiring_clustered",
-    "wiring_replicated",
-    "wiring_broker_host",
-    "wiring_backend_host",
-    "wiring_cluster_addresses",
-)
-AFTER_PROBE = ("wiring_layout", "wiring_home", "wiring_vhost", "wiring_broker_hosts", "wiring_backend_name")
 
 
 @dataclass(frozen=True)
@@ -66,23 +42,6 @@ class Resolver:
                 faults.append(Fault(f"`{name}` cannot be resolved: {reason}", hint))
         return values, faults
 
-    def settled(self, variables: Vars, names: Iterable[str]) -> Vars:
-        """All variables, with those in `names` resolved; one that fails is left as it is."""
-        resolved, _ = self.values([name for name in names if name in variables], variables)
-        return {**variables, **resolved}
-
-    def each(self, names: list[str], variables: Vars) -> tuple[list[Vars], list[Fault]]:
-        """(the variables `names` of the roles for each application, faults)."""
-        wiring, faults = self.values(["wiring_apps"] if "wiring_apps" in variables else [], variables)
-        variables = self.settled({**variables, **wiring}, AFTER_PROBE)
-        by_application = []
-        for app in wiring.get("wiring_apps") or [None]:
-            with_application = {**variables, "wiring_app": app} if app else variables
-            values, more = self.values(names, with_application)
-            by_application.append(values)
-            faults += more
-        return by_application, faults
-
     def in_file(self) -> dict[str, Vars]:
         """The variables that the inventory file itself gives to the host's groups, unresolved."""
         inventory = getattr(self.given["hostvars"], "_inventory", None)
@@ -90,14 +49,18 @@ class Resolver:
         groups = host.get_groups() if host else []
         return {group.name: dict(group.vars) for group in groups if group.name != DEFAULTS_GROUP}
 
-    def workers_elsewhere(self) -> dict[str, list[Any]]:
-        """{label of an application: its workers on other hosts}."""
+    def workers_elsewhere(self, stack: Vars) -> dict[str, list[Any]]:
+        """{label of an application: its workers on other hosts}; `stack` are this host's decisions."""
         this_host = self.given["inventory_hostname"]
         hosts = [host for host in self.given["groups"].get("workers", []) if host != this_host]
+        by_name = {
+            name: self.of_hosts(name, hosts) for name in ("stack_apps", "stack_queues", "stack_workers")
+        }
         elsewhere: dict[str, list[Any]] = {}
-        for of_host in self.of_hosts("wiring_workers", hosts).values():
-            for label, workers in of_host.items():
-                elsewhere.setdefault(label, []).extend(workers or [])
+        for host in hosts:
+            theirs, refused = read_model({name: one[host] for name, one in by_name.items() if host in one})
+            for app in () if refused else applications(stack | theirs):
+                elsewhere.setdefault(app["label"], []).extend(app["workers"] or [])
         return elsewhere
 
     def of_hosts(self, name: str, hosts: list[str]) -> Mapping[str, Any]:

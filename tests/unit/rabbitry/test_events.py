@@ -163,7 +163,6 @@ def test_a_playbook_that_cannot_start_is_an_error_with_the_end_of_the_log(enviro
 WIRING = """
 stack_app_module: sample
 stack_redis_port: 6379
-wiring_one: {module: "{{ stack_app_module }}"}
 wiring_apps: [{name: "", module: sample}]
 wiring_app: "{{ wiring_apps | first }}"
 celery_app_module: "{{ wiring_app.module }}"

@@ -46,8 +46,11 @@ def test_workers_are_not_stopped_while_tasks_wait(
         (collection / f"plugins/modules/{name}.py").write_text(text)
     variables = {
         "ansible_connection": "local", "ansible_python_interpreter": sys.executable, "ansible_become": False,
-        "wiring_apps": [{"name": "", "beat": True}, {"name": "blog", "beat": False}],
-        "stack_admin_user": "a", "stack_admin_password": "b", "stack_redis_password": "c",
+        "stack_admin_user": "a",
+        "rabbitry_plan": {
+            "apps": [{"name": "", "beat": True}, {"name": "blog", "beat": False}],
+            "accounts": {"passwords": {"admin": "b"}}, "redis": {"password": "c"},
+        },
     }  # fmt: skip
     groups = {name: {"hosts": {"one": None}} for name in ("backends", "scheduler")}
     inventory = {"all": {"vars": variables, "children": groups}}

@@ -69,8 +69,8 @@ def play(stack: Path, commands: list[str], in_turn: bool = False, broken: str = 
     groups = ["workers", "rabbitry_stale", *(["rabbitry_in_turn"] if in_turn else [])]
     variables = {
         "ansible_connection": "local", "ansible_python_interpreter": sys.executable, "ansible_become": False,
-        "wiring_apps": [app], "celery_app_release_commands": commands, "celery_app_release_shared": True,
-        "wiring_groups": "{{ group_names }}",
+        "celery_app_release_commands": commands, "celery_app_release_shared": True,
+        "rabbitry_plan": {"apps": [app], "groups": "{{ group_names }}"},
     }  # fmt: skip
     children = {name: {"hosts": dict.fromkeys(hosts)} for name in groups}
     children["brokers"] = {"hosts": {"one": None}}

@@ -6,5 +6,5 @@
   tasks:
     - name: Start stack-beat
       rabbitry.stack.services:
-        names: "{{ wiring_apps | rabbitry.stack.app_services('beat') }}"
+        names: "{{ rabbitry_plan.apps | rabbitry.stack.app_services('beat') }}"
         state: started

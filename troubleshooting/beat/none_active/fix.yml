@@ -7,7 +7,7 @@
     - name: Remove it from the master when it has no time to live
       ansible.builtin.shell: |
         case "$(redis-cli INFO replication)" in *role:slave*) exit 0 ;; esac
-        for database in {{ wiring_apps | map(attribute='db') | join(' ') }}; do
+        for database in {{ rabbitry_plan.apps | map(attribute='db') | join(' ') }}; do
           [ "$(redis-cli -n "$database" PTTL redbeat::lock)" != -1 ] || redis-cli -n "$database" DEL redbeat::lock
         done
       environment:
@@ -20,5 +20,5 @@
   tasks:
     - name: Start them
       rabbitry.stack.services:
-        names: "{{ wiring_apps | rabbitry.stack.app_services('beat') }}"
+        names: "{{ rabbitry_plan.apps | rabbitry.stack.app_services('beat') }}"
         state: started

@@ -7,7 +7,7 @@
     - name: Start it with a schedule file
       ansible.builtin.command: >-
         systemd-run --unit=trouble-beat --property=User=celery --property=EnvironmentFile=/etc/rabbitry/celery.env
-        --property=WorkingDirectory={{ wiring_home }}/current
-        {{ wiring_home }}/venv/bin/celery -A {{ wiring_app.module }} beat --pidfile= -s /tmp/rabbitry-trouble-beat
+        --property=WorkingDirectory={{ rabbitry_plan.home }}/current
+        {{ rabbitry_plan.home }}/venv/bin/celery -A {{ wiring_app.module }} beat --pidfile= -s /tmp/rabbitry-trouble-beat
         -S rabbitry_beat:scheduler
       changed_when: true

@@ -6,7 +6,7 @@
   tasks:
     - name: Stop the workers
       rabbitry.stack.services:
-        names: "{{ wiring_apps | rabbitry.stack.app_services('worker') }}"
+        names: "{{ rabbitry_plan.apps | rabbitry.stack.app_services('worker') }}"
         state: stopped
 
     - name: Send them
@@ -22,5 +22,5 @@
 
     - name: Start the workers
       rabbitry.stack.services:
-        names: "{{ wiring_apps | rabbitry.stack.app_services('worker') }}"
+        names: "{{ rabbitry_plan.apps | rabbitry.stack.app_services('worker') }}"
         state: started

@@ -12,6 +12,6 @@
 
     - name: Restart the workers
       rabbitry.stack.services:
-        names: "{{ wiring_apps | rabbitry.stack.app_services('worker') }}"
+        names: "{{ rabbitry_plan.apps | rabbitry.stack.app_services('worker') }}"
         state: restarted
         wait: false  # a server that they need may be down too

@@ -6,5 +6,5 @@
   tasks:
     - name: Start them
       rabbitry.stack.services:
-        names: "{{ wiring_apps | rabbitry.stack.app_services('worker') }}"
+        names: "{{ rabbitry_plan.apps | rabbitry.stack.app_services('worker') }}"
         state: started

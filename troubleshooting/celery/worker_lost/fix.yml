@@ -6,7 +6,7 @@
   tasks:
     - name: Restart the workers
       rabbitry.stack.services:
-        names: "{{ wiring_apps | rabbitry.stack.app_services('worker') }}"
+        names: "{{ rabbitry_plan.apps | rabbitry.stack.app_services('worker') }}"
         state: restarted
 
     - name: Remove it

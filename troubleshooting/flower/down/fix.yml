@@ -6,5 +6,5 @@
   tasks:
     - name: Start stack-flower
       rabbitry.stack.services:
-        names: "{{ wiring_apps | rabbitry.stack.app_services('flower') }}"
+        names: "{{ rabbitry_plan.apps | rabbitry.stack.app_services('flower') }}"
         state: started

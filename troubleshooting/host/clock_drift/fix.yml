@@ -14,5 +14,5 @@
         state: absent
     - name: Let the workers forget what they heard
       rabbitry.stack.services:
-        names: "{{ wiring_apps | rabbitry.stack.app_services('worker') }}"
+        names: "{{ rabbitry_plan.apps | rabbitry.stack.app_services('worker') }}"
         state: restarted

@@ -9,7 +9,7 @@
         executable: /bin/bash
         cmd: |
           set -o pipefail
-          redis() { redis-cli -h {{ wiring_backend_host | quote }} -p {{ stack_redis_port }} "$@"; }
+          redis() { redis-cli -h {{ rabbitry_plan.described_stack.backend_host | quote }} -p {{ stack_redis_port }} "$@"; }
           redis INFO keyspace | sed -n 's/^db\([0-9]*\):.*/\1/p' | while read -r database; do
             redis -n "$database" --scan --pattern 'qo_*' | while read -r key; do
               redis -n "$database" UNLINK "$key"

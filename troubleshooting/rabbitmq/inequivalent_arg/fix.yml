@@ -6,7 +6,7 @@
   tasks:
     - name: List the queues of each application
       ansible.builtin.command: "rabbitmqctl -q list_queues -p {{ item.vhost }} name type messages --formatter json"
-      loop: "{{ wiring_apps }}"
+      loop: "{{ rabbitry_plan.apps }}"
       loop_control:
         label: "{{ item.vhost }}"
       register: inequivalent_queues
@@ -18,7 +18,7 @@
       vars:
         listed: "{{ inequivalent_queues.results | selectattr('item.vhost', 'equalto', item.0.vhost) | first }}"
         found: "{{ listed.stdout | from_json | selectattr('name', 'equalto', item.1) | first | default({}) }}"
-      loop: "{{ wiring_apps | subelements('queues') }}"
+      loop: "{{ rabbitry_plan.apps | subelements('queues') }}"
       loop_control:
         label: "{{ item.1 }}"
       when: found and found.type != item.0.queue_type and found.messages == 0

@@ -26,4 +26,4 @@
     - name: Let the workers connect now
       rabbitry.stack.services:
         state: restarted
-        names: "{{ wiring_apps | rabbitry.stack.app_services('worker') }}"
+        names: "{{ rabbitry_plan.apps | rabbitry.stack.app_services('worker') }}"

@@ -6,7 +6,6 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-import yaml
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import fingerprint
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.apps import processes
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import deploy, questions
@@ -14,8 +13,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.facts imp
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import judge
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versions import incompatibility
 
-from tests.support.repository import text
 from tests.unit.healthy import EVERYWHERE, HEALTHY, SEEN, WANTED
+from tests.unit.plans import planned
 
 
 @pytest.mark.parametrize(
@@ -228,6 +227,7 @@ def test_roles_whose_things_are_as_they_were_do_not_run(owners: list[str], left_
 
 def test_what_differs_between_up_and_deploy_is_in_no_digest() -> None:
     """Otherwise `deploy` would say that the variables were changed since the last `up`."""
-    wiring = yaml.safe_load(text("inventory/group_vars/all/wiring.yml"))
-    differing = {name for name, value in wiring.items() if "rabbitry_app" in str(value)}
+    found = {"stack_queues": [], "stack_workers": [{"name": "all"}]}
+    up, deploy = (vars(planned(**found, deploys=one).by_app["app"].celery_app) for one in (False, True))
+    differing = {f"celery_app_{name}" for name in up if up[name] != deploy[name]}
     assert "celery_app_consumed" in differing and differing <= fingerprint.UNDECIDING

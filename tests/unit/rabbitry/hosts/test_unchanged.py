@@ -28,7 +28,6 @@ def environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Environment:
     for path, text in (
         (release / "roles/redis/tasks/main.yml", "[]"),
         (team / "inventory/local.yml", "all: {}"),
-        (team / "inventory/group_vars/all/wiring.yml", "x: \"{{ lookup('file', 'in-use.json') }}\""),
         (team / "inventory/group_vars/local.yml", "stack_vhost: \"{{ lookup('env', 'SHOP_VHOST') }}\""),
         (team / "projects/shop/tasks.py", "app"),
         (team / "projects/uv.lock", "celery==5.7.0"),

@@ -6,13 +6,13 @@ import re
 from typing import Any
 
 import pytest
-import yaml
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import DECISIONS, apps
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import apps
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.brokers import broker_kind
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.description import stack_description
 
 from rabbitry.stack.model import ACCOUNTS, Stack
 from tests.support.repository import ROOT
+from tests.unit.plans import planned
 
 GIVEN: dict[str, Any] = {
     "broker": broker_kind("rabbitmq"),
@@ -126,12 +126,10 @@ def test_a_missing_decision_is_named() -> None:
         stack_description({name: value for name, value in GIVEN.items() if name != "amqp_port"}, [], [HOST])
 
 
-def test_the_wiring_gives_every_decision() -> None:
-    wiring = yaml.safe_load((ROOT / "inventory/group_vars/all/wiring.yml").read_text(encoding="utf-8"))
-    assert set(wiring["wiring_decisions"]) == set(GIVEN)
-    assert set(wiring["wiring_server_users"]) == set(wiring["wiring_server_secrets"]) == set(ACCOUNTS)
-    assert set(wiring["wiring_host"]) == set(HOST)
-    assert set(wiring["wiring_one"]) == {*DECISIONS, "db"}
+def test_the_plan_gives_every_decision() -> None:
+    plan = planned()
+    assert set(plan.described_stack) == set(GIVEN) and set(plan.described_host) == set(HOST)
+    assert set(plan.accounts.users) == set(plan.accounts.passwords) == set(ACCOUNTS)
 
 
 def test_with_tls_it_says_whom_to_trust_and_which_ports_are_closed() -> None:

@@ -1,0 +1,63 @@
+"""The users and passwords with which services and verbs log in to a stack's servers."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ..stack import apps as applications
+from ..stack import rabbitmq_entries
+from ..stack.apps import App
+from .servers import Servers
+
+
+@dataclass(frozen=True, kw_only=True, repr=False)
+class Accounts:
+    """`users` and `passwords` are those of the servers by account: admin, monitor, redis and flower."""
+
+    users: dict[str, str]
+    passwords: dict[str, str]
+    broker_users: list[dict[str, Any]]
+    """The entries of `stack_users`, each with its password."""
+    of_services: dict[str, str]
+    """{name in `./inv secrets`: password} of all that services log in with."""
+    secrets: dict[str, str]
+    """Everything that `./inv secrets` prints."""
+    in_use: dict[str, str]
+    """What the next run has to know of this one."""
+
+
+def accounts(servers: Servers, apps: Sequence[App]) -> Accounts:
+    decisions = servers.decisions
+    admin = decisions.stack_admin_user, decisions.stack_admin_password
+    monitor = decisions.stack_monitor_user, decisions.stack_monitor_password
+    if "brokers" in servers.managed:
+        admin = monitor = _managed_login(servers, apps[0])
+    redis_user = servers.managed_backend["user"] or ("default" if servers.redis_password else "")
+    logins = {
+        "admin": admin,
+        "monitor": monitor,
+        "redis": (redis_user, servers.redis_password),
+        "flower": (decisions.stack_flower_user, decisions.stack_flower_password),
+    }
+    passwords = {account: password for account, (_, password) in logins.items()}
+    generated = servers.inputs.stored.user_passwords
+    broker_users = rabbitmq_entries.users(decisions.stack_users, generated, apps[0]["vhost"])
+    of_services = passwords | applications.app_secrets(apps)
+    return Accounts(
+        users={account: user for account, (user, _) in logins.items()},
+        passwords=passwords,
+        broker_users=broker_users,
+        of_services=of_services,
+        secrets=of_services | applications.app_secret_keys(apps) | rabbitmq_entries.secrets(broker_users),
+        in_use=of_services | ({"stack_tls": str(decisions.stack_tls)} if servers.clients_use_tls else {}),
+    )
+
+
+def _managed_login(servers: Servers, first: App) -> tuple[str, str]:
+    """The login for a managed broker's API: the one in its address, or else the first application's."""
+    api = servers.managed_api
+    if api["user"]:
+        return api["user"], api["password"] or servers.decisions.stack_monitor_password
+    return first["user"], first["password"]

@@ -1,0 +1,192 @@
+"""What the roles celery_app, celery_worker, celery_beat and flower are given for one application."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ..inventory.environment import environment_texts
+from ..inventory.programs import app_programs, program_variables
+from ..stack import urls
+from ..stack.apps import App, app_environment
+from ..stack.celery_settings import celery_settings
+from .accounts import Accounts
+from .containers import in_directory
+from .inputs import Entry
+from .servers import Servers
+
+
+@dataclass(frozen=True, kw_only=True, repr=False)
+class CeleryApp:
+    index: str
+    cache: str
+    uv: str
+    ca_file: str
+    broker_url: str
+    result_backend: str
+    trusted_ca: str
+    trusted_ca_file: str
+    settings: Mapping[str, Any]
+    environment: Mapping[str, str]
+    task_log: bool
+    consumed: list[str]
+    pools: list[str]
+    programs: list[str | list[str]]
+    facts: Entry
+    release_first: bool
+    release_shared: bool
+
+
+@dataclass(frozen=True, kw_only=True, repr=False)
+class CeleryWorker:
+    programs: Sequence[Entry]
+    wait_for: list[str]
+
+
+@dataclass(frozen=True, kw_only=True)
+class CeleryBeat:
+    failover: bool
+    wait_for: list[str]
+    control_dir: str
+
+
+@dataclass(frozen=True, kw_only=True, repr=False)
+class Flower:
+    bind: str
+    reach: str
+    task_events: bool
+    password: str
+    certificate: Mapping[str, str]
+    ca_file: str
+    broker_api: str
+    broker_api_user: str
+    broker_api_password: str
+    wait_for: list[str]
+
+
+@dataclass(frozen=True, kw_only=True)
+class ApplicationRoles:
+    """A field of a role is the role's variable without the role's prefix."""
+
+    celery_app: CeleryApp
+    celery_worker: CeleryWorker
+    celery_beat: CeleryBeat
+    flower: Flower
+
+
+def application_roles(servers: Servers, app: App, accounts: Accounts) -> ApplicationRoles:
+    """Raises ValueError for an address that cannot stand in a URL."""
+    inputs = servers.inputs
+    programs = app_programs([app], inputs.host.name, inputs.inventory.groups)[app["label"]]
+    flower = _flower(servers, app, accounts)
+    return ApplicationRoles(
+        celery_app=_celery_app(servers, app, programs, flower),
+        celery_worker=CeleryWorker(programs=programs, wait_for=servers.wait_for),
+        celery_beat=CeleryBeat(
+            failover=len(inputs.inventory.hosts_of("scheduler")) > 1,
+            wait_for=servers.wait_for,
+            control_dir=in_directory(servers, "bin"),
+        ),
+        flower=flower,
+    )
+
+
+def _celery_app(servers: Servers, app: App, programs: Sequence[Entry], flower: Flower) -> CeleryApp:
+    inputs, overrides = servers.inputs, servers.inputs.overrides
+    state, controller, is_local = inputs.decisions.stack_state_dir, inputs.controller, inputs.host.is_local
+    hosts = servers.applications_on
+    broker_url = overrides.celery_app_broker_url or _broker_url(servers, app)
+    result_backend = overrides.celery_app_result_backend or _result_backend(servers, app)
+    environment = environment_texts(app["environment"]) | program_variables(app["programs"])
+    return CeleryApp(
+        # On this machine the controller's index, uv and certificates serve the application too.
+        index=app["index"] or (controller.index if is_local else ""),
+        uv=controller.uv if is_local else "",
+        ca_file=controller.ca_file if is_local else "",
+        cache=f"{state}/source",
+        broker_url=broker_url,
+        result_backend=result_backend,
+        trusted_ca=inputs.stored.trusted,
+        trusted_ca_file=_trusted_file(servers, app),
+        settings=_settings(servers, app, events=app["flower"] and flower.task_events),
+        environment=app_environment(environment, broker_url, result_backend),
+        task_log="log" in app["task_records"],
+        # `up` lets workers consume what the application uses; a deployment leaves them what they have.
+        consumed=[] if app["own_queues"] and not inputs.deploys else app["queues"],
+        pools=list(dict.fromkeys(worker.get("pool", "prefork") for worker in app["workers"])),
+        programs=[program["command"] for program in programs],
+        facts={"directory": state, **{key: app[key] for key in ("label", "queues", "queue_type")}},
+        release_first=hosts[:1] == [inputs.host.name],
+        release_shared=len(hosts) > 1,
+    )
+
+
+def _trusted_file(servers: Servers, app: App) -> str:
+    """Where the host has the CAs that the application trusts; "" without any."""
+    name = "-".join(part for part in ("celery", app["name"], "ca.crt") if part)
+    folder = servers.inputs.host.layout["configuration"]
+    return f"{folder}/certificates/{name}" if servers.inputs.stored.trusted else ""
+
+
+def _broker_url(servers: Servers, app: App) -> str:
+    if not servers.uses_rabbitmq:
+        return _redis_url(servers, app, app["broker_db"])
+    amqp, hosts = servers.amqp, servers.brokers_for_clients
+    return urls.amqp_urls(app["user"], app["password"], hosts, amqp.port, app["vhost"], amqp.tls)
+
+
+def _result_backend(servers: Servers, app: App) -> str:
+    if not servers.redis_nodes:
+        return _redis_url(servers, app, app["db"])
+    return urls.sentinel_url(servers.redis_password, servers.redis_nodes, servers.sentinel_port, app["db"])
+
+
+def _redis_url(servers: Servers, app: App, database: int) -> str:
+    return urls.redis_url(
+        servers.redis_password,
+        servers.redis_for_clients,
+        servers.redis.port,
+        database,
+        user=servers.managed_backend["user"],
+        ca_file=_trusted_file(servers, app),
+        tls=servers.redis.tls,
+    )
+
+
+def _settings(servers: Servers, app: App, *, events: bool) -> dict[str, Any]:
+    return celery_settings(
+        ["default"] if app["own_queues"] else app["queues"],
+        exchange=app["exchange"],
+        queue_type=app["queue_type"],
+        longest_task=app["longest_task"],
+        longest_countdown=app["longest_countdown"],
+        prefetch=app["prefetch"],
+        celery_set=app["celery_set"],
+        events=events,
+        broker=servers.broker["kind"],
+        brokers=len(servers.brokers_for_clients),
+        ca_file=_trusted_file(servers, app),
+        broker_tls=servers.amqp.tls,
+        backend_tls=servers.redis.tls,
+        master=servers.master_name if servers.redis_nodes else "",
+        master_port=servers.redis.port,
+    )
+
+
+def _flower(servers: Servers, app: App, accounts: Accounts) -> Flower:
+    task_events = servers.inputs.overrides.flower_task_events
+    api = servers.management.url(servers.brokers_for_clients[0] if servers.rabbitmq_on else "")
+    return Flower(
+        bind=servers.bind,
+        # Flower has one port, so it speaks TLS only when all servers do.
+        reach=servers.reach if servers.tls_only else "",
+        certificate=servers.inputs.stored.certificate if servers.tls_only else {},
+        task_events="flower" in app["task_records"] if task_events is None else task_events,
+        password=accounts.passwords["flower"],
+        ca_file=_trusted_file(servers, app),
+        broker_api=f"{api}/api/" if api else "",
+        broker_api_user=accounts.users["monitor"],
+        broker_api_password=accounts.passwords["monitor"],
+        wait_for=servers.wait_for,
+    )

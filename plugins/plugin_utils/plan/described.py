@@ -1,0 +1,72 @@
+"""The parts of stack.json that a plan knows; the filter `stack_description` joins those of all hosts."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from ..inventory.programs import app_programs
+from ..schema.stack import GROUPS
+from ..stack.apps import App
+from .accounts import Accounts
+from .host_roles import watcher_address
+from .servers import Servers
+
+
+def stack(servers: Servers, accounts: Accounts) -> dict[str, Any]:
+    """What is the same on all hosts: `decisions` of the filter."""
+    decisions = servers.decisions
+    endpoints = {"amqp": servers.amqp, "management": servers.management, "redis": servers.redis}
+    return {
+        "env": decisions.stack_env,
+        "runs_on": decisions.stack_runs_on,
+        "broker": servers.broker,
+        "managed": servers.managed,
+        "broker_host": servers.amqp.host,
+        "management_host": servers.management.host,
+        "backend_host": servers.redis.host,
+        "flower_host": servers.flower_host,
+        "brokers": servers.broker_addresses,
+        "broker_nodes": servers.broker_nodes,
+        "brokers_on": servers.brokers_on,
+        "broker_on": servers.broker_on,
+        "backend_on": servers.backend_on,
+        "flower_on": servers.flower_on,
+        "tls": decisions.stack_tls or "off",
+        "encrypted": {name: one.tls for name, one in endpoints.items()}
+        | {"sentinel": servers.clients_use_tls},
+        "trusted": servers.inputs.stored.trusted,
+        "plain_ports": [
+            decisions.stack_amqp_port,
+            decisions.stack_management_port,
+            decisions.stack_redis_port,
+        ],
+        **{f"{name}_port": one.port for name, one in endpoints.items()},
+        "sentinel_port": servers.sentinel_port,
+        "master": servers.master_name,
+        "watch": decisions.stack_watch,
+        "watch_port": decisions.stack_watch_port,
+        "metrics": decisions.stack_metrics,
+        "users": accounts.users,
+    }
+
+
+def host(servers: Servers, apps: Sequence[App], *, backs_up: bool, monitors: bool) -> dict[str, Any]:
+    """This host: an entry in `hosts` of the filter."""
+    here = servers.inputs.host
+    return {
+        "name": here.name,
+        "address": here.address,
+        "node": servers.decisions.stack_address,
+        "connection": here.connection,
+        # Without it the filter fails, instead of describing a host that was not probed.
+        **({"supervisor": here.supervisor} if here.supervisor else {}),
+        "logs": here.layout["logs"],
+        "nodes": servers.broker_containers[1:] if servers.is_contained else [],
+        "groups": sorted(group for group in servers.host_groups if group in GROUPS),
+        "workers": {app["label"]: app["workers"] for app in apps},
+        "programs": app_programs(apps, here.name, servers.inputs.inventory.groups),
+        "backup": backs_up,
+        "monitors": monitors,
+        "watch_address": watcher_address(servers),
+    }

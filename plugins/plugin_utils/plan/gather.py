@@ -1,0 +1,241 @@
+"""Gathers the inputs of a host's plan from Ansible's variables and from the controller's files.
+
+This is the only part of the plan that knows Ansible, and the only one that generates passwords and keys.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, fields, replace
+from pathlib import Path
+from typing import Any
+
+from ansible import constants
+from ansible.errors import AnsibleError
+from ansible.template import trust_as_template
+
+from ...module_utils import files
+from .. import passwords
+from ..certificates import wiring as certificates
+from ..collection import COLLECTION
+from ..fault import Fault
+from ..inventory import variables
+from ..inventory.resolve import Resolver
+from ..schema.option import Option
+from ..schema.stack import STACK
+from ..stack import application_facts, apps, layout, rabbitmq_entries
+from ..stack.managed_addresses import managed_ca
+from .inputs import Controller, Decisions, Host, Inputs, Inventory, Overrides, Stored
+from .make import as_variable, plan
+from .servers import Servers
+
+Vars = dict[str, Any]
+
+PLAN = "rabbitry_plan"
+# An error that the filter `default` does not hide.
+NO_PLAN_YET = trust_as_template("{{ undef() | mandatory }}")
+# Variables whose defaults generate a secret below `stack_state_dir`.
+GENERATED = [name for name in STACK if name.endswith(("_password", "_secret_key", "_cookie"))]
+# Variables that only repeat a part of the plan, for use in others.
+URLS = ("stack_app_broker_url", "stack_app_backend_url")
+EMPTY = {"str": "", "path": "", "raw": "", "bool": False, "list": [], "dict": {}}
+
+
+@dataclass(frozen=True, kw_only=True)
+class Planned:
+    """A host's decisions and its plan.
+
+    `values` are the `stack_*` variables as they were resolved, `stack` the same in their types, with None for
+    an invalid one, and `refused` the invalid values. With `faults`, the plan has stand-ins for the variables
+    that they name, or is None.
+    """
+
+    values: Vars
+    stack: Vars
+    refused: list[Any]
+    faults: list[Fault]
+    plan: Vars | None
+    failures: list[Fault]
+    """Why there is no plan. Preflight has a better message for most causes."""
+
+
+def resolver_of(templar: Any, given: Mapping[str, Any]) -> Resolver:
+    """Resolves a host's variables with a plugin's templar."""
+    return Resolver(
+        dict(given), lambda known: templar.copy_with_new_env(available_variables=known).template, AnsibleError
+    )
+
+
+def working_state(state: Path, given: Mapping[str, Any]) -> Path:
+    """The folder with the environment's secrets; in check mode a copy, which Ansible deletes at its end."""
+    if not given.get("ansible_check_mode"):
+        return state
+    return passwords.copy_of(state, Path(constants.DEFAULT_LOCAL_TMP))
+
+
+def planned(resolver: Resolver, *, makes_keys: bool = False) -> Planned:
+    """Resolve and check the decisions, and plan. Certificates are made or renewed only with `makes_keys`."""
+    given = {**resolver.given, PLAN: NO_PLAN_YET}
+    state = resolver.values(["stack_state_dir"], given)[0].get("stack_state_dir")
+    folder = working_state(Path(str(state)), given) if state else Path(constants.DEFAULT_LOCAL_TMP)
+    generated = [name for name in GENERATED if name in given]
+    secrets, _ = resolver.values(generated, {**given, "stack_state_dir": str(folder)})
+    given |= secrets
+    gatherer = _Gatherer(resolver, given, folder, makes_keys)
+
+    names = [name for name in given if name.startswith(variables.PREFIX)]
+    values, unresolved = resolver.values(names, given)
+    made, failures = gatherer.plan(values)
+    # A decision may use the plan, as `REDIS_URL: "{{ stack_app_backend_url }}"` does.
+    if made and (waiting := [name for name in names if name not in values]):
+        late, unresolved = resolver.values(waiting, {**given, **values, PLAN: made})
+        values |= late
+        if late.keys() - set(URLS):
+            made, failures = gatherer.plan(values)
+    stack, refused = variables.read_model(values)
+    if not made:
+        unresolved = [one for one in unresolved if "mandatory" not in one.message.lower()]
+    return Planned(
+        values=values,
+        stack=stack,
+        refused=[values[name] for name in refused],
+        faults=variables.model_faults(refused, unresolved),
+        failures=failures,
+        plan=made,
+    )
+
+
+def role_variables(resolver: Resolver, names: list[str]) -> tuple[list[Vars], list[Fault]]:
+    """(these variables of the roles for each application, a fault for each that cannot be resolved)."""
+    found = planned(resolver)
+    known = {**resolver.given, **found.values, PLAN: found.plan or NO_PLAN_YET}
+    if not found.plan:
+        return [resolver.values(names, known)[0]], found.failures
+    resolved = [resolver.values(names, {**known, "wiring_app": app}) for app in found.plan["apps"]]
+    return [values for values, _ in resolved], [fault for _, faults in resolved for fault in faults]
+
+
+@dataclass(frozen=True)
+class _Gatherer:
+    resolver: Resolver
+    given: Vars
+    folder: Path
+    """The environment's state, or its copy in check mode."""
+    makes_keys: bool
+
+    def plan(self, values: Vars) -> tuple[Vars | None, list[Fault]]:
+        """(the plan as a variable, []), or (None, why there is none)."""
+        stack, refused = variables.read_model(values)
+        usable = {name: value for name, value in stack.items() if name not in refused}
+        decisions = Decisions.of({name: _stand_in(option) for name, option in STACK.items()} | usable)
+        try:
+            return as_variable(plan(self.inputs(decisions))), []
+        except (AnsibleError, OSError, ValueError, files.Refused) as error:
+            host, inventory = self.given["inventory_hostname"], self.given.get("inventory_file", "INVENTORY")
+            message = f"the variables of host {host} make no stack: {str(error).splitlines()[0]}"
+            return None, [Fault(message, f"ansible-inventory -i {inventory} --host {host}")]
+
+    def inputs(self, decisions: Decisions) -> Inputs:
+        names = [one.name for one in fields(Overrides)]
+        own = [name for name in names if name in self.given and PLAN not in str(self.given[name])]
+        inputs = Inputs(
+            decisions=decisions,
+            inventory=self.inventory(),
+            host=self.host(),
+            controller=self.controller(decisions),
+            stored=self.stored(decisions),
+            overrides=Overrides(**self.resolver.values(own, self.given)[0]),
+            deploys=bool(self.given.get("rabbitry_app")),
+        )
+        return replace(inputs, stored=self.with_certificates(inputs))
+
+    def inventory(self) -> Inventory:
+        groups = {name: [str(host) for host in hosts] for name, hosts in self.given["groups"].items()}
+        # Asking a host takes time, and there may be hundreds with workers.
+        asked = [*groups.get("brokers", ()), *groups.get("backends", ())]
+        asked += [*groups.get("dashboard", [])[:1], *groups.get("workers", [])[:1]]
+        addresses = self.resolver.of_hosts("stack_address", list(dict.fromkeys(asked)))
+        return Inventory(groups=groups, addresses=addresses, file=str(self.given.get("inventory_file") or ""))
+
+    def host(self) -> Host:
+        given, name = self.given, str(self.given["inventory_hostname"])
+        way, _ = self.resolver.values(
+            [one for one in ("ansible_host", "ansible_connection") if one in given], given
+        )
+        connection = str(way.get("ansible_connection", "ssh"))
+        facts = given.get("ansible_facts") or {}
+        probed = facts.get("rabbitry") or {}
+        return Host(
+            name=name,
+            address=str(way.get("ansible_host", name)),
+            connection=connection,
+            groups=list(given["group_names"]),
+            layout=layout.host_layout(facts, connection == "local"),
+            supervisor=probed.get("supervisor", ""),
+            python=probed.get("python", {}).get("executable", Host.python),
+            newer_packages=probed.get("newer", ()),
+            engine_open_files=int(probed.get("engine", {}).get("files") or 0),
+        )
+
+    def controller(self, decisions: Decisions) -> Controller:
+        python = Path(self.given["ansible_playbook_python"])
+        uv = python.with_name("uv")
+        return Controller(
+            root=COLLECTION,
+            is_checkout=(COLLECTION / "inv").is_file(),
+            state=Path(decisions.stack_state_dir).resolve(),
+            python=str(python.resolve()),
+            uv=str(uv) if uv.is_file() else "",
+            index=os.environ.get("UV_DEFAULT_INDEX") or os.environ.get("PIP_INDEX_URL", ""),
+            ca_file=os.environ.get("SSL_CERT_FILE", ""),
+        )
+
+    def stored(self, decisions: Decisions) -> Stored:
+        secrets = str(self.folder / passwords.SECRETS)
+        in_use = files.read(self.folder / passwords.IN_USE)
+        return Stored(
+            app_passwords=self.generate(apps.app_password_terms(decisions.stack_apps, secrets)),
+            secret_keys=self.generate(apps.app_secret_key_terms(decisions.stack_apps, secrets)),
+            user_passwords=self.generate(rabbitmq_entries.password_terms(decisions.stack_users, secrets)),
+            in_use=json.loads(in_use) if in_use else {},
+            application_facts=application_facts.read(decisions.stack_state_dir),
+        )
+
+    def generate(self, terms: Sequence[str]) -> list[str]:
+        """The passwords that Ansible's lookup `password` has for these terms, or makes now."""
+        if not terms:
+            return []
+        template = self.resolver.templates({"terms": list(terms)})
+        return list(template(trust_as_template("{{ query('ansible.builtin.password', *terms) }}")))
+
+    def with_certificates(self, inputs: Inputs) -> Stored:
+        servers, source = Servers(inputs), inputs.decisions.stack_tls_source
+        secrets, host, names = (
+            str(self.folder / passwords.SECRETS),
+            inputs.host.name,
+            servers.certificate_names,
+        )
+        certificate: dict[str, str] = {}
+        trusted = ""
+        # Preflight names a file of `stack_tls_source` that cannot be read, with what else is wrong.
+        with suppress(*([ValueError] if source else [])):
+            if servers.clients_use_tls:
+                trusted = certificates.trusted_certificates(secrets, source, make=self.makes_keys)
+            if names:
+                certificate = certificates.host_certificate(
+                    secrets, host, names, source, make=self.makes_keys
+                )
+        trusted += managed_ca(inputs.decisions.stack_managed_ca)
+        return replace(inputs.stored, certificate=certificate, trusted=trusted)
+
+
+def _stand_in(option: Option) -> Any:
+    """A value for a variable that is invalid or waits for the plan, so that the others can be checked."""
+    if option.choices and not option.empty:
+        return option.choices[0]
+    if option.type == "int":
+        return int(option.example)
+    return option.example or "?" if option.type in ("str", "raw") and not option.empty else EMPTY[option.type]

@@ -1,0 +1,128 @@
+"""What the roles watch, monitoring and backup get. A field is the role's variable without its prefix."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from ...module_utils.layout import stable_path
+from ..stack.apps import App
+from .accounts import Accounts
+from .servers import Servers
+
+LOOPBACK = "127.0.0.1"
+
+
+@dataclass(frozen=True, kw_only=True, repr=False)
+class Watch:
+    stack_file: str
+    secrets: Mapping[str, str]
+    program: str
+    option: str
+    python: str
+    bind: str
+
+
+def watch(servers: Servers, accounts: Accounts) -> Watch:
+    decisions = servers.decisions
+    # A managed broker may answer only its applications. Other hosts without a broker get the passwords of
+    # the monitor, which only reads, and of Redis, which their workers have anyway.
+    gets_all = "brokers" in servers.host_groups or servers.managed
+    reading = {account: accounts.passwords[account] for account in ("monitor", "redis")}
+    return Watch(
+        stack_file=f"{decisions.stack_state_dir}/stack.json",
+        secrets=accounts.of_services if gets_all else reading,
+        program="./inv" if servers.inputs.controller.is_checkout else "rabbitry",
+        option="" if decisions.stack_env == "local" else f" --env {decisions.stack_env}",
+        python=_python(servers),
+        bind=LOOPBACK if watcher_address(servers) == LOOPBACK else decisions.stack_bind,
+    )
+
+
+def watcher_address(servers: Servers) -> str:
+    """Where Prometheus reads the host's watcher."""
+    elsewhere = set(servers.inputs.inventory.hosts_of("monitoring")) - {servers.inputs.host.name}
+    return servers.decisions.stack_address if elsewhere else LOOPBACK
+
+
+def _python(servers: Servers) -> str:
+    """The Python of the stack's own services. On this machine Ansible's is in .venv, which may be deleted."""
+    inputs = servers.inputs
+    return stable_path(inputs.controller.python if inputs.host.is_local else inputs.host.python)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Monitoring:
+    enabled: bool
+    files: str
+    trusted_ca: str
+
+
+def monitoring(servers: Servers) -> Monitoring:
+    decisions = servers.decisions
+    return Monitoring(
+        enabled="monitoring" in servers.inputs.host.groups and decisions.stack_metrics,
+        files=f"{decisions.stack_state_dir}/prometheus",
+        trusted_ca=servers.inputs.stored.trusted,
+    )
+
+
+@dataclass(frozen=True, kw_only=True, repr=False)
+class Backup:
+    enabled: bool
+    at: str
+    directory: str
+    days: int
+    weeks: int
+    months: int
+    key_files: list[str]
+    """The controller's file with the key, or none."""
+    command: str
+    applications: Mapping[str, str]
+    only_data: bool
+    app_hosts: list[str]
+    inventory: str
+    broker_host: str
+    broker_port: int
+    broker_password: str
+    redis_hosts: list[str]
+    redis_port: int
+    redis_password: str
+    redis_without: list[int]
+    tls: bool
+    wait_for: list[str]
+    python: str
+
+
+def backup(servers: Servers, apps: Sequence[App]) -> Backup:
+    """One host saves the servers, and each host of the applications saves its own data directories."""
+    inputs, wanted, api = servers.inputs, servers.decisions.stack_backup, servers.management
+    on = servers.broker_on if servers.rabbitmq_on else servers.backend_on
+    enabled = bool(wanted) and inputs.host.name in (on, *servers.applications_on) and not servers.is_contained
+    only_data = enabled and inputs.host.name != on
+    return Backup(
+        enabled=enabled,
+        applications={app["label"]: app["home"] for app in apps} if enabled else {},
+        only_data=only_data,
+        app_hosts=sorted(servers.applications_on, key=str.lower) if enabled else [],
+        at=wanted.get("at", "03:15"),
+        directory=wanted.get("directory", f"{inputs.host.layout['prefix']}/var/backups/rabbitry"),
+        days=wanted.get("days", 7),
+        weeks=wanted.get("weeks", 4),
+        months=wanted.get("months", 6),
+        key_files=[wanted["key"]] if wanted.get("key") else [],
+        command=wanted.get("command", ""),
+        inventory=os.path.relpath(inputs.inventory.file or ".", inputs.controller.root),
+        broker_host=api.host if servers.rabbitmq_on else "",
+        broker_port=api.port,
+        broker_password="" if only_data else servers.decisions.stack_admin_password,
+        redis_password=servers.decisions.stack_redis_password,
+        redis_hosts=servers.redis_nodes or [servers.redis.host],
+        redis_port=servers.redis.port,
+        # With Redis as the broker these databases hold tasks, which would run again after a restore.
+        redis_without=[] if servers.uses_rabbitmq else [app["broker_db"] for app in apps],
+        tls=servers.clients_use_tls,
+        wait_for=[f"{api.host}:{api.port}"] if servers.rabbitmq_on and not only_data else [],
+        python=_python(servers),
+    )

@@ -1,0 +1,175 @@
+"""Everything that a plan is made from. gather.py reads it; the other files of this folder read nothing."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, fields
+from pathlib import PurePath
+from typing import Any
+
+from ..stack.apps import DECISIONS
+
+# An entry of a list in the inventory, such as a queue or a user, with the keys that the schema allows.
+Entry = Mapping[str, Any]
+
+
+@dataclass(frozen=True, kw_only=True)
+class Decisions:
+    """The `stack_*` variables from which the plan derives something, checked and in their types.
+
+    A variable that only goes to a role as it is needs no field here: the table hands it over.
+    """
+
+    stack_env: str
+    stack_state_dir: str
+    stack_runs_on: str
+    stack_home: str
+    stack_container_memory: str | int
+    stack_memory_high_watermark: str | float
+    stack_open_files: int
+
+    stack_broker: str
+    stack_broker_nodes: int
+    stack_broker_url: str
+    stack_broker_api_url: str
+    stack_backend_url: str
+    stack_managed_ca: str
+
+    stack_bind: str
+    stack_address: str
+    stack_amqp_port: int
+    stack_management_port: int
+    stack_redis_port: int
+    stack_sentinel_port: int
+
+    stack_tls: str | bool
+    """`off`, `both`, `only` or ""; without quotes YAML reads `off` as false."""
+    stack_amqp_tls_port: int
+    stack_management_tls_port: int
+    stack_redis_tls_port: int
+    stack_sentinel_tls_port: int
+    stack_tls_source: Mapping[str, str]
+    stack_tls_names: Sequence[str]
+    stack_cluster_tls: bool
+
+    stack_admin_user: str
+    stack_monitor_user: str
+    stack_flower_user: str
+    stack_admin_password: str = field(repr=False)
+    stack_monitor_password: str = field(repr=False)
+    stack_redis_password: str = field(repr=False)
+    stack_flower_password: str = field(repr=False)
+    stack_erlang_cookie: str = field(repr=False)
+
+    stack_vhosts: Sequence[Entry]
+    stack_users: Sequence[Entry] = field(repr=False)
+    stack_exchanges: Sequence[Entry]
+    stack_extra_queues: Sequence[Entry]
+    stack_bindings: Sequence[Entry]
+    stack_policies: Sequence[Entry]
+    stack_operator_policies: Sequence[Entry]
+    stack_parameters: Sequence[Entry] = field(repr=False)
+
+    stack_watch: bool
+    stack_watch_port: int
+    stack_metrics: bool
+    stack_backup: Entry = field(repr=False)
+
+    stack_apps: Sequence[Entry] = field(repr=False)
+    only_app: Entry = field(repr=False)
+    """The variables that describe the application of a stack without `stack_apps`, as such an entry."""
+
+    @classmethod
+    def of(cls, stack: Mapping[str, Any]) -> Decisions:
+        """The decisions among all checked `stack_*` variables."""
+        own = {one.name: stack[one.name] for one in fields(cls) if one.name != "only_app"}
+        return cls(**own, only_app={key: stack[variable] for key, variable in DECISIONS.items()})
+
+
+@dataclass(frozen=True, kw_only=True)
+class Inventory:
+    """`groups` are {group: its hosts}, with `all`; `addresses` the `stack_address` of hosts with servers."""
+
+    groups: Mapping[str, Sequence[str]]
+    addresses: Mapping[str, str]
+    file: str = ""
+
+    def hosts_of(self, group: str) -> list[str]:
+        return list(self.groups.get(group, ()))
+
+
+@dataclass(frozen=True, kw_only=True)
+class Host:
+    """The host that the plan is for. Until it was probed, the fields after `layout` have their defaults."""
+
+    name: str
+    address: str
+    """Where Ansible connects to."""
+    connection: str
+    groups: Sequence[str]
+    layout: Mapping[str, str]
+    supervisor: str = ""
+    python: str = "/usr/bin/python3"
+    newer_packages: Sequence[Entry] = ()
+    """{role, pin} of each package that this run upgrades."""
+    engine_open_files: int = 0
+    """How many open files Docker can give to a container; 0 if that is not known."""
+
+    @property
+    def is_local(self) -> bool:
+        return self.connection == "local"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Controller:
+    """The machine that runs Ansible; paths have no links in them."""
+
+    root: PurePath
+    """The checkout, or the installed collection."""
+    is_checkout: bool
+    state: PurePath
+    python: str
+    uv: str = ""
+    index: str = field(default="", repr=False)
+    ca_file: str = ""
+
+
+@dataclass(frozen=True, kw_only=True, repr=False)
+class Stored:
+    """What the environment's state holds: generated passwords, certificates, and what the last run used."""
+
+    app_passwords: Sequence[str] = ()
+    """One for each entry of `stack_apps`."""
+    secret_keys: Sequence[str] = ()
+    """One for each Django project in `stack_apps`."""
+    user_passwords: Sequence[str] = ()
+    """One for each entry of `stack_users`."""
+    in_use: Mapping[str, str] = field(default_factory=dict)
+    """The passwords that the services got from the last run, and its `stack_tls` if that used TLS."""
+    application_facts: Mapping[str, Entry] = field(default_factory=dict)
+    certificate: Mapping[str, str] = field(default_factory=dict)
+    """{certificate, key, ca} of the host, if it needs one."""
+    trusted: str = ""
+    """The CAs that clients trust, as PEM: the stack's own, and those of managed servers."""
+
+
+@dataclass(frozen=True, kw_only=True, repr=False)
+class Overrides:
+    """Variables of roles that the inventory sets itself, and that other roles must follow; None: not set."""
+
+    celery_app_broker_url: str | None = None
+    celery_app_result_backend: str | None = None
+    flower_task_events: bool | None = None
+    redis_master_name: str | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class Inputs:
+    decisions: Decisions
+    inventory: Inventory
+    host: Host
+    controller: Controller
+    stored: Stored = field(default_factory=Stored)
+    overrides: Overrides = field(default_factory=Overrides)
+    deploys: bool = False
+    """Whether the run is a deployment, which leaves workers the queues that they have."""

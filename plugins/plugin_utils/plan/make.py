@@ -1,0 +1,110 @@
+"""Makes the plan of one host. It reads and writes nothing, so the same inputs give the same plan."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, fields, is_dataclass
+from typing import Any
+
+from ..stack import apps as applications
+from ..stack.apps import App
+from . import described, host_roles, server_roles
+from .accounts import Accounts, accounts
+from .application_roles import ApplicationRoles, application_roles
+from .containers import Containers, containers
+from .inputs import Inputs
+from .servers import Servers
+
+
+@dataclass(frozen=True, kw_only=True, repr=False)
+class Broker:
+    """What playbooks need of the broker itself. `hosts`, `port` and `tls` are for AMQP."""
+
+    is_own_rabbitmq: bool
+    is_managed: bool
+    is_clustered: bool
+    hosts: list[str]
+    port: int
+    tls: bool
+    api: str
+    """The address of the management API; "" without one."""
+    api_ca_file: str
+    """Where a host with RabbitMQ has the CA for that address."""
+    trusted: str
+
+
+@dataclass(frozen=True, kw_only=True, repr=False)
+class Plan:
+    """The variable `rabbitry_plan`. table.yml hands the parts that are named after roles to these roles."""
+
+    apps: list[App]
+    by_app: dict[str, ApplicationRoles]
+    """By the application's label."""
+    rabbitmq: server_roles.Rabbitmq
+    redis: server_roles.Redis
+    watch: host_roles.Watch
+    monitoring: host_roles.Monitoring
+    backup: host_roles.Backup
+
+    groups: list[str]
+    """The host's groups, without `brokers` when the stack runs no RabbitMQ."""
+    root: str
+    """The collection's folder on the controller."""
+    home: str
+    broker: Broker
+    accounts: Accounts
+    containers: Containers
+    described_stack: dict[str, Any]
+    described_host: dict[str, Any]
+
+
+def plan(inputs: Inputs) -> Plan:
+    """Raises ValueError for decisions that are valid one by one, but make no queue or no URL together."""
+    servers, decisions, stored = Servers(inputs), inputs.decisions, inputs.stored
+    home = decisions.stack_home or inputs.host.layout["home"]
+    only = {**decisions.only_app, "db": servers.managed_backend["db"]}
+    apps = applications.apps(
+        decisions.stack_apps, only, stored.app_passwords, home, stored.secret_keys, stored.application_facts
+    )
+    logins = accounts(servers, apps)
+    backup, monitoring = host_roles.backup(servers, apps), host_roles.monitoring(servers)
+    return Plan(
+        apps=apps,
+        by_app={app["label"]: application_roles(servers, app, logins) for app in apps},
+        rabbitmq=server_roles.rabbitmq(servers, apps, logins),
+        redis=server_roles.redis(servers),
+        watch=host_roles.watch(servers, logins),
+        monitoring=monitoring,
+        backup=backup,
+        groups=servers.host_groups,
+        root=str(inputs.controller.root),
+        home=home,
+        broker=_broker(servers),
+        accounts=logins,
+        containers=containers(servers),
+        described_stack=described.stack(servers, logins),
+        described_host=described.host(servers, apps, backs_up=backup.enabled, monitors=monitoring.enabled),
+    )
+
+
+def _broker(servers: Servers) -> Broker:
+    ca_file = f"{servers.inputs.host.layout['configuration']}/certificates/rabbitmq-ca.crt"
+    return Broker(
+        is_own_rabbitmq=bool(servers.rabbitmq_on),
+        is_managed="brokers" in servers.managed,
+        is_clustered=servers.is_clustered,
+        hosts=servers.managed_broker["hosts"] or servers.broker_addresses,
+        port=servers.amqp.port,
+        tls=servers.amqp.tls,
+        api=servers.management.url(),
+        api_ca_file=ca_file if servers.clients_use_tls else "",
+        trusted=servers.inputs.stored.trusted,
+    )
+
+
+def as_variable(value: Any) -> Any:
+    """A plan, or a part of one, as mappings and lists for Ansible."""
+    if is_dataclass(value):
+        return {one.name: as_variable(getattr(value, one.name)) for one in fields(value)}
+    if isinstance(value, dict):
+        return {key: as_variable(inner) for key, inner in value.items()}
+    return value

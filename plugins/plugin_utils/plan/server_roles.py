@@ -1,0 +1,168 @@
+"""What the roles rabbitmq and redis are given. A field is the role's variable without the role's prefix."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ..sizes import size
+from ..stack import apps as applications
+from ..stack import cluster_nodes
+from ..stack import rabbitmq_entries as entries
+from ..stack.apps import App
+from .accounts import Accounts
+from .containers import in_directory
+from .inputs import Entry
+from .servers import BACKEND_CONTAINER, Servers
+
+MIB = 1024**2
+
+
+@dataclass(frozen=True, kw_only=True, repr=False)
+class Rabbitmq:
+    bind: str
+    reach: str
+    ctl: str
+    ledger_dir: str
+    port: int
+    management_port: int
+    tls: bool
+    tls_port: int
+    management_tls_port: int
+    certificate: Mapping[str, str]
+    node_name: str
+    distribution_bind: str
+    cluster_nodes: list[str]
+    cookie: str
+    consumer_timeout: int
+    tcp_keepalive: bool
+    memory_high_watermark: str | float
+    plugins: list[str]
+    vhosts: Sequence[Entry]
+    users: Sequence[Entry]
+    exchanges: Sequence[Entry]
+    queues: Sequence[Entry]
+    bindings: Sequence[Entry]
+    policies: Sequence[Entry]
+    operator_policies: Sequence[Entry]
+    parameters: Sequence[Entry]
+    newer_packages: list[str]
+
+
+def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbitmq:
+    """Raises ValueError for queues that the applications cannot have."""
+    decisions, only, speaks = servers.decisions, servers.tls_only, servers.servers_speak_tls
+    own_node = cluster_nodes.node_name(decisions.stack_address, servers.is_clustered)
+    topology = applications.apps_topology(apps)
+    vhosts = [*applications.app_vhosts(apps), *decisions.stack_vhosts]
+
+    def placed(declared: Sequence[Entry]) -> list[dict[str, Any]]:
+        """An entry that names no virtual host is in that of the first application."""
+        return entries.in_vhost(declared, apps[0]["vhost"])
+
+    extra_queues = entries.typed_queues(placed(decisions.stack_extra_queues), apps[0]["queue_type"])
+    metrics = ["rabbitmq_prometheus"] if decisions.stack_metrics else []
+    return Rabbitmq(
+        bind=servers.bind,
+        reach=servers.reach,
+        ctl=in_directory(servers, "bin/rabbitmqctl"),
+        ledger_dir=in_directory(servers, "ledger"),
+        port=decisions.stack_amqp_tls_port if only else decisions.stack_amqp_port,
+        management_port=decisions.stack_management_tls_port if only else decisions.stack_management_port,
+        tls=only,
+        tls_port=decisions.stack_amqp_tls_port if speaks else 0,
+        management_tls_port=decisions.stack_management_tls_port if speaks else 0,
+        certificate=servers.inputs.stored.certificate,
+        node_name=servers.broker_nodes[0] if servers.is_contained else own_node,
+        distribution_bind=servers.bind if servers.is_contained or servers.is_clustered else "127.0.0.1",
+        cluster_nodes=servers.broker_nodes if servers.is_clustered else [],
+        cookie=decisions.stack_erlang_cookie,
+        consumer_timeout=applications.apps_consumer_timeout(apps),
+        tcp_keepalive=applications.apps_tcp_keepalive(apps),
+        memory_high_watermark=_watermark(servers),
+        plugins=entries.plugins(decisions.stack_parameters) + metrics,
+        vhosts=vhosts,
+        users=[*_own_users(servers, vhosts), *applications.app_users(apps), *accounts.broker_users],
+        exchanges=topology["exchanges"] + placed(decisions.stack_exchanges),
+        queues=topology["queues"] + extra_queues,
+        bindings=topology["bindings"] + placed(decisions.stack_bindings),
+        policies=topology["policies"] + placed(decisions.stack_policies),
+        operator_policies=placed(decisions.stack_operator_policies),
+        parameters=placed(decisions.stack_parameters),
+        newer_packages=_newer(servers, "rabbitmq"),
+    )
+
+
+def _own_users(servers: Servers, vhosts: Sequence[Entry]) -> list[Entry]:
+    """The administrator, and the monitor, which may only read."""
+    decisions, names = servers.decisions, [vhost["name"] for vhost in vhosts]
+    return [
+        {
+            "name": decisions.stack_admin_user,
+            "password": decisions.stack_admin_password,
+            "tags": ["administrator"],
+            "permissions": entries.on_all(names),
+        },
+        {
+            "name": decisions.stack_monitor_user,
+            "password": decisions.stack_monitor_password,
+            "tags": ["monitoring"],
+            "permissions": entries.on_all(names, configure="^$", write="^$"),
+        },
+    ]
+
+
+def _watermark(servers: Servers) -> str | float:
+    """In a container RabbitMQ sees the machine's memory, so a share of the container's becomes a size."""
+    watermark = servers.decisions.stack_memory_high_watermark
+    if not servers.is_contained or not re.fullmatch(r"[0-9.]+", str(watermark)):
+        return watermark
+    return f"{int(size(servers.decisions.stack_container_memory, binary=True) * float(watermark)) // MIB}MiB"
+
+
+def _newer(servers: Servers, role: str) -> list[str]:
+    return [package["pin"] for package in servers.inputs.host.newer_packages if package["role"] == role]
+
+
+@dataclass(frozen=True, kw_only=True, repr=False)
+class Redis:
+    bind: str
+    reach: str
+    ledger_dir: str
+    restart: list[str]
+    port: int
+    tls: bool
+    tls_port: int
+    certificate: Mapping[str, str]
+    password: str
+    former_password: str
+    nodes: list[str]
+    address: str
+    sentinel_port: int
+    sentinel_tls_port: int
+    newer_packages: list[str]
+
+
+def redis(servers: Servers) -> Redis:
+    decisions, only, speaks = servers.decisions, servers.tls_only, servers.servers_speak_tls
+    stored = servers.inputs.stored
+    return Redis(
+        bind=servers.bind,
+        reach=servers.reach,
+        ledger_dir=in_directory(servers, "ledger"),
+        restart=[in_directory(servers, "bin/restart"), BACKEND_CONTAINER] if servers.is_contained else [],
+        port=decisions.stack_redis_tls_port if only else decisions.stack_redis_port,
+        tls=only,
+        tls_port=decisions.stack_redis_tls_port if speaks else 0,
+        certificate=stored.certificate if speaks else {},
+        password=decisions.stack_redis_password,
+        # Clients keep the former password until their restart.
+        former_password=stored.in_use.get("redis", ""),
+        nodes=servers.redis_nodes,
+        address=decisions.stack_address if servers.redis_nodes else "",
+        sentinel_port=decisions.stack_sentinel_tls_port if only else decisions.stack_sentinel_port,
+        sentinel_tls_port=decisions.stack_sentinel_tls_port if speaks else 0,
+        newer_packages=_newer(servers, "redis"),
+    )

@@ -1,0 +1,230 @@
+"""Where a stack's servers run, and by which addresses, ports and logins one host reaches them."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+from ..stack import brokers, cluster_nodes
+from ..stack.description import stack_hosts
+from ..stack.managed_addresses import Server, managed_server
+from .inputs import Inputs
+
+# The services of compose/compose.yaml.
+BROKER_CONTAINERS = ("rabbitmq-server", "rabbitmq-server-2", "rabbitmq-server-3")
+BACKEND_CONTAINER = "redis-server"
+MASTER_NAME = "stack"
+
+
+@dataclass(frozen=True)
+class Endpoint:
+    """A server as its clients reach it from the hosts; `host` is "" when the stack has no such server."""
+
+    host: str
+    port: int
+    tls: bool
+
+    def url(self, host: str = "") -> str:
+        """The address of an HTTP server, "" without a server; `host` is another name for it."""
+        return f"http{'s' * self.tls}://{host or self.host}:{self.port}" if self.host else ""
+
+
+class Servers:
+    """The servers of the stack, from the view of `inputs.host`. Names that end in `_on` are hosts' names."""
+
+    def __init__(self, inputs: Inputs) -> None:
+        self.inputs = inputs
+        self.decisions = decisions = inputs.decisions
+        self.is_contained = decisions.stack_runs_on == "compose"
+        self.managed_broker: Server = managed_server(decisions.stack_broker_url)
+        self.managed_api: Server = managed_server(decisions.stack_broker_api_url)
+        self.managed_backend: Server = managed_server(decisions.stack_backend_url)
+        # The groups in whose place managed servers are.
+        self.managed = brokers.managed_groups(vars(decisions))
+        self.broker: dict[str, Any] = brokers.broker_kind(decisions.stack_broker, self.managed)
+        self.uses_rabbitmq = self.broker["kind"] == brokers.RABBITMQ
+        self.hosts = stack_hosts(inputs.inventory.groups)
+
+        self.clients_use_tls = (decisions.stack_tls or "off") != "off"
+        self.tls_only = decisions.stack_tls == "only"
+        # Turning TLS off takes two runs: clients, then servers.
+        self.servers_speak_tls = self.clients_use_tls or "stack_tls" in inputs.stored.in_use
+
+    # Which hosts run what.
+
+    @cached_property
+    def rabbitmq_on(self) -> list[str]:
+        is_own = self.uses_rabbitmq and not self.broker["managed"]
+        return self.inputs.inventory.hosts_of("brokers") if is_own else []
+
+    @cached_property
+    def redis_on(self) -> list[str]:
+        return [] if "backends" in self.managed else self.inputs.inventory.hosts_of("backends")
+
+    @property
+    def backend_on(self) -> str:
+        """A managed server is reached from the first host with workers."""
+        return self._first(self.redis_on, self.inputs.inventory.hosts_of("workers"))
+
+    @property
+    def broker_on(self) -> str:
+        workers = self.inputs.inventory.hosts_of("workers")
+        return self._first(self.rabbitmq_on, workers if self.broker["managed"] else [self.backend_on])
+
+    @property
+    def flower_on(self) -> str:
+        return self._first(self.inputs.inventory.hosts_of("dashboard"), [self.broker_on])
+
+    def _first(self, *choices: list[str]) -> str:
+        """The first host of these lists. Preflight refuses an inventory in which all are empty."""
+        return next((host for hosts in choices for host in hosts), self.inputs.host.name)
+
+    @property
+    def applications_on(self) -> list[str]:
+        """The hosts that have the applications' releases."""
+        groups = ("workers", "scheduler", "dashboard")
+        return list(dict.fromkeys(host for group in groups for host in self.inputs.inventory.hosts_of(group)))
+
+    @property
+    def host_groups(self) -> list[str]:
+        """The groups of this host, without `brokers` when the stack runs no RabbitMQ."""
+        return [group for group in self.inputs.host.groups if group != "brokers" or self.rabbitmq_on]
+
+    # Addresses.
+
+    def address_of(self, host: str) -> str:
+        return self.inputs.inventory.addresses.get(host, host)
+
+    def _reached_at(self, host: str) -> str:
+        """A single host uses the address that it listens on, unless its certificate is for another name."""
+        by_name = len(self.hosts) != 1 or self.decisions.stack_tls_source
+        return self.address_of(host) if by_name else self.decisions.stack_bind
+
+    @property
+    def bind(self) -> str:
+        """Where servers listen; a container has its addresses for itself."""
+        return "0.0.0.0" if self.is_contained else self.decisions.stack_bind
+
+    @property
+    def reach(self) -> str:
+        """Where a role asks its own server; "" for the address that the server listens on."""
+        if self.is_contained:
+            return self.decisions.stack_bind
+        return self.decisions.stack_address if self.decisions.stack_tls_source else ""
+
+    def _endpoint(self, managed: Server, on: str, plain_port: int, tls_port: int) -> Endpoint:
+        if managed["hosts"]:
+            return Endpoint(managed["hosts"][0], managed["port"], managed["tls"])
+        port = tls_port if self.clients_use_tls else plain_port
+        return Endpoint(self._reached_at(on), port, self.clients_use_tls)
+
+    @cached_property
+    def amqp(self) -> Endpoint:
+        ports = self.decisions.stack_amqp_port, self.decisions.stack_amqp_tls_port
+        return self._endpoint(self.managed_broker, self.broker_on, *ports)
+
+    @cached_property
+    def management(self) -> Endpoint:
+        """Without a host when there is no RabbitMQ, or a managed one without its API."""
+        ports = self.decisions.stack_management_port, self.decisions.stack_management_tls_port
+        found = self._endpoint(self.managed_api, self.broker_on, *ports)
+        if self.rabbitmq_on or self.managed_api["hosts"]:
+            return found
+        return Endpoint("", found.port, found.tls and "brokers" not in self.managed)
+
+    @cached_property
+    def redis(self) -> Endpoint:
+        ports = self.decisions.stack_redis_port, self.decisions.stack_redis_tls_port
+        return self._endpoint(self.managed_backend, self.backend_on, *ports)
+
+    @property
+    def sentinel_port(self) -> int:
+        decisions = self.decisions
+        return decisions.stack_sentinel_tls_port if self.clients_use_tls else decisions.stack_sentinel_port
+
+    @property
+    def flower_host(self) -> str:
+        return self._reached_at(self.flower_on)
+
+    # Several Redis replicate, and a Sentinel beside each says which one is master.
+
+    @property
+    def redis_nodes(self) -> list[str]:
+        """The addresses of the replicating Redis; [] for a single one."""
+        return [self.address_of(host) for host in self.redis_on] if len(self.redis_on) > 1 else []
+
+    @property
+    def master_name(self) -> str:
+        return self.inputs.overrides.redis_master_name or MASTER_NAME
+
+    @property
+    def redis_for_clients(self) -> str:
+        """The name by which workers, beat and Flower reach a single Redis."""
+        return BACKEND_CONTAINER if self.is_contained else self.redis.host
+
+    @property
+    def redis_password(self) -> str:
+        """A managed Redis may ask for none."""
+        is_open = "backends" in self.managed and not self.managed_backend["login"]
+        return "" if is_open else self.decisions.stack_redis_password
+
+    # Several RabbitMQ are one cluster.
+
+    @property
+    def broker_containers(self) -> list[str]:
+        return list(BROKER_CONTAINERS[: self.decisions.stack_broker_nodes])
+
+    @property
+    def brokers_on(self) -> list[str]:
+        """The host of each node; all containers are on one."""
+        if self.is_contained:
+            return self.rabbitmq_on[:1] * self.decisions.stack_broker_nodes
+        return self.rabbitmq_on
+
+    @property
+    def is_clustered(self) -> bool:
+        return len(self.brokers_on) > 1
+
+    @property
+    def broker_addresses(self) -> list[str]:
+        """The address of each node; of containers only the first one can be reached from their host."""
+        if self.is_clustered and not self.is_contained:
+            return [self.address_of(host) for host in self.rabbitmq_on]
+        return [self.amqp.host] * len(self.brokers_on)
+
+    @property
+    def broker_nodes(self) -> list[str]:
+        if self.is_contained:
+            return [f"rabbit@{name}" for name in self.broker_containers]
+        return [cluster_nodes.node_name(address, self.is_clustered) for address in self.broker_addresses]
+
+    @cached_property
+    def brokers_for_clients(self) -> list[str]:
+        """The brokers in the order in which this host's workers, beat and Flower try them."""
+        if self.is_contained:
+            return self.broker_containers
+        addresses = self.managed_broker["hosts"] or self.broker_addresses
+        return cluster_nodes.own_first(addresses, self.decisions.stack_address, self.inputs.host.name)
+
+    @property
+    def wait_for(self) -> list[str]:
+        """What clients wait for at their start: single servers only, because one of several may be gone."""
+        broker = [f"{host}:{self.amqp.port}" for host in self.brokers_for_clients]
+        redis = [] if self.redis_nodes else [f"{self.redis_for_clients}:{self.redis.port}"]
+        return (broker if len(broker) == 1 else []) + redis
+
+    # Certificates.
+
+    @property
+    def certificate_names(self) -> list[str]:
+        """The names in this host's certificate; [] if it needs none, as a host with clients only."""
+        decisions, host = self.decisions, self.inputs.host
+        between_nodes = {"brokers"} if decisions.stack_cluster_tls else set()
+        needing = {"brokers", "backends", "dashboard"} if self.servers_speak_tls else between_nodes
+        if not needing & set(self.host_groups):
+            return []
+        own = [host.name, host.address, decisions.stack_address, decisions.stack_bind]
+        # A client that fails over may still ask for the first broker's name, so each has the names of all.
+        others = self.rabbitmq_on if host.name in self.rabbitmq_on else []
+        return [*own, *decisions.stack_tls_names, *map(self.address_of, others)]
