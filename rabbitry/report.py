@@ -96,7 +96,7 @@ def complete_commands(complete: Callable[[str], str] | None) -> None:
     _complete = complete
 
 
-def _completed(text: str) -> str:
+def completed(text: str) -> str:
     """`text` with commands that can be pasted: for this environment and this installation."""
     return spoken(_complete(text) if _complete else text)
 
@@ -120,7 +120,7 @@ def _ascii_replacement(error: UnicodeError) -> tuple[str, int]:
 
 def line(text: str = "") -> None:
     """Print one line of a verb's answer to standard output."""
-    foreign(_completed(text))
+    foreign(completed(text))
 
 
 def foreign(text: str) -> None:
@@ -138,12 +138,12 @@ def _with_completed_commands(value: object, key: object = None) -> object:
         return {name: _with_completed_commands(inner, name) for name, inner in value.items()}
     if isinstance(value, list | tuple):
         return [_with_completed_commands(inner, key) for inner in value]
-    return _completed(value) if isinstance(value, str) and key in WITH_COMMANDS else value
+    return completed(value) if isinstance(value, str) and key in WITH_COMMANDS else value
 
 
 def note(text: str, end: str = "\n") -> None:
     """Print a text to standard error, so that standard output has only the answer and can be piped."""
-    print(terminal_text.printable(_completed(text)), end=end, file=sys.stderr, flush=True)
+    print(terminal_text.printable(completed(text)), end=end, file=sys.stderr, flush=True)
 
 
 def failure(error: StackError) -> None:
@@ -179,7 +179,7 @@ def table(rows: Sequence[Sequence[str]], head: Sequence[str] = ()) -> None:
 
 def aligned(rows: Sequence[Sequence[str]]) -> list[str]:
     """Rows of cells as lines with aligned columns."""
-    rows = [[terminal_text.one_line(_completed(cell)) for cell in row] for row in rows]
+    rows = [[terminal_text.one_line(completed(cell)) for cell in row] for row in rows]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return ["  ".join(c.ljust(w) for c, w in zip(row, widths, strict=True)).rstrip() for row in rows]
 

@@ -15,6 +15,7 @@ START = Path(__file__).with_name("packed_start.py")
 DOCTOR = (
     "__init__.py",
     "errors.py",
+    "hints.py",
     "doctor/**/*.py",
     "stack/*.py",
     "hosts/__init__.py",

@@ -105,8 +105,7 @@ def _as_dict(one: Served) -> dict[str, object]:
 
 def _next_step(environment: Environment, stack: Stack, folder: Path) -> None:
     """Go one step of three towards a new CA; StackError when the step before has not reached every host."""
-    option = environment.option
-    again = f"./inv certificates --new-ca{option}"
+    again = "./inv certificates --new-ca"
     if _is_there(folder, FORMER):
         _refuse_former(environment, stack, Encryption(_read(folder, CA)[0], ()), again)
         _write(folder, FORMER, "", "")
@@ -125,7 +124,7 @@ def _next_step(environment: Environment, stack: Stack, folder: Path) -> None:
         up(environment)
         report.line(
             "\nStep 1 of 3: every client of the stack trusts the former and the new CA.\n"
-            f"Clients elsewhere need both as well: ./inv certificates --ca{option} > ca.crt\n"
+            f"Clients elsewhere need both as well: ./inv certificates --ca > ca.crt\n"
             f"When all have them: {again}\n"
         )
 

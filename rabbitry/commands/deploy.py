@@ -39,7 +39,7 @@ def deploy(environment: Environment, app: str = "", *, list: bool = False, as_js
         except StackError as error:
             raise _undone(environment, stack, run, error, progress) from error
     releases.print_change(before, releases.histories(environment, stack))
-    report.line(f"\nback   ./inv rollback{environment.option}")
+    report.line("\nback   ./inv rollback")
     # Warnings that ask for a deployment were about the time before this one.
     report.warnings(note for note in notes if note.hint != "./inv deploy")
 
@@ -71,5 +71,5 @@ def _undone(
     except StackError as worse:
         return StackError.of([*error.faults, *worse.faults], error.exit_code)
     again = f"what ran before runs again on {', '.join(pairs)}"
-    rolled_back = Fault(again, f"./inv deploy --list{environment.option}")
+    rolled_back = Fault(again, "./inv deploy --list")
     return StackError.of([*error.faults, rolled_back], error.exit_code)

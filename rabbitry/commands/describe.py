@@ -18,7 +18,7 @@ def describe(environment: Environment, as_json: bool = False) -> None:
     environment.mark_described()
     stack = Stack.load(environment.stack)
     if as_json:
-        report.line(environment.stack.read_text(encoding="utf-8").rstrip())
+        report.foreign(environment.stack.read_text(encoding="utf-8").rstrip())
         return
     report.table(
         [(host.name, ", ".join(service.name for service in host.services)) for host in stack.hosts],

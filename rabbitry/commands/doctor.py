@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import difflib
-import json
 import time
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict
@@ -39,7 +38,7 @@ def doctor(
     --from: check what `--save` has written on another machine, and ask no host
     """
     began = time.monotonic()
-    chosen = choose(slug.split(), environment.option)
+    chosen = choose(slug.split())
     try:
         collected = collect.read(Path(from_)) if from_ else collect.look(environment)
     except StackError as error:
@@ -47,10 +46,10 @@ def doctor(
         raise
     if save:
         collect.write(collected, Path(save))
-    findings = examine(collected, chosen, host, environment.option)
+    findings = examine(collected, chosen, host)
     seconds = time.monotonic() - began
     if as_json:
-        report.line(json.dumps(document(collected, findings, len(chosen), seconds), indent=2))
+        report.document(**document(collected, findings, len(chosen), seconds))
     else:
         _show(collected, findings, len(chosen), seconds)
         if celery_dead_letters.SLUG in chosen:
@@ -60,24 +59,22 @@ def doctor(
     return BLIND if all(one.blind for one in findings) else FAULT
 
 
-def examine(
-    collected: StackEvidence, chosen: Mapping[str, Check], host: str = "", option: str = ""
-) -> list[Finding]:
+def examine(collected: StackEvidence, chosen: Mapping[str, Check], host: str = "") -> list[Finding]:
     """The findings on all hosts or on one, worst first; StackError when there is no such host."""
     names = [one.name for one in collected.stack.hosts]
     if host and host not in names:
         message = f"no host `{host}` in the stack; known: {listed(names)}"
         raise StackError(message, "./inv status", exit_code=BLIND)
     wanted = [one for one in collected.evidence if host in ("", one.host)]
-    findings = judge.judge(collected.stack, wanted, chosen, entries(), option)
+    findings = judge.judge(collected.stack, wanted, chosen, entries())
     unreachable = [name for name in names if name not in {one.host for one in collected.evidence}]
     for number, name in enumerate(unreachable):
         if host in ("", name):
-            findings.append(judge.unreachable(name, collected.unreachable, number, option))
+            findings.append(judge.unreachable(name, collected.unreachable, number))
     return findings
 
 
-def choose(slugs: Collection[str], option: str = "") -> dict[str, Check]:
+def choose(slugs: Collection[str]) -> dict[str, Check]:
     """The checks whose slugs are in `slugs` or contain one of these texts; without `slugs` all checks."""
     every = checks()
     if not slugs:
@@ -88,9 +85,7 @@ def choose(slugs: Collection[str], option: str = "") -> dict[str, Check]:
         if not matching:
             close = difflib.get_close_matches(slug, [*every, *{name.partition("/")[0] for name in every}], 1)
             like = f" {close[0]}" if close else ""
-            raise StackError(
-                f"`doctor` has no check `{slug}`", f"./inv doctor{like}{option}", exit_code=BLIND
-            )
+            raise StackError(f"`doctor` has no check `{slug}`", f"./inv doctor{like}", exit_code=BLIND)
         chosen |= matching
     return {name: check for name, check in every.items() if name in chosen}
 

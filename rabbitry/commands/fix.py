@@ -53,7 +53,7 @@ def mend(
     _show_remedy(entry, found)
     if check:
         return
-    _ask_consent(f"./inv fix {slug} --yes{environment.option}", yes)
+    _ask_consent(f"./inv fix {slug} --yes", yes)
     with report.progress() as progress:
         _carry_out(environment, entry, [one.host for one in found] or [host], progress)
         with progress.step("Doctor"):
@@ -83,7 +83,7 @@ def mend_all(environment: Environment, *, host: str = "", check: bool = False, y
                 _show_remedy(entries()[slug], [one for one in findings if one.slug == slug])
             if check or not safe:
                 break
-            _ask_consent(f"./inv fix --all --yes{environment.option}", yes)
+            _ask_consent("./inv fix --all --yes", yes)
             # One run of a playbook mends all troubles in a row that name it.
             for _, group in itertools.groupby((entries()[slug] for slug in safe), lambda one: one.playbook):
                 together = list(group)
@@ -144,8 +144,7 @@ def _is_safe(slug: str) -> bool:
 
 
 def _examine(environment: Environment, host: str, slugs: Sequence[str] = ()) -> Sequence[Finding]:
-    option = environment.option
-    return doctor.examine(collect.look(environment), doctor.choose(slugs, option), host, option)
+    return doctor.examine(collect.look(environment), doctor.choose(slugs), host)
 
 
 def _look(environment: Environment, slug: str, host: str) -> Sequence[Finding]:
@@ -216,7 +215,7 @@ def permissions(environment: Environment, check: bool, yes: bool) -> None:
         if check:
             return
         if is_needed and not report.confirm("Put all this right?"):
-            raise StackError("nothing was changed", f"./inv fix permissions --yes{environment.option}")
+            raise StackError("nothing was changed", "./inv fix permissions --yes")
     path.unlink(missing_ok=True)
     with report.progress() as progress:
         try:

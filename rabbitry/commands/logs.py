@@ -49,7 +49,7 @@ def logs(
         if follow:
             raise StackError(
                 "`--follow` shows new lines only, so it excludes `--since`, `--task` and `--json`",
-                f"./inv logs {service}{' ' * bool(service)}--follow{environment.option}",
+                f"./inv logs {service}{' ' * bool(service)}--follow",
             )
         after = moment(since, time.time())
     stack = current(environment)

@@ -56,14 +56,14 @@ def nodes(
     leaving = choose(stack, remove or replace)
     running = {str(one["name"]) for one in members if one.get("running")}
     others = [one for one in stack.brokers if one is not leaving and one.node in running]
-    refuse(leaving, others, running, queues, is_replaced=bool(replace), option=environment.option)
+    refuse(leaving, others, running, queues, is_replaced=bool(replace))
     host = leaving.amqp.on
     what = f"`{leaving.node}` on {host} leaves the cluster" + (
         ", and the host is set up anew" if replace else ""
     )
     if not yes and not report.confirm(f"{what}: go on?"):
         flag = "replace" if replace else "remove"
-        raise StackError("nothing was changed", f"./inv nodes --{flag} {host} --yes{environment.option}")
+        raise StackError("nothing was changed", f"./inv nodes --{flag} {host} --yes")
     take_out(environment, leaving, others[0], is_running=leaving.node in running, is_replaced=bool(replace))
     if replace:
         from rabbitry.commands.up import up
@@ -72,7 +72,7 @@ def nodes(
         return 0
     report.line(
         f"the cluster has {len(others)} nodes; take {host} out of the group `brokers` in "
-        f"{environment.inventory}, then: ./inv up{environment.option}"
+        f"{environment.inventory}, then: ./inv up"
     )
     return 0
 
@@ -132,7 +132,6 @@ def refuse(
     queues: Answer,
     *,
     is_replaced: bool,
-    option: str,
 ) -> None:
     """StackError when the node must not leave: it is the only one, a queue would lose its majority, or it is
     to be replaced and still runs."""
@@ -144,7 +143,7 @@ def refuse(
     if is_replaced and leaving.node in running:
         raise StackError(
             f"`{leaving.node}` on {leaving.amqp.on} runs, and only a lost node can be replaced",
-            f"./inv nodes --remove {leaving.amqp.on}{option}",
+            f"./inv nodes --remove {leaving.amqp.on}",
         )
     for queue in (one for one in queues if one.get("type") == "quorum"):
         rest = set(queue.get("online") or []) - {leaving.node}
@@ -198,7 +197,6 @@ def recover_alone(environment: Environment, stack: Stack, host: str, *, yes: boo
 
     StackError when the user declines, and while a majority of the nodes runs, which needs no recovery.
     """
-    option = environment.option
     survivor = choose(stack, host)
     on = survivor.amqp.on
     others = [one for one in stack.brokers if one is not survivor]
@@ -212,17 +210,17 @@ def recover_alone(environment: Environment, stack: Stack, host: str, *, yes: boo
     if len(running) * 2 > len(members) > 0:
         message = f"{' and '.join(f'`{one}`' for one in running)} run and are the majority: nothing is lost"
         gone = [one.amqp.on for one in stack.brokers if one.node not in running]
-        raise StackError(message, f"./inv nodes{f' --replace {gone[0]}' if gone else ''}{option}")
+        raise StackError(message, f"./inv nodes{f' --replace {gone[0]}' if gone else ''}")
     report.line(f"`{survivor.node}` on {on} goes on alone:")
     for line in COST:
         report.line(f"- {line}")
     if not yes and not report.confirm(f"Are {' and '.join(one.amqp.on for one in others)} gone for good?"):
-        raise StackError("nothing was changed", f"./inv nodes --recover {on} --yes{option}")
+        raise StackError("nothing was changed", f"./inv nodes --recover {on} --yes")
     with report.progress() as progress:
         extra = {"rabbitry_host": on}
         run = ansible.run("node_recover", environment, extra=extra, listen=progress.hear, all_or_none=False)
     report.warnings(run.notes)
     report.line(
-        f"the cluster has one node; set the other hosts up again, with nothing of the old nodes on them: "
-        f"./inv up{option}"
+        "the cluster has one node; set the other hosts up again, with nothing of the old nodes on them: "
+        "./inv up"
     )

@@ -82,14 +82,14 @@ def rebuild(
     if stack.runs_on == COMPOSE:
         way = "./inv backup && ./inv destroy && ./inv up --on compose && ./inv restore"
         message = "`rebuild` is for brokers on hosts; in containers restore a backup to a new stack"
-        raise StackError(message, environment.with_option(way))
+        raise StackError(message, way)
     given = _file(definitions, environment.state / "backup")
     note = environment.state / NOTE
     interrupted = InterruptedRebuild.read(note)
     exports = not (without_export or given)
     _show(environment, stack, interrupted, leave=leave, exports=exports)
     if not yes and not report.confirm("Build RabbitMQ anew?"):
-        raise StackError("nothing was done", f"./inv rebuild --yes{environment.option}")
+        raise StackError("nothing was done", "./inv rebuild --yes")
     begun = interrupted or InterruptedRebuild(time.strftime("%Y%m%d-%H%M%S"))
     begun = replace(begun, export=given) if given else begun
     begun.write(note)
@@ -195,8 +195,7 @@ def _running_on(
     environment: Environment, error: StackError, exports: bool, progress: report.Progress
 ) -> StackError:
     """Start the stopped services again; returns the error to raise."""
-    option = environment.option
-    again = f"./inv rebuild --without-export{option}   # or --definitions FILE with an earlier export"
+    again = "./inv rebuild --without-export   # or --definitions FILE with an earlier export"
     faults = [
         replace(fault, hint=again) if "did not give its definitions" in fault.message else fault
         for fault in error.faults

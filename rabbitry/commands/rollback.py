@@ -30,7 +30,7 @@ def rollback(
         releases.show(environment, stack, as_json)
         return
     before = releases.histories(environment, stack)
-    pairs, faults = targets(before, to, environment.option)
+    pairs, faults = targets(before, to)
     if faults:
         raise StackError.of(faults)
     if not pairs:
@@ -40,7 +40,7 @@ def rollback(
         releases.roll_back(environment, stack, pairs, new_run(), progress)
         prove(environment, stack, progress)
     releases.print_change(before, releases.histories(environment, stack))
-    again = f"./inv deploy{environment.option}"
+    again = "./inv deploy"
     report.line(f"\n`up` keeps this release until the source changes; {again} puts the source in use again.")
 
 

@@ -28,12 +28,11 @@ def run(
     --app: the application, of several; it can also stand without the option
     --host: the host to run it on; without it, the first one that runs the application
     """
-    option = environment.option
     command = list(argv[argv.index("--") + 1 :]) if "--" in argv else []
     if not command:
         raise StackError(
             "`run` needs a command after `--`",
-            f"./inv run{option} -- {shlex.join(app.split()) or 'python manage.py shell'}",
+            f"./inv run -- {shlex.join(app.split()) or 'python manage.py shell'}",
         )
     stack = Stack.load(environment.stack).only(app)
     where = _host(stack, host)
@@ -42,7 +41,7 @@ def run(
         programs.replace_process(_in_container(environment, stack, command, has_terminal))
     # The program runs on the host and prints its errors itself.
     program = spoken(Path(release_command.__file__).read_text(encoding="utf-8"))
-    arguments = [stack.app.home, option, where.name, *command]
+    arguments = [stack.app.home, environment.option, where.name, *command]
     if where.is_local:
         sudo.check()
         programs.replace_process(sudo.command([sys.executable, "-BIS", "-c", program, *arguments]))

@@ -27,7 +27,7 @@ def secrets(environment: Environment, name: str = "", *, fetch: bool = False, as
     if name and name not in known_secrets:
         raise StackError(f"no secret `{name}`; known: {listed(sorted(known_secrets))}", "./inv secrets")
     if name:
-        report.line(
+        report.foreign(
             json.dumps({"schema": 1, "secret": known_secrets[name]}) if as_json else known_secrets[name]
         )
         return
@@ -43,10 +43,7 @@ def secrets(environment: Environment, name: str = "", *, fetch: bool = False, as
         report.document(secrets=rows)
         return
     report.table(
-        [
-            (known, user, f"./inv secrets {shlex.quote(known)}{environment.option}")
-            for known, user in found.items()
-        ],
+        [(known, user, f"./inv secrets {shlex.quote(known)}") for known, user in found.items()],
         ("secret", "user", "print it"),
     )
 

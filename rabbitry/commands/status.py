@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import json
 import shlex
 import time
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from rabbitry import report
@@ -143,12 +143,15 @@ def status(environment: Environment, as_json: bool = False, html: str = "") -> i
         hint = f"mkdir -p {shlex.quote(str(folder))}"
         raise StackError(f"`{html}` cannot be written: its directory is missing", hint)
     stack = current(environment)
-    overview = Overview(stack, host_states(environment, stack), environment.option)
+    overview = Overview(stack, host_states(environment, stack))
     faults = overview.faults()
     if html:
         Path(html).write_text(str(page(environment, overview, faults)), encoding="utf-8")
     if as_json or html:
-        report.line(json.dumps(overview.document(), indent=2) if as_json else f"written: {html}")
+        if as_json:
+            report.document(**overview.document())
+        else:
+            report.line(f"written: {html}")
         return 1 if faults else 0
     for number, (head, rows) in enumerate(tables(overview, time.time())):
         if number:
@@ -174,20 +177,20 @@ def page(environment: Environment, overview: Overview, faults: Sequence[Fault]) 
     return Page(
         stack.env,
         now,
-        faults,
+        [replace(fault, hint=report.completed(fault.hint)) for fault in faults],
         tables(overview, now),
         counted,
         sorted(told)[-TOLD:],
-        _advice(stack, environment),
+        report.completed(_advice(stack)),
     )
 
 
-def _advice(stack: Stack, environment: Environment) -> str:
+def _advice(stack: Stack) -> str:
     if stack.runs_on == COMPOSE:
         return "A stack in containers has no watcher, so nobody counts."
     if stack.watched:
         return ""
     return (
         "Nobody counts yet: write `stack_watch: true` in your group_vars, and start the watcher by"
-        f" `./inv up{environment.option}`."
+        " `./inv up`."
     )

@@ -105,9 +105,9 @@ def topology(environment: Environment, *, plan: bool = False, as_json: bool = Fa
             {"host": one.host, "answers": one.answers, "plan": [vars(entry) for entry in one.entries]}
             for one in plans
         ]
-        report.line(json.dumps(documents, indent=2))
+        report.foreign(json.dumps(documents, indent=2))
     else:
-        _show(plans, f"./inv topology --plan --json{environment.option}")
+        _show(plans, "./inv topology --plan --json")
     refused = any(one.refused for one in plans)
     has_work = any(one.work for one in plans)
     if refused or (plan and has_work):

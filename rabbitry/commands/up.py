@@ -35,7 +35,7 @@ def show_package_moves(by_host: Mapping[str, Sequence[Mapping[str, str]]]) -> No
         report.line("no installed package has a newer version in the sources of its host")
 
 
-def rows(stack: Stack, option: str = "") -> list[tuple[str, ...]]:
+def rows(stack: Stack) -> list[tuple[str, ...]]:
     """For each server: name, URL, host (only of a remote stack), user, and the command for the password."""
     endpoints, accounts = stack.endpoints, stack.accounts
 
@@ -86,7 +86,7 @@ def rows(stack: Stack, option: str = "") -> list[tuple[str, ...]]:
             url.format(ssh_tunnel.reachable(stack, endpoint)),
             *([] if stack.is_local else [endpoint.on]),
             account.username,
-            f"./inv secrets {shlex.quote(account.secret)}{option}",
+            f"./inv secrets {shlex.quote(account.secret)}",
         )
         for what, url, endpoint, account in places
         if endpoint
@@ -100,23 +100,22 @@ def _secure(endpoint: Endpoint | None) -> str:
 
 def show(environment: Environment, stack: Stack, log: Path | None = None) -> None:
     """Print the table of servers and the next steps; `log` is that of the run."""
-    option = environment.option
     this_run = f"; this run: {log}" if log else ""
     report.line()
     host_column = [] if stack.is_local else ["on"]
-    report.table(rows(stack, option), ("what", "where", *host_column, "user", "password"))
+    report.table(rows(stack), ("what", "where", *host_column, "user", "password"))
     report.line()
     for host, command in ssh_tunnel.user_commands(environment, stack):
         report.line(f"From here the URLs of {host} work while this runs:")
         report.line(f"  {command}\n")
-    told = f"./inv watch{option}" if stack.watched else "nobody, until `stack_watch_notify` names somebody"
+    told = "./inv watch" if stack.watched else "nobody, until `stack_watch_notify` names somebody"
     report.table(
         [
             *(("vhost", f"`{app.vhost}`") for app in stack.apps if stack.has_amqp),
             *((app.name, f"`{app.module}` in {app.home}") for app in stack.apps),
-            ("logs", f"./inv logs [service] [-f]{option}{this_run}"),
+            ("logs", f"./inv logs [service] [-f]{this_run}"),
             *([] if stack.runs_on == COMPOSE else [("told of troubles", told)]),
-            ("next", f"./inv smoke{option}, ./inv status{option}"),
+            ("next", "./inv smoke, ./inv status"),
         ]
     )
 

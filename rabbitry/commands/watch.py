@@ -32,7 +32,7 @@ def watch(environment: Environment, *, test: bool = False, as_json: bool = False
     refuse_without(stack)
     module = "watch.trial" if test else "watch.report"
     answers, unreachable = ask.all_hosts(environment, stack, module, ())
-    faults = [*unreachable, *(list(_refusals(answers)) if test else _faults(answers, environment.option))]
+    faults = [*unreachable, *(list(_refusals(answers)) if test else _faults(answers))]
     if as_json:
         report.document(env=stack.env, healthy=not faults, hosts=answers)
         return 1 if faults else 0
@@ -56,13 +56,13 @@ def refuse_without(stack: Stack) -> None:
         raise StackError("no host of this stack has a watcher: nobody is told of troubles", hint)
 
 
-def _faults(answers: Answers, option: str) -> Iterator[Fault]:
+def _faults(answers: Answers) -> Iterator[Fault]:
     """What is wrong now, and watchers that do not run."""
     for host, answer in answers.items():
         if answer.get("state") != "running":
             state = answer.get("state", "missing")
             verb = "fix watch/down" if answer["watched"] else "up"
-            yield Fault(f"the watcher of {host} is {state}: it tells nothing", f"./inv {verb}{option}")
+            yield Fault(f"the watcher of {host} is {state}: it tells nothing", f"./inv {verb}")
         for one in answer.get("sees", ()):
             yield Fault(f"{host}: {one['wrong']}", one["command"])
 

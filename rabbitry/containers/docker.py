@@ -201,7 +201,7 @@ def run(environment: Environment, service: str, argv: Sequence[str]) -> str:
     if code := answer.exit_code:
         raise StackError(
             f"`{argv[0]}` ended with status {code} in the container of {service}",
-            f"./inv logs {service}{environment.option}",
+            f"./inv logs {service}",
             (errors or output).splitlines()[-15:],
         )
     return output

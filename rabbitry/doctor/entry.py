@@ -61,6 +61,6 @@ class Entry:
         """What mends the trouble, as a path without its ending."""
         return f"playbooks/{self.mends}" if self.mends else f"{FOLDER}/{self.slug}/fix"
 
-    def remedy(self, option: str = "") -> str:
+    def remedy(self, options: str = "") -> str:
         """The command that mends the trouble: `./inv fix SLUG`, or the entry's own if its fix is by hand."""
-        return self.command if self.fix == "by hand" else f"./inv fix {self.slug}{option}"
+        return self.command if self.fix == "by hand" else f"./inv fix {self.slug}{options}"

@@ -30,10 +30,9 @@ def judge(
     evidence: Sequence[Evidence],
     checks: Mapping[str, Check],
     entries: Mapping[str, Entry],
-    option: str = "",
 ) -> list[Finding]:
     """Findings of all hosts, worst first, without those that another finding causes."""
-    findings = [finding for one in evidence for finding in _host(stack, one, checks, entries, option)]
+    findings = [finding for one in evidence for finding in _host(stack, one, checks, entries)]
     followers = {slug: following(slug, entries) for slug in {finding.slug for finding in findings}}
     kept = [
         one
@@ -60,7 +59,7 @@ def _reaches(cause: Finding, other: Finding, stack: Stack) -> bool:
     return affected is None or other.slug.partition("/")[0] in affected
 
 
-def unreachable(host: str, faults: Sequence[Fault], number: int, option: str = "") -> Finding:
+def unreachable(host: str, faults: Sequence[Fault], number: int) -> Finding:
     """The finding for a host that gave no evidence, the `number`-th of such hosts.
 
     Its fault is the one that names the host, or else the one with the same number.
@@ -69,18 +68,18 @@ def unreachable(host: str, faults: Sequence[Fault], number: int, option: str = "
     fault = (naming or list(faults)[number:] or [Fault(f"{host} gave no evidence")])[0]
     return Finding(
         UNREACHABLE, host, fault.message, fault.detail, "its state is unknown",
-        fault.hint or f"./inv status{option}", "", blind=True,
+        fault.hint or "./inv status", "", blind=True,
     )  # fmt: skip
 
 
 def _host(
-    stack: Stack, evidence: Evidence, checks: Mapping[str, Check], entries: Mapping[str, Entry], option: str
+    stack: Stack, evidence: Evidence, checks: Mapping[str, Check], entries: Mapping[str, Entry]
 ) -> list[Finding]:
     host = evidence.host
     findings = [
         Finding(
             UNREADABLE, host, f"the section `{name}` could not be collected", (fault,),
-            "the checks that need it could not judge", f"./inv logs{option}", "", blind=True,
+            "the checks that need it could not judge", "./inv logs", "", blind=True,
         )
         for name, fault in evidence.faults.items()
     ]  # fmt: skip
@@ -95,14 +94,14 @@ def _host(
                 Finding(
                     CRASHED, host, f"the check `{slug}` crashed", (f"{type(error).__name__}: {error}",),
                     "the evidence has a form that it does not know",
-                    f"./inv doctor --save evidence.json{option}", entry.page, blind=True,
+                    "./inv doctor --save evidence.json", entry.page, blind=True,
                 )
             )  # fmt: skip
             continue
         findings += [
             Finding(
                 slug, host, trouble.wrong, trouble.evidence, entry.why,
-                _lines(trouble, option) or trouble.command or _remedy(stack, entry, host, option), entry.page,
+                _lines(trouble) or trouble.command or _remedy(stack, entry, host), entry.page,
                 entry.severity, trouble.own, trouble.service, by_hand=bool(trouble.lines),
             )
             for trouble in troubles
@@ -111,20 +110,20 @@ def _host(
     return findings
 
 
-def _lines(trouble: Trouble, option: str) -> str:
+def _lines(trouble: Trouble) -> str:
     """The instruction to write a check's lines into the inventory, "" without such lines."""
     if not trouble.lines:
         return ""
-    return f"write this into your group_vars and run `./inv up{option}`\n{trouble.lines}"
+    return f"write this into your group_vars and run `./inv up`\n{trouble.lines}"
 
 
-def _remedy(stack: Stack, entry: Entry, host: str, option: str) -> str:
+def _remedy(stack: Stack, entry: Entry, host: str) -> str:
     """The command that mends the trouble; for containers that is `up`, which does the work of a fix."""
     if stack.runs_on == COMPOSE and entry.fix != "by hand":
-        return f"./inv up{option}"
+        return "./inv up"
     if entry.slug.startswith("rabbitmq/") and BROKER in stack.managed:
-        return f"./inv up{option}   # says what the administrator of RabbitMQ must do"
-    return entry.remedy(f" --host {host}{option}")
+        return "./inv up   # says what the administrator of RabbitMQ must do"
+    return entry.remedy(f" --host {host}")
 
 
 def following(slug: str, entries: Mapping[str, Entry]) -> set[str]:

@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from rabbitry import hints
 from rabbitry.doctor.check import Evidence, checks
 from rabbitry.doctor.entry import Entry
 from rabbitry.doctor.judge import following, judge
@@ -38,11 +39,11 @@ def findings(settings: Mapping[str, Any], known: Mapping[str, Any], evidence: ob
         {
             "slug": one.slug,
             "wrong": one.wrong,
-            "command": one.command.replace("./inv ", f"{settings['program']} "),
+            "command": hints.completed(one.command, option).replace("./inv ", f"{settings['program']} "),
             "severity": one.severity,
             "causes": sorted(following(one.slug, entries)),
         }
-        for one in judge(stack, [Evidence.from_data(evidence)], checks(), entries, option)
+        for one in judge(stack, [Evidence.from_data(evidence)], checks(), entries)
         if not one.blind
     ]
 

@@ -185,7 +185,7 @@ def _act(environment: Environment, host: str, module: str, arguments: Mapping[st
     if answer.code:
         raise StackError(
             f"`{what}` failed on {host}: {head}",
-            f"./inv status{environment.option}",
+            "./inv status",
             output.splitlines()[-10:],
         )
     return output

@@ -70,15 +70,9 @@ def is_mac() -> bool:
     return platform.system() == "Darwin"
 
 
-def command(argv: Sequence[str], root: bool) -> list[str]:
-    """`argv`, with `sudo` if it needs root and this user is not root."""
-    return list(argv) if is_root() or is_mac() or not root else ["sudo", "--", *argv]
-
-
 def run(
     argv: Sequence[str],
     *,
-    root: bool = False,
     stdin: str = "",
     timeout: float | None = None,
     folder: Path | None = None,
@@ -91,7 +85,7 @@ def run(
     """
     try:
         done = subprocess.run(
-            command(argv, root),
+            argv,
             input=stdin,
             capture_output=True,
             encoding="utf-8",
@@ -102,11 +96,9 @@ def run(
             start_new_session=new_session,
         )
     except OSError as error:
-        raise _missing(command(argv, root), error) from error
+        raise _missing(argv, error) from error
     except subprocess.TimeoutExpired as error:
-        raise StackError(
-            f"`{argv[0]}` gave no answer within {timeout:g} s", shlex.join(command(argv, root))
-        ) from error
+        raise StackError(f"`{argv[0]}` gave no answer within {timeout:g} s", shlex.join(argv)) from error
     return Answer(done.returncode, done.stdout, done.stderr)
 
 

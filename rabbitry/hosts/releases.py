@@ -63,9 +63,7 @@ class ReleaseHistory:
         return pairs[-1] if digest and pairs else None
 
 
-def targets(
-    histories: Mapping[str, ReleaseHistory], to: str, option: str
-) -> tuple[dict[str, Release], list[Fault]]:
+def targets(histories: Mapping[str, ReleaseHistory], to: str) -> tuple[dict[str, Release], list[Fault]]:
     """The pair that each host rolls back to, and faults for hosts without such a pair.
 
     Hosts that use the pair already are left out.
@@ -75,7 +73,7 @@ def targets(
         pair = history.to(to) if to else history.before
         if pair is None:
             reason = f"has no release `{to}`" if to else "has no release from before this one"
-            faults.append(Fault(f"host {host} {reason}", f"./inv rollback --list{option}"))
+            faults.append(Fault(f"host {host} {reason}", "./inv rollback --list"))
         elif history.current is None or history.current.pair != pair:
             pairs[host] = pair
     return pairs, faults

@@ -46,7 +46,7 @@ def smoke(
     If pytest itself fails, that is a broken promise too. StackError when there is no stack.json.
     """
     overall += (len(Stack.load(environment.stack).apps) - 1) * FURTHER_APP
-    listener = _Listener(tell, leave_out, environment.option)
+    listener = _Listener(tell, leave_out)
     without = [f"-pno:{name}" for name in ("cacheprovider", "terminal", "logging", "faulthandler")]
     arguments = [
         *("-c", str(TESTS / "pytest.ini"), "-s", "--disable-plugin-autoload", *without),
@@ -100,12 +100,9 @@ def _free_last_failure() -> None:
 class _Listener:
     """A pytest plugin that turns reports into promises."""
 
-    def __init__(
-        self, tell: Callable[[Promise], None], leave_out: Callable[[str, str], None], option: str
-    ) -> None:
+    def __init__(self, tell: Callable[[Promise], None], leave_out: Callable[[str, str], None]) -> None:
         self.tell = tell
         self.leave_out = leave_out
-        self.option = option
         self.streams = sys.stdout, sys.stderr
         self.promises: list[Promise] = []
 
@@ -151,15 +148,11 @@ class _Listener:
                 tried=not cause.startswith("not tried"),
                 cause="" if report.passed else cause,
                 service=str(properties.get("service", "")),
-                hint=self._pasteable(str(properties.get("hint", ""))),
+                hint=str(properties.get("hint", "")),
                 details="" if report.passed else report.longreprtext,
                 remark=str(properties.get("remark", "")),
             )
         )
-
-    def _pasteable(self, hint: str) -> str:
-        """The hint with the option for this environment."""
-        return hint + self.option if hint.startswith("./inv ") else hint
 
 
 def _first_line(report: pytest.TestReport) -> str:

@@ -5,12 +5,10 @@ from __future__ import annotations
 import hashlib
 import re
 import shlex
-from collections.abc import Iterator
-from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from rabbitry import report
+from rabbitry import hints, report
 from rabbitry.errors import StackError, listed
 from rabbitry.installation import IS_INSTALLED, MARK, installed_at
 from rabbitry.installation import ROOT as ROOT
@@ -20,11 +18,6 @@ DEFAULT = "local"
 RUNS_ON = ("hosts", "compose")
 SUFFIXES = (".yml", ".yaml", ".ini", "")
 NOT_INVENTORIES = {"group_vars", "host_vars"}
-# Verbs that work on no stack, and so take no environment.
-WITHOUT_STACK = ("bench", "explain", "init", "lint", "molecule", "new", "render", "test")
-# A command of ours in a text: its verb, then its words up to what ends a command in a shell or in a sentence.
-COMMAND = re.compile(r"\./inv (?P<verb>[a-z][a-z-]*)(?=(?P<words>(?:(?!\./inv | -- )[^\n`&|;#])*))")
-CHOOSES_ENVIRONMENT = re.compile(r" (?:--env|-e|--inventory|-i)[ =]")
 
 
 @dataclass(frozen=True)
@@ -101,17 +94,8 @@ class Environment:
 
     def with_option(self, text: str) -> str:
         """`text` with this environment's options in each command that names no environment itself."""
-
-        def completed(command: re.Match[str]) -> str:
-            if command["verb"] in WITHOUT_STACK:
-                return command[0]
-            option = "" if CHOOSES_ENVIRONMENT.search(command["words"]) else self.option
-            # Until the model says where the stack runs, a command without `--on` means the hosts.
-            if self.on and " --on" not in command["words"] and not self.stack.exists():
-                option += f" --on {self.on}"
-            return command[0] + option
-
-        return COMMAND.sub(completed, text)
+        # Until the model says where the stack runs, a command without `--on` means the hosts.
+        return hints.completed(text, self.option, self.on if self.on and not self.stack.exists() else "")
 
     def select(self) -> Environment:
         """Make this the environment of the running verb: each command that is printed gets its options.
@@ -121,12 +105,6 @@ class Environment:
         report.complete_commands(self.with_option)
         state_access.check(self.root, self.state)
         return self
-
-    @contextmanager
-    def errors(self) -> Iterator[None]:
-        """Select this environment for the block and its errors."""
-        self.select()
-        yield
 
     def prepare(self) -> None:
         """Create the state directories, to which other users have no access, and which git ignores."""

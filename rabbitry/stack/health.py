@@ -38,13 +38,11 @@ def crashing(service: Mapping[str, Any]) -> str:
 class Overview:
     """A stack and the state of its hosts.
 
-    `states` has by host the state of services and servers, and lacks unreachable hosts. `option` is
-    `Environment.option`, for hints.
+    `states` has by host the state of services and servers, and lacks unreachable hosts.
     """
 
     stack: Stack
     states: Mapping[str, Mapping[str, Any]]
-    option: str = ""
 
     @property
     def broker(self) -> Mapping[str, Any]:
@@ -131,15 +129,13 @@ class Overview:
     def _service_faults(self) -> Iterator[Fault]:
         for host in self.stack.hosts:
             if host.name not in self.states:
-                yield Fault(f"host {host.name} gave no answer", f"./inv doctor{self.option}")
+                yield Fault(f"host {host.name} gave no answer", "./inv doctor")
                 continue
             states = {one.name: self.service(host.name, one.name) for one in host.services}
             # A service that is not installed has no log, so the hint is `up`.
             if missing := [name for name, state in states.items() if state.get("state") == "missing"]:
                 verb = "are" if len(missing) > 1 else "is"
-                yield Fault(
-                    f"{' and '.join(missing)} {verb} missing on {host.name}", f"./inv up{self.option}"
-                )
+                yield Fault(f"{' and '.join(missing)} {verb} missing on {host.name}", "./inv up")
             for name, state in states.items():
                 if is_crashing(state, self.states[host.name].get("time", 0.0)):
                     yield self._fault(f"{name} {crashing(state)} on {host.name}", name)
@@ -154,7 +150,7 @@ class Overview:
         for alarm in self.broker.get("alarms", []):
             yield Fault(
                 f"{BROKER} raises its {alarm} alarm: publishers are blocked",
-                f"./inv doctor rabbitmq/resource_alarm{self.option}",
+                "./inv doctor rabbitmq/resource_alarm",
             )
         if failed_writes(self.backend.get("persistence", {})):
             yield self._fault(f"{BACKEND} could not save its data", BACKEND)
@@ -168,7 +164,7 @@ class Overview:
         existing = {queue["name"] for queue in self.broker["queues"]}
         for queue in self.stack.app.queues:
             if queue not in existing:
-                yield Fault(f"{self.stack.broker.service} has no queue {queue}", f"./inv up{self.option}")
+                yield Fault(f"{self.stack.broker.service} has no queue {queue}", "./inv up")
         for worker in self.stack.app.workers:
             unconsumed = [queue for queue in worker.queues if queue not in self.consumes(worker)]
             if unconsumed and self.service(worker.host, worker.service).get("running"):
@@ -176,7 +172,7 @@ class Overview:
                 yield self._fault(text, worker.service)
 
     def _fault(self, message: str, service: str) -> Fault:
-        return Fault(message, f"./inv logs {service}{self.option}")
+        return Fault(message, f"./inv logs {service}")
 
     def document(self) -> dict[str, Any]:
         """The document for `status --json`; times are in seconds since 1970, sizes in bytes."""

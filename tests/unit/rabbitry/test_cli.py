@@ -19,7 +19,8 @@ import tasks as developers
 from rabbitry import tasks
 from rabbitry.cli import OPTION, Command, named
 from rabbitry.errors import Fault, StackError
-from rabbitry.stack.environment import WITHOUT_STACK, Environment
+from rabbitry.hints import WITHOUT_STACK
+from rabbitry.stack.environment import Environment
 from tests.support.repository import ROOT
 
 

@@ -122,10 +122,10 @@ def test_without_a_terminal_nobody_consents() -> None:
 
 
 def test_the_summary_tells_where_and_how_to_see_passwords(capsys: Capture, tmp_path: Path) -> None:
-    environment = Environment("staging", tmp_path / "inventory" / "staging.yml", tmp_path)
+    environment = Environment("staging", tmp_path / "inventory" / "staging.yml", tmp_path).select()
     up.show(environment, Stack.from_data(STACK), tmp_path / "site.log")
     out = capsys.readouterr().out
-    assert "AMQP        amqp://127.0.0.1:5672/a%2Fb%20c  app     ./inv secrets app --env staging" in out
+    assert "AMQP        amqp://127.0.0.1:5672/a%2Fb%20c  app     ./inv secrets --env staging app" in out
     assert "management  http://[::1]:15672/" in out
     assert "./inv smoke --env staging" in out and str(tmp_path / "site.log") in out
 

@@ -217,7 +217,7 @@ def test_the_list_shows_the_newest_first_and_what_became_of_each(
 
 def test_a_host_with_nothing_in_use_has_no_current_release() -> None:
     assert ReleaseHistory.read(told(use(NEW, failed="no"))).current is None
-    assert targets({"web1": ReleaseHistory.read(told(use(NEW), before=None))}, "b", "")[0] == {}
+    assert targets({"web1": ReleaseHistory.read(told(use(NEW), before=None))}, "b")[0] == {}
 
 
 @pytest.mark.parametrize("verb", [deploy.deploy, rollback.rollback])

@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 import json
+import re
 import stat
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from rabbitry import report
 from rabbitry.commands import doctor
 from rabbitry.doctor import collect, judge
 from rabbitry.doctor.check import Evidence, Trouble, checks
 from rabbitry.doctor.checks import redis_replication
 from rabbitry.doctor.collect import StackEvidence
+from rabbitry.doctor.entries import entries
 from rabbitry.doctor.entry import Entry
 from rabbitry.errors import Fault, StackError
 from rabbitry.stack.environment import Environment
@@ -106,8 +109,8 @@ def test_what_somebody_did_himself_is_told_beside_any_cause() -> None:
 
 
 def test_a_finding_carries_what_a_reader_needs() -> None:
-    found = judge.judge(STACK, [evidence()], {"a/cause": says("x is 3")}, KNOWN, " --env staging")
-    assert found[0].command == "./inv fix a/cause --host localhost --env staging"
+    found = judge.judge(STACK, [evidence()], {"a/cause": says("x is 3")}, KNOWN)
+    assert found[0].command == "./inv fix a/cause --host localhost"
     assert (found[0].wrong, found[0].evidence, found[0].why) == ("x is 3", ("a line",), "why a/cause")
     assert found[0].page == "troubleshooting/a/cause/README.md"
     by_hand = judge.judge(STACK, [evidence()], {"b/other": says("x")}, KNOWN)
@@ -116,8 +119,8 @@ def test_a_finding_carries_what_a_reader_needs() -> None:
 
 def test_lines_for_the_inventory_come_before_the_fix() -> None:
     checks = {"a/cause": lambda stack, found: Trouble("x", lines="a: 1")}
-    found = judge.judge(STACK, [evidence()], checks, KNOWN, " --env staging")
-    assert found[0].command == "write this into your group_vars and run `./inv up --env staging`\na: 1"
+    found = judge.judge(STACK, [evidence()], checks, KNOWN)
+    assert found[0].command == "write this into your group_vars and run `./inv up`\na: 1"
     assert found[0].by_hand
 
 
@@ -212,8 +215,8 @@ def test_saved_evidence_is_its_owners_and_reads_back(tmp_path: Path) -> None:
 def test_unknown_checks_and_hosts_are_refused(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(doctor, "checks", lambda: {"redis/misconf": says("x"), "redis/auth": says("y")})
     with pytest.raises(StackError, match="no check `reddis`") as caught:
-        doctor.choose(["reddis"], " --env stage")
-    assert caught.value.hint == "./inv doctor redis --env stage"
+        doctor.choose(["reddis"])
+    assert caught.value.hint == "./inv doctor redis"
     assert list(doctor.choose(["redis/auth"])) == ["redis/auth"]
     assert list(doctor.choose(["redis"])) == ["redis/misconf", "redis/auth"]
     with pytest.raises(StackError, match="no host `web9`"):
@@ -238,3 +241,15 @@ def test_evidence_reads_like_a_host() -> None:
     assert found.drift("/redis/", "tree") == found.drift() == ("is root's",)
     assert found.drift("/redis/", "file") == ()
     assert (found.answers("redis"), found.fault_of("redis"), found.fault_of("app")) == ({}, "no answer", "")
+
+
+def test_no_fix_that_doctor_prints_means_another_environment(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    Environment("prod", tmp_path / "inventory/prod.yml", tmp_path).select()
+    by_hand = [entry for entry in entries().values() if entry.fix == "by hand" and "./inv " in entry.command]
+    report.document(findings=[{"command": entry.remedy()} for entry in by_hand])
+    for entry in by_hand:
+        report.line(entry.remedy())
+    commands = re.findall(r"\./inv ([a-z-]+)( --env prod)?", capsys.readouterr().out)
+    assert len(by_hand) > 20 and {verb for verb, option in commands if not option} <= {"explain", "new"}

@@ -76,12 +76,12 @@ def site(monkeypatch: pytest.MonkeyPatch) -> Site:
     monkeypatch.setattr(
         doctor,
         "choose",
-        lambda slugs, option="": dict.fromkeys(slugs or [one.slug for one in made.found]),
+        lambda slugs: dict.fromkeys(slugs or [one.slug for one in made.found]),
     )
     monkeypatch.setattr(
         doctor,
         "examine",
-        lambda seen, chosen, host="", option="": [
+        lambda seen, chosen, host="": [
             one for one in made.found if (one.blind or one.slug in chosen) and host in ("", one.host)
         ],
     )

@@ -147,9 +147,9 @@ def test_a_service_that_ends_after_each_start_is_named_while_it_runs() -> None:
 
 
 def test_a_host_that_could_not_be_asked_is_a_fault() -> None:
-    overview = Overview(STACK, {}, " --env stage")
+    overview = Overview(STACK, {})
     fault = overview.faults()[0]
-    assert (fault.message, fault.hint) == ("host localhost gave no answer", "./inv doctor --env stage")
+    assert (fault.message, fault.hint) == ("host localhost gave no answer", "./inv doctor")
     assert tables(overview, 0.0)
     assert overview.document()["healthy"] is False
 

@@ -59,7 +59,7 @@ def test_nothing_wrong_is_success(
     ("answer", "message", "hint"),
     [
         ({"sees": [{"wrong": "`w` hangs", "command": "./inv fix x"}]}, "localhost: `w` hangs", "./inv fix x"),
-        ({"state": "stopped"}, "the watcher of localhost is stopped", "./inv fix watch/down --env shop"),
+        ({"state": "stopped"}, "the watcher of localhost is stopped", "./inv fix watch/down"),
     ],
 )
 def test_what_is_wrong_has_its_command(

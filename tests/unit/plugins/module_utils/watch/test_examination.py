@@ -54,7 +54,7 @@ def test_doctor_runs_on_a_host_without_packages(code: Path, tmp_path: Path) -> N
     file.write_text(json.dumps(asdict(settings(option=" --env shop"))))
     (found,) = examine(settings(), file)
     assert found["wrong"] == "`stack-worker-default` is failed: exit status 1"
-    assert found["command"] == "./inv fix celery/worker_down --host localhost --env shop"
+    assert found["command"] == "./inv fix --env shop celery/worker_down --host localhost"
 
 
 def test_the_watcher_loads_there_too(code: Path) -> None:

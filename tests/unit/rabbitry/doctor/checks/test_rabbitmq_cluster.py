@@ -137,13 +137,13 @@ def test_nodes_are_listed_and_what_is_missing_is_counted(capsys: pytest.CaptureF
 def test_a_node_goes_only_when_the_others_do_without_it() -> None:
     one = choose(stack(), "q3")
     others = [broker for broker in stack().brokers if broker is not one and broker.node != one.node]
-    refuse(one, others, set(NODES), [HEALTHY], is_replaced=False, option="")
+    refuse(one, others, set(NODES), [HEALTHY], is_replaced=False)
     with pytest.raises(StackError, match="the queue `math` has no majority: 1 of its members would run"):
         short = queue(NODES, [NODES[0], NODES[2]], NODES[0])
-        refuse(one, others, set(NODES), [short], is_replaced=False, option="")
+        refuse(one, others, set(NODES), [short], is_replaced=False)
     with pytest.raises(StackError, match="only a lost node can be replaced"):
-        refuse(one, others, set(NODES), [HEALTHY], is_replaced=True, option="")
+        refuse(one, others, set(NODES), [HEALTHY], is_replaced=True)
     with pytest.raises(StackError, match="no other node of the cluster runs"):
-        refuse(one, [], set(NODES[2:]), [HEALTHY], is_replaced=False, option="")
+        refuse(one, [], set(NODES[2:]), [HEALTHY], is_replaced=False)
     with pytest.raises(StackError, match="no broker on host `w1`; known: `q1`, `q2`, `q3`"):
         choose(stack(), "w1")
