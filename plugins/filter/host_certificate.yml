@@ -7,6 +7,7 @@ DOCUMENTATION:
     {certificate, key, ca}, all PEM, of a host whose clients call it by any of `names`.
 
     `secrets` is the folder of the environment's secrets, where they are made when they are not there; with a
-    `source`, paths of this machine by the same keys, they are read from it. Raises ValueError.
+    `source`, paths of this machine by the same keys, they are read from it. Raises ValueError. Without
+    `make` nothing is written, and a host without a certificate gets {}.
 EXAMPLES: |
-  {{ secrets | rabbitry.stack.host_certificate(host, names, source=None) }}
+  {{ secrets | rabbitry.stack.host_certificate(host, names, source=None, make=True) }}

@@ -5,4 +5,4 @@ DOCUMENTATION:
   short_description: The CAs that clients of the stack are to trust, as one PEM text
   description: The CAs that clients of the stack are to trust, as one PEM text.
 EXAMPLES: |
-  {{ secrets | rabbitry.stack.trusted_certificates(source=None) }}
+  {{ secrets | rabbitry.stack.trusted_certificates(source=None, make=True) }}
