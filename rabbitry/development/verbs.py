@@ -16,6 +16,9 @@ Written by `./inv render` from [tasks.py](../rabbitry/tasks.py). `./inv --help V
 In a clone, `invoke VERB` does what `./inv VERB` does. Where Rabbitry is [installed](install.md), the
 command is `rabbitry`.
 
+A few options that delete or replace something had a letter in release 1.0.0, such as `up -n`. These
+letters are not listed, still work, and ask first at a terminal.
+
 Verbs that work on a stack have these options too:
 
 """
