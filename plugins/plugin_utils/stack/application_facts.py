@@ -45,7 +45,8 @@ def remember_queues(state: str, app: Mapping[str, Any], queues: Mapping[str, Any
     is_new = remember(state, app["label"], queues=dict(queues))
     # This run has declared them once more, since they were known when it began.
     has_unused = any(name not in queues and not one.get("named_before") for name, one in before.items())
-    every = [*before.items(), *queues.items()]
+    # Also the queues of an earlier version, which `remember` has added.
+    every = [*before.items(), *read(state)[app["label"]]["queues"].items()]
     return is_new and (has_unused or not all(is_as_declared(*one) for one in every))
 
 

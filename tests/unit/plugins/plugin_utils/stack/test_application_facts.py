@@ -54,3 +54,12 @@ def test_queues_that_the_stack_has_already_need_nothing_of_it(tmp_path: Path) ->
     assert is_needed(default=quorum, math=quorum) is False
     assert is_needed(default=quorum)
     assert is_needed(default=used(**{"x-max-priority": 3}))
+
+
+def test_a_queue_of_an_earlier_version_is_consumed_from_the_first_run_on(tmp_path: Path) -> None:
+    described = {"apps": [{"name": "app", "queue_type": "quorum", "queues": ["default", "math"]}]}
+    (tmp_path / "stack.json").write_text(json.dumps(described))
+    app = {"label": "app", "queues": ["default"], "queue_type": "quorum"}
+    assert application_facts.remember_queues(
+        str(tmp_path), app, {"default": used(**{"x-queue-type": "quorum"})}
+    )
