@@ -70,7 +70,8 @@ explain = Command(
 )
 secrets = Command("secrets", "Print a password: ./inv secrets app; without a name, list what there is.")
 backup = Command(
-    "backup", "Save broker, Redis, the applications' data, the inventory and the passwords; or list the backups."
+    "backup",
+    "Save broker, Redis, the applications' data, the inventory and the passwords; or list the backups.",
 )
 restore = Command(
     "restore",

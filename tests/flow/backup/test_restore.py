@@ -35,7 +35,7 @@ DECISIONS = {
     "stack_app_directories": ["/srv/bills"],
 }
 SQL = "import sqlite3 as s, sys; print(list(s.connect(sys.argv[1], autocommit=True).execute(sys.argv[2])))"
-# A schedule as celery-redbeat keeps it: an entry that has run, one that has not yet, and one made at run time.
+# A schedule as celery-redbeat keeps it: an entry that has run, one that has not, and one made at run time.
 ENTRIES = ("redbeat:ran", "redbeat:new", "redbeat:own")
 
 
