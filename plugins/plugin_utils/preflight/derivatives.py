@@ -41,7 +41,7 @@ def base(system: Mapping[str, Any]) -> dict[str, Any]:
     """
     like, identity = system.get("like", ()), system["id"]
     if identity == "debian":
-        return {**system, "version": system["version"] or DEBIAN.get(system.get("codename", ""), "")}
+        return {**system, "version": system.get("version") or DEBIAN.get(system.get("codename", ""), "")}
     if identity in SYSTEMS:
         return dict(system)
     codename = system.get("base_codename") or system.get("codename", "")
