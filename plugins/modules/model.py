@@ -9,6 +9,11 @@ short_description: Check the values of the stack's variables
 description:
   - Resolves every C(stack_*) variable of the host and checks its value, without connecting to the host.
   - An action plugin; it changes no host.
+options:
+  makes_keys:
+    description: Also make or renew the certificates that the host needs, on the controller.
+    type: bool
+    default: false
 author: [Rabbitry (@rabbitry)]
 """
 
