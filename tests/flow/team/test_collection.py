@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 import sys
+import tomllib
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -28,7 +29,8 @@ OUR_WARNINGS = "Could not match supplied host pattern|is already in use|between 
 @pytest.fixture(scope="module")
 def plain() -> Iterator[Host]:
     """A host with nothing but ansible-core and the collection from git."""
-    core = next(line for line in text("pyproject.toml").splitlines() if "ansible-core" in line).strip(' ,"')
+    needed = tomllib.loads(text("pyproject.toml"))["project"]["dependencies"]
+    core = next(one for one in needed if one.startswith("ansible-core"))
     host = Host.start("trixie", "systemd", label="plain")
     try:
         Checkout.clone_into(host)
