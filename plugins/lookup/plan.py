@@ -40,6 +40,7 @@ class LookupModule(LookupBase):
         """Raises AnsibleLookupError with every fault of the host's variables."""
         self.set_options(direct=options)
         found = planned(resolver_of(self._templar, variables or {}))
-        if found.plan is None or (found.faults and not self.get_option("tolerant")):
-            raise AnsibleLookupError("; ".join(fault.message for fault in found.faults or found.failures))
+        faults = found.faults or found.failures
+        if found.plan is None or (faults and not self.get_option("tolerant")):
+            raise AnsibleLookupError("; ".join(fault.message for fault in faults))
         return [found.plan]

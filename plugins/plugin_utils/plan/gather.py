@@ -41,6 +41,8 @@ NO_PLAN_YET = trust_as_template("{{ undef() | mandatory }}")
 GENERATED = [name for name in STACK if name.endswith(("_password", "_secret_key", "_cookie"))]
 # Variables that only repeat a part of the plan, for use in others.
 URLS = ("stack_app_broker_url", "stack_app_backend_url")
+# In the place of applications that cannot be planned, so that a stack can still be stopped or removed.
+ONE_QUEUE = {"stack_apps": [], "stack_queues": ["default"], "stack_workers": []}
 EMPTY = {"str": "", "path": "", "raw": "", "bool": False, "list": [], "dict": {}}
 
 
@@ -59,7 +61,7 @@ class Planned:
     faults: list[Fault]
     plan: Vars | None
     failures: list[Fault]
-    """Why there is no plan. Preflight has a better message for most causes."""
+    """Why valid variables make no plan together. Preflight has a better message for most causes."""
 
 
 def resolver_of(templar: Any, given: Mapping[str, Any]) -> Resolver:
@@ -112,7 +114,7 @@ def role_variables(resolver: Resolver, names: list[str]) -> tuple[list[Vars], li
     """(these variables of the roles for each application, a fault for each that cannot be resolved)."""
     found = planned(resolver)
     known = {**resolver.given, **found.values, PLAN: found.plan or NO_PLAN_YET}
-    if not found.plan:
+    if found.failures or not found.plan:
         return [resolver.values(names, known)[0]], found.failures
     resolved = [resolver.values(names, {**known, "wiring_app": app}) for app in found.plan["apps"]]
     return [values for values, _ in resolved], [fault for _, faults in resolved for fault in faults]
@@ -127,16 +129,22 @@ class _Gatherer:
     makes_keys: bool
 
     def plan(self, values: Vars) -> tuple[Vars | None, list[Fault]]:
-        """(the plan as a variable, []), or (None, why there is none)."""
+        """(the plan as a variable, []), or (one without the applications' queues or None, what is wrong)."""
         stack, refused = variables.read_model(values)
-        usable = {name: value for name, value in stack.items() if name not in refused}
-        decisions = Decisions.of({name: _stand_in(option) for name, option in STACK.items()} | usable)
-        try:
-            return as_variable(plan(self.inputs(decisions))), []
-        except (AnsibleError, OSError, ValueError, files.Refused) as error:
-            host, inventory = self.given["inventory_hostname"], self.given.get("inventory_file", "INVENTORY")
-            message = f"the variables of host {host} make no stack: {str(error).splitlines()[0]}"
-            return None, [Fault(message, f"ansible-inventory -i {inventory} --host {host}")]
+        stand_ins = {name: _stand_in(option) for name, option in STACK.items()}
+        usable = stand_ins | {name: value for name, value in stack.items() if name not in refused}
+        failures: list[Fault] = []
+        for decisions in (usable, usable | ONE_QUEUE):
+            try:
+                return as_variable(plan(self.inputs(Decisions.of(decisions)))), failures
+            except (AnsibleError, OSError, ValueError, files.Refused) as error:
+                failures = failures or [self.failure(error)]
+        return None, failures
+
+    def failure(self, error: Exception) -> Fault:
+        host, inventory = self.given["inventory_hostname"], self.given.get("inventory_file", "INVENTORY")
+        message = f"the variables of host {host} make no stack: {str(error).splitlines()[0]}"
+        return Fault(message, f"ansible-inventory -i {inventory} --host {host}")
 
     def inputs(self, decisions: Decisions) -> Inputs:
         names = [one.name for one in fields(Overrides)]

@@ -204,7 +204,10 @@ class Servers:
         """The brokers in the order in which this host's workers, beat and Flower try them."""
         if self.is_contained:
             return self.broker_containers
-        addresses = self.managed_broker["hosts"] or self.broker_addresses
+        # An inventory that only names hosts for `destroy` has no broker.
+        addresses = (
+            self.managed_broker["hosts"] or self.broker_addresses or [self.amqp.host] * self.uses_rabbitmq
+        )
         return cluster_nodes.own_first(addresses, self.decisions.stack_address, self.inputs.host.name)
 
     @property

@@ -87,3 +87,10 @@ def test_all_mistakes_are_named_and_none_keeps_a_stack_from_being_stopped(team: 
     assert refused.returncode == 2
     assert "`stack_amqp_port` is `abc`" in refused.stdout and "`stack_vhost` cannot be" in refused.stdout
     assert shown(run(team, variables, "-e", "rabbitry_tolerant=true")) == ["rabbitmq-server"]
+
+
+def test_queues_that_cannot_be_declared_keep_no_stack_from_being_stopped(team: Path) -> None:
+    variables = "{stack_queues: [tasks.dead], shown: '{{ rabbitry_plan.broker.api }}'}"
+    refused = run(team, variables)
+    assert refused.returncode == 2 and "tasks.dead" in refused.stdout
+    assert shown(run(team, variables, "-e", "rabbitry_tolerant=true")) == "http://127.0.0.1:15672"

@@ -176,3 +176,7 @@ def test_the_first_broker_saves_the_servers_and_hosts_of_applications_their_data
     assert (first.enabled, first.only_data, first.app_hosts) == (True, False, ["w1", "w2"])
     assert (worker.enabled, worker.only_data, worker.broker_password) == (True, True, "")
     assert not second.enabled
+
+
+def test_an_inventory_that_only_names_a_leaving_host_has_a_plan() -> None:
+    assert not planned({"workers": ["w2"]}, "w2").broker.is_own_rabbitmq
