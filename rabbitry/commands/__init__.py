@@ -1,1 +1,1 @@
-"""The verbs of `inv`, a file for each, by its name."""
+"""The commands: a folder for each purpose, and in it a file for each command, by its name."""

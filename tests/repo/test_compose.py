@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from rabbitry.commands import images
+from rabbitry.commands.setup import images
 from tests.support.repository import files, load, text
 from tests.unit.plans import planned
 

@@ -21,7 +21,7 @@ VERBS = [
         *(f"rabbitry/{one}/" for one in ("commands", "backup", "doctor", "messages", "probes"))
     )
     # It builds the images of containers, and works on no stack.
-    if path != Path("rabbitry/commands/images.py")
+    if path != Path("rabbitry/commands/setup/images.py")
 ]
 # What tells one kind from another, and what only the kinds use.
 KIND = {"COMPOSE", "is_local", "supervisor"}

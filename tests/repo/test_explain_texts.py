@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from rabbitry.commands import explain
+from rabbitry.commands.diagnosis import explain
 from rabbitry.doctor.entries import entries
 
 KILLED = "[ERROR/MainProcess] Process 'ForkPoolWorker-5' pid:77 exited with 'signal 9 (SIGKILL)'"

@@ -11,7 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catal
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import SEVERITIES
 
-from rabbitry.commands import explain
+from rabbitry.commands.diagnosis import explain
 from rabbitry.development.render import PAGE, index
 from rabbitry.doctor.entries import entries
 from tests.support.repository import ROOT, text

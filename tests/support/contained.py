@@ -19,7 +19,7 @@ from typing import Any
 import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers.compose_project import Compose
 
-from rabbitry.commands.images import needed
+from rabbitry.commands.setup.images import needed
 from rabbitry.probes.clients import Clients
 from rabbitry.stack.environment import Environment, find
 from rabbitry.stack.model import Stack

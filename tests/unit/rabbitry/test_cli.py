@@ -112,7 +112,7 @@ def test_the_hint_of_an_error_is_for_the_environment_that_was_chosen(
     def fails(environment: Environment) -> None:
         raise StackError("no", "./inv status", more=[Fault("never", "./inv logs --env other")], exit_code=3)
 
-    monkeypatch.setattr("rabbitry.commands.down.down", fails)
+    monkeypatch.setattr("rabbitry.commands.setup.down.down", fails)
     with pytest.raises(SystemExit) as caught:
         tasks.down(Context())
     assert caught.value.code == 3
@@ -211,7 +211,7 @@ def test_a_verb_that_is_not_named_is_not_imported() -> None:
 
 def test_options_reach_the_function(monkeypatch: pytest.MonkeyPatch) -> None:
     from rabbitry import tasks
-    from rabbitry.commands import status
+    from rabbitry.commands.diagnosis import status
 
     given: list[object] = []
 

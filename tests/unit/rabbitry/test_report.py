@@ -11,7 +11,7 @@ from typing import TextIO, cast
 import pytest
 
 from rabbitry import report, terminal_text
-from rabbitry.commands import up
+from rabbitry.commands.setup import up
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Play, Result, Task
 from rabbitry.report import Phase, Progress

@@ -41,7 +41,7 @@ def up(monkeypatch: pytest.MonkeyPatch):
             """
             ran.append(new_passwords)
 
-        monkeypatch.setattr("rabbitry.commands.up.up", function)
+        monkeypatch.setattr("rabbitry.commands.setup.up.up", function)
         monkeypatch.setattr(sys, "argv", ["./inv", "up", *words])
         monkeypatch.setattr(sys, "stdin", io.StringIO() if answer is None else Keyboard(answer))
         try:

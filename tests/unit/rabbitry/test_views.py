@@ -13,7 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence imp
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import metrics, service
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.look import Look
 
-from rabbitry.commands import doctor, status
+from rabbitry.commands.diagnosis import doctor, status
 from rabbitry.doctor.collect import StackEvidence
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack

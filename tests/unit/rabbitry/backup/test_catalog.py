@@ -13,7 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.backup import archi
 
 from rabbitry.backup import catalog, data_directories
 from rabbitry.backup.host_folders import Folder
-from rabbitry.commands.backup import missing_messages
+from rabbitry.commands.servers.backup import missing_messages
 from rabbitry.errors import StackError
 from rabbitry.hosts import connect, container, sudo
 from rabbitry.hosts.connection import Connection

@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from rabbitry.commands import logs, secrets
+from rabbitry.commands.diagnosis import logs
+from rabbitry.commands.servers import secrets
 from rabbitry.errors import StackError
 from rabbitry.hosts import programs, services, supervisors
 from rabbitry.stack.environment import Environment

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from rabbitry.commands import up
+from rabbitry.commands.setup import up
 from rabbitry.errors import StackError
 from rabbitry.hosts import connect, programs
 from rabbitry.stack.environment import Environment

@@ -11,7 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker imp
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import Management
 
 from rabbitry import report
-from rabbitry.commands import nodes
+from rabbitry.commands.servers import nodes
 from rabbitry.errors import StackError
 from rabbitry.hosts import ansible
 from rabbitry.stack.environment import Environment

@@ -10,7 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence imp
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import MANY_DEAD_LETTERS as MANY
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import service
 
-from rabbitry.commands import doctor
+from rabbitry.commands.diagnosis import doctor
 from rabbitry.doctor import collect
 from rabbitry.doctor.entries import entries
 from rabbitry.stack.environment import Environment

@@ -13,7 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.rabbi
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 
-from rabbitry.commands.nodes import choose, refuse, show
+from rabbitry.commands.servers.nodes import choose, refuse, show
 from rabbitry.errors import StackError
 from rabbitry.stack.model import Stack
 from tests.unit.broker_evidence import UP

@@ -1,0 +1,267 @@
+"""The verb `dead-letters`: lists tasks that workers refused or never took, sends them again or drops them."""
+
+from __future__ import annotations
+
+import json
+import shlex
+import textwrap
+import time
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import ExitStack
+from dataclasses import dataclass
+from itertools import islice
+from typing import Any
+
+from rabbitry import report
+from rabbitry.commands.diagnosis.status import age
+from rabbitry.errors import Fault, StackError, listed
+from rabbitry.hosts.current import current
+from rabbitry.messages import results
+from rabbitry.messages.access import opened, telling
+from rabbitry.messages.dead_letters import DeadLetter, DeadLetters, Refused, taken
+from rabbitry.messages.signals import undisturbed
+from rabbitry.messages.spool import Spool, spool
+from rabbitry.messages.task_message import plain
+from rabbitry.stack.environment import Environment
+
+HEAD = ("application", "id", "task", "reason", "queue", "age")
+SUMMARY = ("application", "number", "task", "reason", "queue", "oldest")
+# More dead letters than this are counted by task instead of listed one by one.
+MOST_LINES = 50
+# A longer list is printed as several tables.
+TABLE_ROWS = 10_000
+COMMAND = "./inv dead-letters"
+
+Chosen = Spool[DeadLetter]
+# The dead letters of each application, by its name.
+Places = Mapping[str, DeadLetters]
+
+
+@dataclass(frozen=True)
+class Choice:
+    """Which dead letters are meant: those with these identifiers, those of a task, or all of them."""
+
+    ids: tuple[str, ...] = ()
+    task: str = ""
+    every: bool = False
+    app: str = ""
+
+    def __contains__(self, letter: DeadLetter) -> bool:
+        return (not self.ids or letter.id in self.ids) and self.task in ("", letter.task)
+
+    @property
+    def words(self) -> str:
+        """The words of the command line that choose the same."""
+        task, app = ["--task", self.task] * bool(self.task), ["--app", self.app] * bool(self.app)
+        return shlex.join([*self.ids, *task, *["--all"] * self.every, *app])
+
+
+def dead_letters(
+    environment: Environment,
+    id: str = "",
+    *,
+    task: str = "",
+    all: bool = False,
+    app: str = "",
+    show: bool = False,
+    send: bool = False,
+    drop: bool = False,
+    yes: bool = False,
+    as_json: bool = False,
+) -> int:
+    """List the chosen dead letters or `show` them whole; `send` them to where they came from; `drop` them.
+
+    The exit code is 1 when one of them could not be sent, or not be looked at. StackError for an unknown
+    identifier.
+
+    --id: those with these identifiers, which can also stand without the option
+    --task: those of the task with this name
+    --all: every one
+    --app: those of this application, of several
+    --show: print them whole, with the error if there is a record of it
+    --send: send them again to the queue that each came from; one whose expiry is over gets none
+    --drop: delete them, after a question
+    --yes: do not ask
+    --json: print them as JSON
+    """
+    choice = Choice(tuple(id.split()), task, all, app)
+    _check(choice, show=show, send=send, drop=drop)
+    stack = current(environment)
+    stack.must_have("dead letters")
+    with ExitStack() as held:
+        applications = held.enter_context(opened(environment, stack, app))
+        places = {one.stack.app.name: held.enter_context(taken(one)) for one in applications}
+        chosen: Chosen = held.enter_context(spool(environment.state))
+        is_whole = _choose(places, choice, chosen, with_messages=show or send)
+        if send:
+            code = _send(environment, places, chosen, as_json)
+        elif drop:
+            code = _drop(places, chosen, choice, yes, as_json)
+        elif show:
+            code = _show(places, chosen, as_json)
+        else:
+            code = _list(chosen, choice, len(places) > 1, as_json)
+    return code if is_whole else 1
+
+
+def _choose(places: Places, choice: Choice, chosen: Chosen, with_messages: bool) -> bool:
+    """Look at all dead letters, and add those that are meant to `chosen`; False if some were not seen."""
+    unknown = dict.fromkeys(choice.ids)
+
+    def visit(letter: DeadLetter) -> None:
+        if letter in choice:
+            unknown.pop(letter.id, None)
+            chosen.add(letter if with_messages else letter.without_message())
+
+    with telling() as tell:
+        for place in places.values():
+            place.look(visit, tell)
+    shortfalls = [text for place in places.values() if (text := place.shortfall())]
+    for text in shortfalls:
+        report.note(text + "\n")
+    if unknown:
+        among = " among those that were looked at" * bool(shortfalls)
+        raise StackError(f"there is no dead letter {listed(unknown)}{among}", COMMAND)
+    return not shortfalls
+
+
+def _check(choice: Choice, *, show: bool, send: bool, drop: bool) -> None:
+    """StackError for options that contradict each other."""
+    chosen = {"--show": show, "--send": send, "--drop": drop}
+    given = [name for name, value in chosen.items() if value]
+    if len(given) > 1:
+        raise StackError(f"`{given[0]}` and `{given[1]}` exclude each other", f"{COMMAND} --help")
+    if choice.every and (choice.ids or choice.task):
+        raise StackError("`--all` chooses every dead letter, but others are named", f"{COMMAND} --help")
+    if given and not (choice.ids or choice.task or choice.every):
+        raise StackError(f"`{given[0]}` does not say which dead letters", COMMAND)
+
+
+def _list(chosen: Chosen, choice: Choice, several: bool, as_json: bool) -> int:
+    now = time.time()
+    if as_json:
+        _document("letters", (one.document() for one in chosen))
+    elif not chosen:
+        report.line("no dead letters" + (f" of the task `{choice.task}`" if choice.task else ""))
+    elif len(chosen) > MOST_LINES and not choice.task:
+        _table(SUMMARY, summary(chosen, now), several)
+        report.note(f"\none by one: {COMMAND} --task NAME")
+    else:
+        rows = ((one.app, one.id, *_kind(one)[1:], _age(one.died, now)) for one in chosen)
+        while part := list(islice(rows, TABLE_ROWS)):
+            _table(HEAD, part, several)
+    return 0
+
+
+def summary(letters: Iterable[DeadLetter], now: float) -> list[tuple[str, ...]]:
+    """A row for each application, task, reason and queue; the most frequent first."""
+    numbers: Counter[tuple[str, ...]] = Counter()
+    oldest: dict[tuple[str, ...], float] = {}
+    for letter in letters:
+        kind = _kind(letter)
+        numbers[kind] += 1
+        oldest[kind] = min(letter.died, oldest.get(kind, letter.died))
+    kinds = sorted(numbers, key=lambda kind: (-numbers[kind], kind))
+    return [(kind[0], str(numbers[kind]), *kind[1:], _age(oldest[kind], now)) for kind in kinds]
+
+
+def _kind(letter: DeadLetter) -> tuple[str, ...]:
+    return letter.app, letter.task or "-", letter.reason or "-", letter.queue or "-"
+
+
+def _age(died: float, now: float) -> str:
+    return age(now - died) if died else "-"
+
+
+def _table(head: Sequence[str], rows: Sequence[Sequence[str]], several: bool) -> None:
+    """Print a table, whose first column is only needed for several applications."""
+    first = 0 if several else 1
+    report.table([row[first:] for row in rows], head[first:])
+
+
+def _document(key: str, items: Iterable[object]) -> None:
+    """Print what `report.document` would for one list, an item at a time."""
+    report.foreign(f'{{\n  "schema": 1,\n  "{key}": [')
+    last = ""
+    for item in items:
+        if last:
+            report.foreign(last + ",")
+        last = textwrap.indent(json.dumps(item, indent=2), "    ")
+    report.foreign(f"{last}\n  ]\n}}".removeprefix("\n"))
+
+
+def _show(places: Places, chosen: Chosen, as_json: bool) -> int:
+    if as_json:
+        _document("letters", _whole(places, chosen))
+        return 0
+    for document in _whole(places, chosen):
+        traceback = document.pop("traceback")
+        report.foreign(json.dumps(document, indent=2, ensure_ascii=False))
+        if traceback:
+            report.foreign(traceback.rstrip())
+    return 0
+
+
+def _whole(places: Places, chosen: Chosen) -> Iterator[dict[str, Any]]:
+    """Each dead letter with its message, and with the error in its task's record."""
+    for letter in chosen:
+        message, record = letter.message, results.record(places[letter.app].clients, letter.id)
+        yield {
+            **letter.document(),
+            "error": results.error(record),
+            "traceback": str(record.get("traceback") or ""),
+            "headers": plain(message.headers),
+            "properties": plain(message.properties),
+            "body": message.content,
+        }
+
+
+def _send(environment: Environment, places: Places, chosen: Chosen, as_json: bool) -> int:
+    for place in places.values() if chosen else ():
+        # During an alarm the broker takes messages, but does not confirm them.
+        place.clients.check_alarms()
+    queues: Counter[str] = Counter()
+    refused: Counter[str] = Counter()
+    with spool(environment.state) as sent:
+        try:
+            with telling() as tell:
+                for number, letter in enumerate(chosen):
+                    tell(f"Sending: {number:,} of {len(chosen):,}")
+                    with undisturbed():
+                        try:
+                            places[letter.app].send(letter)
+                            sent.add(letter.id)
+                            queues[letter.queue] += 1
+                        except Refused as error:
+                            refused[str(error)] += 1
+        finally:
+            if as_json:
+                _document("sent", sent)
+            else:
+                numbers = ", ".join(f"{number} to {name}" for name, number in queues.items())
+                report.line(f"sent again: {numbers or 'none'}")
+    for why, number in refused.items():
+        fault = Fault(f"{number} of the dead letters stay: {why}", "./inv status")
+        report.note("\n" + report.block(fault))
+    return 1 if refused else 0
+
+
+def _drop(places: Places, chosen: Chosen, choice: Choice, yes: bool, as_json: bool) -> int:
+    if chosen and not yes and not report.confirm(f"Drop {len(chosen)} dead letters? Their tasks are lost."):
+        raise StackError("nothing was dropped", f"{COMMAND} --drop {choice.words} --yes")
+    dropped = 0
+    try:
+        with telling() as tell, undisturbed() as signals:
+            for letter in chosen:
+                if signals:
+                    break
+                tell(f"Dropping: {dropped:,} of {len(chosen):,}")
+                places[letter.app].drop(letter)
+                dropped += 1
+    finally:
+        if as_json:
+            _document("dropped", (one.id for one in islice(chosen, dropped)))
+        else:
+            report.line(f"dropped: {dropped}")
+    return 0

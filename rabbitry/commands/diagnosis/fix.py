@@ -1,0 +1,241 @@
+"""The verb `fix`: shows what it will do, asks, mends known troubles and proves that the stack works."""
+
+from __future__ import annotations
+
+import difflib
+import itertools
+import json
+import re
+from collections.abc import Sequence
+from pathlib import Path
+
+import yaml
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
+
+from rabbitry import report
+from rabbitry.commands.diagnosis import doctor
+from rabbitry.doctor import collect
+from rabbitry.doctor.entries import entries
+from rabbitry.errors import Fault, StackError
+from rabbitry.hosts import ansible
+from rabbitry.hosts.inventory import abilities
+from rabbitry.hosts.planned import planned
+from rabbitry.installation import PRODUCT
+from rabbitry.probes.proof import prove
+from rabbitry.report import Progress
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
+
+# How often `fix --all` looks for troubles at most; those that come back are left to the user.
+ROUNDS = 4
+FIX_HEADING = re.compile(r"^## Fix\n(?P<text>.*?)(?=^## |\Z)", re.M | re.S)
+
+
+def mend(
+    environment: Environment, slug: str, *, host: str = "", check: bool = False, yes: bool = False
+) -> None:
+    """Run the fix of the entry `slug` on hosts with that trouble; StackError if it has to be mended by hand.
+
+    With `check` the fix is only shown; without `yes` the user is asked first.
+    """
+    entry = entries()[slug]
+    if entry.fix == "by hand":
+        raise StackError(
+            f"`{slug}` has to be mended by hand: {entry.page} says how", entry.command or f"less {entry.page}"
+        )
+    found = _look(environment, slug, host) if entry.check else []
+    if entry.check and not found:
+        report.line(f"{slug} is not found{f' on {host}' if host else ''}: nothing to mend")
+        return
+    if by_hand := [Fault(one.wrong, one.command, one.evidence) for one in found if one.by_hand]:
+        raise StackError.of(by_hand)
+    _show_remedy(entry, found)
+    if check:
+        return
+    _ask_consent(f"./inv fix {slug} --yes", yes)
+    with report.progress() as progress:
+        _carry_out(environment, entry, [one.host for one in found] or [host], progress)
+        with progress.step("Doctor"):
+            if left := _look(environment, slug, host) if entry.check else []:
+                raise StackError(
+                    f"`{slug}` is still there on {left[0].host}: {left[0].wrong}",
+                    f"less {entry.page}",
+                    left[0].evidence,
+                )
+        prove(environment, Stack.load(environment.stack), progress)
+    _try(environment, entry.promises)
+
+
+def mend_all(environment: Environment, *, host: str = "", check: bool = False, yes: bool = False) -> int:
+    """Run the fix of every finding that is safe to automate and list the others; 1 when some are left.
+
+    Then look again, at most ROUNDS times, because a mended trouble may have hidden another.
+    """
+    done: list[Entry] = []
+    with report.progress() as progress:
+        for _ in range(ROUNDS):
+            findings = _examine(environment, host)
+            mended = {one.slug for one in done}
+            slugs = dict.fromkeys(one.slug for one in findings)
+            safe = _causes_first([slug for slug in slugs if _is_safe(slug) and slug not in mended])
+            for slug in safe:
+                _show_remedy(entries()[slug], [one for one in findings if one.slug == slug])
+            if check or not safe:
+                break
+            _ask_consent("./inv fix --all --yes", yes)
+            # One run of a playbook mends all troubles in a row that name it.
+            for _, group in itertools.groupby((entries()[slug] for slug in safe), lambda one: one.playbook):
+                together = list(group)
+                names = [one.host for one in findings if one.slug == together[0].slug]
+                _carry_out(environment, together[0], names, progress)
+                done += together
+        if done and not findings:
+            prove(environment, Stack.load(environment.stack), progress)
+    left = findings if not check else [one for one in findings if one.slug not in safe]
+    for one in left:
+        report.line(f"left to you: {one.slug} on {one.host}: {one.wrong}")
+        report.line(f"  hint: {one.command}")
+    if not findings and not done:
+        report.line("nothing to mend")
+    elif not left:
+        _try(environment, tuple(dict.fromkeys(word for entry in done for word in entry.promises)))
+    return 1 if left else 0
+
+
+def _show_remedy(entry: Entry, found: Sequence[Finding]) -> None:
+    for one in found:
+        report.line(f"{one.host}: {one.wrong}")
+    report.line(f"\n{explanation(entry)}\n")
+
+
+def _ask_consent(command: str, yes: bool) -> None:
+    if not yes and not report.confirm("Do this?"):
+        raise StackError("nothing was changed", command)
+
+
+def _carry_out(environment: Environment, entry: Entry, hosts: Sequence[str], progress: Progress) -> None:
+    with planned(environment, Stack.load(environment.stack), "fix"):
+        for name in [""] if _is_for_all(entry) else dict.fromkeys(hosts):
+            ansible.run(entry.playbook, environment, listen=progress.hear, only=name)
+
+
+def explanation(entry: Entry) -> str:
+    """The description of the fix: the section `Fix` on the entry's page."""
+    page = (PRODUCT / entry.page).read_text(encoding="utf-8")
+    match = FIX_HEADING.search(page)
+    return match["text"].strip() if match else entry.title
+
+
+def _is_for_all(entry: Entry) -> bool:
+    """Whether the fix must run on all hosts: it is a playbook such as `site`, or has several plays."""
+    book = PRODUCT / f"{entry.playbook}.yml"
+    return bool(entry.mends) or len(yaml.safe_load(book.read_text(encoding="utf-8"))) > 1
+
+
+def _causes_first(slugs: Sequence[str]) -> list[str]:
+    """The slugs in an order in which each fix can succeed: the broker before a worker that waits for it."""
+    known = entries()
+    return sorted(slugs, key=lambda slug: sum(slug in known[other].explains for other in slugs))
+
+
+def _is_safe(slug: str) -> bool:
+    return slug in entries() and entries()[slug].fix == "automatic"
+
+
+def _examine(environment: Environment, host: str, slugs: Sequence[str] = ()) -> Sequence[Finding]:
+    return doctor.examine(collect.look(environment), doctor.choose(slugs), host)
+
+
+def _look(environment: Environment, slug: str, host: str) -> Sequence[Finding]:
+    findings = _examine(environment, host, [slug])
+    mine = [one for one in findings if one.slug == slug]
+    if not mine and (blind := [one for one in findings if one.blind]):
+        # If the check was not possible, it does not mean that the trouble is gone.
+        raise StackError(
+            f"`{slug}` cannot be checked: {blind[0].wrong} on {blind[0].host}",
+            blind[0].command,
+            blind[0].evidence,
+        )
+    return mine
+
+
+def _try(environment: Environment, promises: Sequence[str]) -> None:
+    from rabbitry.commands.setup.smoke import smoke
+
+    if promises and smoke(environment, only=promises):
+        raise StackError("not every promise is kept", "./inv doctor")
+
+
+RESTORED = "permissions.json"
+MOST_LINES = 80  # for each host; the log has all of them
+
+
+def fix(
+    environment: Environment,
+    name: str = "",
+    *,
+    host: str = "",
+    all: bool = False,
+    check: bool = False,
+    yes: bool = False,
+) -> int:
+    """Mend one trouble or all that `doctor` finds; the exit code is 1 when troubles are left.
+
+    --name: the trouble, such as celery/worker_down; it can also stand without the option
+    --all: mend everything that is safe to mend without a decision of yours
+    --host: only on this host
+    --check: only show what would be done
+    --yes: do not ask
+    """
+    if not abilities(environment).fixes:
+        raise StackError("`fix` works on hosts: in containers `up` mends", "./inv up")
+    if all:
+        return mend_all(environment, host=host, check=check, yes=yes)
+    if name in entries():
+        mend(environment, name, host=host, check=check, yes=yes)
+    elif name == "permissions":
+        permissions(environment, check, yes)
+    else:
+        close = difflib.get_close_matches(name, ["permissions", *entries()], 3, 0.5)
+        known = f": did you mean {' or '.join(f'`{one}`' for one in close)}" if close else ""
+        problem = f"no fix `{name}`" if name else "the name of the fix is missing"
+        raise StackError(f"{problem}{known}", "./inv doctor")
+    return 0
+
+
+def permissions(environment: Environment, check: bool, yes: bool) -> None:
+    """Correct owners and modes of all files that Rabbitry or its services have written on the hosts."""
+    path = environment.state / RESTORED
+    if check or not yes:
+        path.unlink(missing_ok=True)
+        with report.progress() as progress:
+            ansible.run("permissions", environment, check=True, listen=progress.hear)
+        is_needed = _show_restored(path, "would be put right")
+        if check:
+            return
+        if is_needed and not report.confirm("Put all this right?"):
+            raise StackError("nothing was changed", "./inv fix permissions --yes")
+    path.unlink(missing_ok=True)
+    with report.progress() as progress:
+        try:
+            ansible.run("permissions", environment, listen=progress.hear)
+        finally:
+            _show_restored(path, "put right")
+        prove(environment, Stack.load(environment.stack), progress)
+
+
+def _show_restored(path: Path, what: str) -> bool:
+    """Print the result of the playbook `permissions`, and return whether it has corrected anything.
+
+    That is {"schema": 1, "hosts": [{"name", "restored": [{"name", "before", "after"}]}]}.
+    """
+    document = json.loads(path.read_text(encoding="utf-8")) if path.exists() else {"hosts": []}
+    for host in document["hosts"]:
+        things = host["restored"]
+        report.line(f"{host['name']}: {len(things) or 'nothing'} {what}")
+        for thing in things[:MOST_LINES]:
+            report.line(f"  {thing['name']}: {thing['before']} -> {thing['after']}")
+        if len(things) > MOST_LINES:
+            report.line(f"  and {len(things) - MOST_LINES} more")
+    return any(host["restored"] for host in document["hosts"])

@@ -1,0 +1,310 @@
+"""The verb `tasks`: finds tasks, revokes them, sends them again, and empties queues."""
+
+from __future__ import annotations
+
+import shlex
+import time
+from collections.abc import Sequence
+from contextlib import ExitStack
+from dataclasses import asdict
+
+from rabbitry import report
+from rabbitry.commands.diagnosis.status import age
+from rabbitry.errors import Fault, StackError
+from rabbitry.hosts.current import current
+from rabbitry.messages import results, waiting, waiting_in_redis, workers
+from rabbitry.messages.access import opened, telling
+from rabbitry.messages.dead_letters import DeadLetter, DeadLetters, Refused, taken
+from rabbitry.messages.found import DELAYED, DELAYS, RUNNING, SCHEDULED, Found
+from rabbitry.messages.search import DEPTH, Search
+from rabbitry.probes import redis_queues
+from rabbitry.probes.clients import Clients
+from rabbitry.stack.environment import Environment
+
+HEAD = ("application", "id", "task", "state", "where", "when")
+COMMAND = "./inv tasks"
+# How many tasks of one queue are listed; the others are counted.
+MOST_LINES, MOST_IN_JSON = 20, 1000
+# How many times deeper the search is that a note offers: the end of a long queue may be an hour away.
+FURTHER = 4
+
+
+def tasks(
+    environment: Environment,
+    name: str = "",
+    *,
+    app: str = "",
+    depth: str = "",
+    revoke: bool = False,
+    terminate: bool = False,
+    again: bool = False,
+    empty: bool = False,
+    yes: bool = False,
+    as_json: bool = False,
+) -> int:
+    """Find the tasks that `name` chooses, or do one thing with them; `name` has their identifiers then.
+
+    --name: a task's identifier or a part of its name; it can also stand without the option
+    --app: only this application, of several
+    --depth: how many of the oldest messages in each queue of RabbitMQ are searched; 5000 without it
+    --revoke: let workers throw the tasks with these identifiers away instead of running them
+    --terminate: with --revoke, also end those that run
+    --again: send these tasks again, if a dead letter or a result still has their arguments
+    --empty: delete the messages of this queue, after a question
+    --yes: do not ask
+    --json: print what was found as JSON
+    """
+    actions = {"revoke": revoke, "again": again, "empty": empty}
+    # The name of a queue may have blanks.
+    names = [name] if name and empty else name.split()
+    check(names, [f"--{each}" for each, given in actions.items() if given], terminate)
+    if depth and not (depth.isdecimal() and int(depth)):
+        raise StackError(f"`--depth` must be a number above 0, not `{depth}`", f"{COMMAND} --help")
+    if revoke:
+        return revoke_tasks(environment, name.split(), app=app, terminate=terminate)
+    if again:
+        return send_again(environment, name.split(), app=app)
+    if empty:
+        return empty_queue(environment, name, app=app, yes=yes)
+    return find(environment, name, app=app, depth=int(depth or DEPTH), as_json=as_json)
+
+
+def check(names: Sequence[str], actions: Sequence[str], terminate: bool) -> None:
+    """StackError for options that contradict each other, or that lack a task or a queue."""
+    if len(actions) > 1:
+        raise StackError(f"`{actions[0]}` and `{actions[1]}` exclude each other", f"{COMMAND} --help")
+    if terminate and actions != ["--revoke"]:
+        raise StackError("`--terminate` only belongs to `--revoke`", f"{COMMAND} --revoke --terminate ID")
+    if actions and not names:
+        what = "queue" if actions == ["--empty"] else "task"
+        raise StackError(f"`{actions[0]}` does not say which {what}", f"{COMMAND} --help")
+    if len(names) > 1 and not actions:
+        raise StackError(f"one name is enough: `{' '.join(names)}` has {len(names)}", f"{COMMAND} {names[0]}")
+
+
+def find(
+    environment: Environment, wanted: str, *, app: str = "", depth: int = DEPTH, as_json: bool = False
+) -> int:
+    """Say where the tasks are that have this identifier, or this text in their name.
+
+    Without `wanted`, list what workers run and hold. The exit code is 1 when no such task was found.
+    """
+    stack = current(environment)
+    if app:
+        stack = stack.only(app)
+    found: list[Found] = []
+    with opened(environment, stack) as applications, telling() as tell:
+        search = Search(wanted, depth, MOST_IN_JSON if as_json else MOST_LINES, tell)
+        for clients in applications:
+            there, answered = workers.at_workers(clients, wanted)
+            found += there
+            _note_silence(clients, answered)
+        if wanted and stack.has_amqp:
+            waiting.in_rabbitmq(environment, stack, applications, search)
+        for clients in applications if wanted else []:
+            if not stack.has_amqp:
+                waiting_in_redis.in_queues(clients, search, {one.id for one in found})
+            results.finished(clients, search)
+    found += search.found()
+    several = len(applications) > 1
+    if as_json:
+        report.document(tasks=[asdict(one) for one in found], **search.left_out())
+    elif found:
+        first, now = 0 if several else 1, time.time()
+        rows = [(one.app, one.id, one.task, one.state, one.where, when(one, now))[first:] for one in found]
+        report.table(rows, HEAD[first:])
+    elif wanted:
+        report.line(f"no task `{wanted}` was found" + " in what was searched" * bool(search.unsearched))
+    else:
+        report.line("no worker has a task")
+    _note_left_out(search, app, several, has_found=bool(found))
+    return 1 if wanted and not found else 0
+
+
+def _note_left_out(search: Search, app: str, several: bool, has_found: bool) -> None:
+    """Say which tasks were only counted, and where the search did not look."""
+
+    def of(name: str) -> str:
+        return f" of the application `{name}`" if several else ""
+
+    lines = [
+        f"not listed: {number:,} more ({state}) in {where}{of(name)}"
+        for (name, state, where), number in search.unlisted.items()
+    ]
+    lines += [f"not searched: {one.what}{of(one.app)}: {one.why}" for one in search.unsearched]
+    if search.nameless and not has_found:
+        lines.append(
+            f"not searched by name: {search.nameless:,} results; Celery writes a task's name into its result"
+            " with `result_extended = True`"
+        )
+    if search.longest > search.depth:
+        words = [
+            "--depth",
+            str(min(search.longest, FURTHER * search.depth)),
+            *(["--app", app] if app else []),
+        ]
+        lines.append(f"to search further: {COMMAND} {shlex.join([search.wanted, *words])}")
+    if lines:
+        report.note("\n" + "\n".join(lines))
+
+
+def when(found: Found, now: float) -> str:
+    """`for 12 s`, `in 5 min` or `2 h ago`."""
+    if not found.time:
+        return "-"
+    if found.state == RUNNING:
+        return f"for {age(now - found.time)}"
+    ahead = found.state in (DELAYED, SCHEDULED)
+    return f"in {age(found.time - now)}" if ahead else f"{age(now - found.time)} ago"
+
+
+def _note_silence(clients: Clients, answered: int) -> None:
+    """Say that the tasks of some workers are missing."""
+    declared = clients.stack.app.workers
+    if answered < len(declared):
+        report.note(
+            f"{len(declared) - answered} of the {len(declared)} workers of the application"
+            f" `{clients.stack.app.name}` did not answer: ./inv status\n"
+        )
+
+
+def revoke_tasks(
+    environment: Environment, ids: Sequence[str], *, app: str = "", terminate: bool = False
+) -> int:
+    """Let the workers throw tasks away that have not begun; `terminate` also ends running ones.
+
+    StackError for a task that has ended, and when no worker answers.
+    """
+    stack = current(environment)
+    with opened(environment, stack, app) as applications:
+        ended = [
+            Fault(
+                f"the task `{one}` has ended already: {record['status']}",
+                f"{COMMAND} {one}",
+            )
+            for clients in applications
+            for one in ids
+            if (record := results.record(clients, one)).get("status") in results.ENDED
+        ]
+        if ended:
+            raise StackError.of(ended)
+        answered = sum(workers.revoke(clients, ids, terminate) for clients in applications)
+    if not answered:
+        raise StackError("no worker answered, and so none revokes a task", "./inv status")
+    report.line(f"revoked, as {answered} worker{'s' * (answered != 1)} confirmed: {' '.join(ids)}")
+    return 0
+
+
+def send_again(environment: Environment, ids: Sequence[str], *, app: str = "") -> int:
+    """Send tasks again: dead letters as they are, ended tasks with the arguments in their records.
+
+    StackError, before any is sent, for tasks whose arguments are not kept.
+    """
+    stack = current(environment)
+    with ExitStack() as held:
+        applications = held.enter_context(opened(environment, stack, app))
+        keeping = [] if "dead letters" in stack.broker.lacks else applications
+        places = [held.enter_context(taken(clients)) for clients in keeping]
+        letters = _dead_letters(places, ids)
+        ended = {
+            one: (clients, record)
+            for one in set(ids) - set(letters)
+            for clients in applications
+            if results.is_repeatable(clients, record := results.record(clients, one))
+        }
+        if lost := [one for one in ids if one not in letters and one not in ended]:
+            raise StackError.of(
+                Fault(
+                    f"nothing has the arguments of the task `{one}`: it is no dead letter, and there is no"
+                    " record of its end that has them (Celery writes them with `result_extended = True`)",
+                    f"{COMMAND} {one}",
+                )
+                for one in lost
+            )
+        for clients in applications:
+            # During an alarm the broker takes messages, but does not confirm them.
+            clients.check_alarms()
+        refused = []
+        for one in dict.fromkeys(ids):
+            if one not in letters:
+                new, queue = results.repeat(*ended[one])
+                report.line(f"{one} is in queue {queue} again, as {new}")
+                continue
+            place, letter = letters[one]
+            try:
+                place.send(letter)
+                report.line(f"{one} is in queue {letter.queue} again")
+            except Refused as error:
+                shown = f"./inv dead-letters --show {shlex.quote(one)}"
+                refused.append(Fault(f"the task `{one}` stays a dead letter: {error}", shown))
+    if refused:
+        raise StackError.of(refused)
+    return 0
+
+
+def _dead_letters(
+    places: Sequence[DeadLetters], ids: Sequence[str]
+) -> dict[str, tuple[DeadLetters, DeadLetter]]:
+    """{identifier: (its place, its newest dead letter)} for those of `ids` that are dead letters."""
+    by_app = {place.clients.stack.app.name: place for place in places}
+    letters = {}
+
+    def visit(letter: DeadLetter) -> None:
+        if letter.id in ids:
+            letters[letter.id] = by_app[letter.app], letter
+
+    with telling() as tell:
+        for place in places:
+            place.look(visit, tell)
+            if shortfall := place.shortfall():
+                report.note(shortfall)
+    return letters
+
+
+def empty_queue(environment: Environment, queue: str, *, app: str = "", yes: bool = False) -> int:
+    """Delete the messages that wait in a queue, after a question that names their number."""
+    stack = current(environment)
+    with opened(environment, stack, app) as applications:
+        having = [one for one in applications if queue in queues(one)]
+        if len(having) != 1:
+            known = ", ".join(f"`{name}`" for one in applications for name in queues(one))
+            names = " and ".join(f"`{one.stack.app.name}`" for one in having)
+            raise StackError(
+                f"the applications {names} have a queue `{queue}`"
+                if having
+                else f"there is no queue `{queue}`; known: {known}",
+                f"{COMMAND} --empty {shlex.quote(queue)} --app {having[0].stack.app.name}"
+                if having
+                else "./inv status",
+            )
+        with having[0].celery.connection_for_write() as connection:
+            channel = connection.channel()
+            count = (
+                channel.queue_declare(queue, passive=True).message_count
+                if stack.has_amqp
+                else redis_queues.length(having[0], queue)
+            )
+            if count and not yes and not report.confirm(f"Delete {count} messages of queue {queue}?"):
+                raise StackError(
+                    f"nothing was deleted: {count} messages wait in queue {queue}",
+                    f"{COMMAND} --empty {shlex.quote(queue)} --yes{f' --app {app}' if app else ''}",
+                )
+            # A quorum queue that is too busy to count says 0, and then nobody was asked.
+            deleted = channel.queue_purge(queue) if count or yes else 0
+            report.line(f"deleted: {deleted} messages of queue {queue}")
+    report.note(
+        "tasks that workers hold, and countdown tasks that are not due, are not in the queue and stay"
+    )
+    return 0
+
+
+def queues(clients: Clients) -> list[str]:
+    """The queues of an application that messages can wait in, except those for countdown tasks."""
+    if not clients.stack.has_amqp:
+        return list(clients.stack.app.queues)
+    answer = clients.management(f"queues/{clients.stack.app.path}?disable_stats=true")
+    return [
+        one["name"]
+        for one in answer
+        if not one.get("exclusive") and one.get("type") != "stream" and not one["name"].startswith(DELAYS)
+    ]

@@ -1,0 +1,106 @@
+"""The verb `watch`: shows what the watchers of all hosts see and have told, and tests whom they tell."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from rabbitry import report
+from rabbitry.commands.diagnosis.status import age
+from rabbitry.errors import Fault, StackError
+from rabbitry.hosts import ask
+from rabbitry.hosts.current import current
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
+
+# How many of the last messages of each host are printed.
+SHOWN = 5
+
+Answers = Mapping[str, Mapping[str, Any]]
+
+
+def watch(environment: Environment, *, test: bool = False, as_json: bool = False) -> int:
+    """Print what the watchers say; 0 when all of them run and nothing is wrong.
+
+    With `test` a message goes to all that they tell, and the exit code is 0 when all have taken it.
+
+    --test: send a test to all that are told of troubles
+    --json: print it as JSON
+    """
+    stack = current(environment)
+    refuse_without(stack)
+    module = "watch.trial" if test else "watch.report"
+    answers, unreachable = ask.all_hosts(environment, stack, module, ())
+    faults = [*unreachable, *(list(_refusals(answers)) if test else _faults(answers))]
+    if as_json:
+        report.document(env=stack.env, healthy=not faults, hosts=answers)
+        return 1 if faults else 0
+    if test:
+        report.table(
+            list(_tested(answers)) or [("-", "nobody is told", "-")], ("host", "who is told", "took it")
+        )
+    else:
+        _show(answers, time.time())
+    for fault in faults:
+        report.note("\n" + report.block(fault))
+    return 1 if faults else 0
+
+
+def refuse_without(stack: Stack) -> None:
+    """StackError when no host of the stack has a watcher."""
+    if not stack.abilities.watcher:
+        raise StackError("containers have no watcher", "./inv doctor")
+    if not stack.watched:
+        hint = './inv up   # after `stack_watch_notify: ["mailto:you@example.org"]` in your group_vars'
+        raise StackError("no host of this stack has a watcher: nobody is told of troubles", hint)
+
+
+def _faults(answers: Answers) -> Iterator[Fault]:
+    """What is wrong now, and watchers that do not run."""
+    for host, answer in answers.items():
+        if answer.get("state") != "running":
+            state = answer.get("state", "missing")
+            verb = "fix watch/down" if answer["watched"] else "up"
+            yield Fault(f"the watcher of {host} is {state}: it tells nothing", f"./inv {verb}")
+        for one in answer.get("sees", ()):
+            yield Fault(f"{host}: {one['wrong']}", one["command"])
+
+
+def _refusals(answers: Answers) -> Iterator[Fault]:
+    for host, target, fault in _tested(answers):
+        if fault != "yes":
+            yield Fault(
+                f"{target} did not take the message of {host}: {fault}", "$EDITOR inventory/group_vars"
+            )
+
+
+def _tested(answers: Answers) -> Iterator[tuple[str, str, str]]:
+    for host, answer in answers.items():
+        for target, fault in answer["targets"].items():
+            yield host, target, fault or "yes"
+
+
+def _show(answers: Answers, now: float) -> None:
+    rows = [
+        (
+            host,
+            answer.get("state", "missing"),
+            f"during `{answer['verb']}`" if answer.get("verb") else "-",
+            " ".join(answer.get("targets", ())) or "nobody",
+        )
+        for host, answer in answers.items()
+    ]
+    report.table(rows, ("host", "watcher", "silent", "tells"))
+    messages = [
+        (one["time"], line)
+        for answer in answers.values()
+        for one in answer.get("messages", ())[-SHOWN:]
+        for line in one["text"].splitlines()
+    ]
+    if messages:
+        report.line()
+        report.table(
+            [(f"{age(now - then)} ago", line) for then, line in sorted(messages, key=lambda one: one[0])],
+            ("told", "message"),
+        )

@@ -1,0 +1,1 @@
+"""Commands that look after the servers: backups, passwords, certificates, RabbitMQ's objects and nodes."""

@@ -1,0 +1,162 @@
+"""The verb `certificates`: shows what every server proves itself with, and replaces certificates and CA."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime
+from pathlib import Path
+
+from rabbitry import report
+from rabbitry.commands.setup.up import up
+from rabbitry.errors import StackError
+from rabbitry.hosts import connect
+from rabbitry.hosts.current import current
+from rabbitry.probes.certificates import Served, served
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Encryption, Stack
+
+DAY = 24 * 3600
+# The CA that signs, the one that will, and the one that did; ENVIRONMENT/secrets/certificates has them.
+CA, NEXT, FORMER = "ca", "next-ca", "former-ca"
+ENDINGS = ("crt", "key")
+# In the key's file of the next CA it asks for a new one; plugin_utils/certificates/store.py makes it.
+WANTED = "wanted"
+
+
+def certificates(
+    environment: Environment,
+    *,
+    as_json: bool = False,
+    ca: bool = False,
+    renew: bool = False,
+    new_ca: bool = False,
+) -> int:
+    """Show, print the trusted CAs, or replace; returns 1 when clients refuse a certificate.
+
+    --json: print them as JSON
+    --ca: print the CAs that clients are to trust, as PEM
+    --renew: replace all certificates now; `up` does that by itself, with a third of their time left
+    --new-ca: replace the CA, in three steps between which every client is served
+    """
+    stack = current(environment)
+    if stack.tls is None:
+        raise StackError(
+            f"the servers of `{environment.name}` have no certificates: `stack_tls` is `off`",
+            "write `stack_tls: both` in your group_vars, then ./inv up",
+        )
+    if ca:
+        report.line(stack.tls.trusted.rstrip())
+        return 0
+    folder = environment.state / "secrets" / "certificates"
+    if (renew or new_ca) and not _is_there(folder, CA):
+        raise StackError(
+            f"the certificates of `{environment.name}` come from `stack_tls_source`: renew them there",
+            "./inv up   # brings renewed ones to the hosts",
+        )
+    if renew:
+        for path in (folder / "hosts").glob("*.crt"):
+            path.write_text("")
+        up(environment)
+        stack = current(environment)
+    if new_ca:
+        _next_step(environment, stack, folder)
+        stack = current(environment)
+    with connect.addresses(environment, stack) as addresses:
+        found = list(served(stack, addresses))
+    if as_json:
+        report.document(certificates=[_as_dict(one) for one in found])
+    else:
+        report.table(_rows(found, stack, time.time()), ("server", "where", "for", "by", "until", ""))
+    return 1 if any(one.fault for one in found) else 0
+
+
+def _rows(found: Sequence[Served], stack: Stack, now: float) -> list[tuple[str, ...]]:
+    return [
+        (
+            one.name,
+            stack.where(one.endpoint),
+            ", ".join(one.names) or "-",
+            one.issuer or "-",
+            _until(one.end, now),
+            one.fault and f"refused: {one.fault}",
+        )
+        for one in found
+    ]
+
+
+def _until(end: datetime | None, now: float) -> str:
+    return f"{end:%Y-%m-%d} ({(end.timestamp() - now) / DAY:.0f} days)" if end else "-"
+
+
+def _as_dict(one: Served) -> dict[str, object]:
+    return {
+        "name": one.name,
+        "host": one.endpoint.host,
+        "port": one.endpoint.port,
+        "on": one.endpoint.on,
+        "names": list(one.names),
+        "issuer": one.issuer,
+        "end": one.end.isoformat() if one.end else None,
+        "fault": one.fault,
+    }
+
+
+def _next_step(environment: Environment, stack: Stack, folder: Path) -> None:
+    """Go one step of three towards a new CA; StackError when the step before has not reached every host."""
+    again = "./inv certificates --new-ca"
+    if _is_there(folder, FORMER):
+        _refuse_former(environment, stack, Encryption(_read(folder, CA)[0], ()), again)
+        _write(folder, FORMER, "", "")
+        up(environment)
+        report.line("\nStep 3 of 3: the former CA is no longer trusted.\n")
+    elif _is_there(folder, NEXT):
+        if stack.tls is None or _read(folder, NEXT)[0] not in stack.tls.trusted:
+            raise StackError("not every host trusts the new CA yet", "./inv up")
+        _write(folder, FORMER, *_read(folder, CA))
+        _write(folder, CA, *_read(folder, NEXT))
+        _write(folder, NEXT, "", "")
+        up(environment)
+        report.line(f"\nStep 2 of 3: the new CA has signed all certificates. In a few minutes: {again}\n")
+    else:
+        _write(folder, NEXT, "", WANTED)
+        up(environment)
+        report.line(
+            "\nStep 1 of 3: every client of the stack trusts the former and the new CA.\n"
+            f"Clients elsewhere need both as well: ./inv certificates --ca > ca.crt\n"
+            f"When all have them: {again}\n"
+        )
+
+
+def _is_there(folder: Path, name: str) -> bool:
+    """Whether there is a CA of this name; files that are over stay, empty."""
+    path = folder / f"{name}.crt"
+    return path.exists() and path.stat().st_size > 0
+
+
+def _read(folder: Path, name: str) -> tuple[str, str]:
+    """The certificate of a CA and its key."""
+    certificate, key = ((folder / f"{name}.{ending}").read_text(encoding="ascii") for ending in ENDINGS)
+    return certificate, key
+
+
+def _write(folder: Path, name: str, *texts: str) -> None:
+    """Replace a CA's certificate and key, for nobody else to read."""
+    for ending, text in zip(ENDINGS, texts, strict=True):
+        part = folder / f".{name}.{ending}"
+        part.touch(mode=0o600)
+        part.write_text(text, encoding="ascii")
+        part.replace(folder / f"{name}.{ending}")
+
+
+def _refuse_former(environment: Environment, stack: Stack, signer: Encryption, again: str) -> None:
+    """Raise StackError while a server still shows a certificate of the former CA."""
+    with connect.addresses(environment, stack) as addresses:
+        for one in served(replace(stack, tls=signer), addresses):
+            if one.fault:
+                raise StackError(
+                    f"`{one.name}` at {stack.where(one.endpoint)} does not show a certificate of the new CA: "
+                    f"{one.fault}",
+                    f"{again}   # in two minutes, in which servers read their files again",
+                )

@@ -1,0 +1,227 @@
+"""The verb `nodes`: lists the brokers of a cluster, and removes, replaces or recovers one."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.cluster import incomplete_queues
+
+from rabbitry import report
+from rabbitry.errors import StackError, listed
+from rabbitry.hosts import ansible, connect
+from rabbitry.hosts.current import current
+from rabbitry.probes.clients import Clients
+from rabbitry.probes.http import Refused
+from rabbitry.stack import secrets
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Broker, Stack
+
+# Faulty queues that are named; the others are counted.
+MOST_QUEUES = 3
+QUEUES = "queues?columns=name,vhost,type,members,online,leader"
+Answer = Sequence[Mapping[str, Any]]
+
+
+def nodes(
+    environment: Environment,
+    *,
+    remove: str = "",
+    replace: str = "",
+    recover: str = "",
+    yes: bool = False,
+    as_json: bool = False,
+) -> int:
+    """List the brokers, or change the broker of a host; returns 1 when nodes or queue members are missing.
+
+    An interrupted removal can be repeated. StackError when the user declines, and when the cluster needs the
+    node.
+
+    --remove: this host's broker gives its queues to the others and leaves the cluster
+    --replace: the cluster forgets this host's lost broker, and a new one is set up there
+    --recover: this host's broker goes on alone, when most of the others are lost for good
+    --yes: do not ask
+    --json: print them as JSON
+    """
+    # With lost hosts the model cannot be updated, so use the last one.
+    stack = Stack.load(environment.stack) if recover else current(environment)
+    stack.must_have("nodes")
+    if sum(map(bool, (remove, replace, recover))) > 1:
+        raise StackError("`nodes` takes only one of `--remove`, `--replace` and `--recover`", "./inv nodes")
+    if recover:
+        recover_alone(environment, stack, recover, yes=yes)
+        return 0
+    members, queues = ask(environment, stack)
+    if not remove and not replace:
+        return show(stack, members, queues, as_json)
+    leaving = choose(stack, remove or replace)
+    running = {str(one["name"]) for one in members if one.get("running")}
+    others = [one for one in stack.brokers if one is not leaving and one.node in running]
+    refuse(leaving, others, running, queues, is_replaced=bool(replace))
+    host = leaving.amqp.on
+    what = f"`{leaving.node}` on {host} leaves the cluster" + (
+        ", and the host is set up anew" if replace else ""
+    )
+    if not yes and not report.confirm(f"{what}: go on?"):
+        flag = "replace" if replace else "remove"
+        raise StackError("nothing was changed", f"./inv nodes --{flag} {host} --yes")
+    take_out(environment, leaving, others[0], is_running=leaving.node in running, is_replaced=bool(replace))
+    if replace:
+        from rabbitry.commands.setup.up import up
+
+        up(environment, limit=host)
+        return 0
+    report.line(
+        f"the cluster has {len(others)} nodes; take {host} out of the group `brokers` in "
+        f"{environment.inventory}, then: ./inv up"
+    )
+    return 0
+
+
+def take_out(
+    environment: Environment, leaving: Broker, other: Broker, *, is_running: bool, is_replaced: bool
+) -> None:
+    """Let a running node leave the cluster, and let the node `other` remove it from the list of members.
+
+    Unless it `is_replaced`, RabbitMQ is removed from its host, if that is reachable.
+    """
+    host = leaving.amqp.on
+    extra = {"rabbitry_node": leaving.node, "rabbitry_host": host}
+    with report.progress() as progress:
+        if is_running:
+            ansible.run("node_leave", environment, extra=extra, listen=progress.hear)
+        survivor = {**extra, "rabbitry_survivor": other.amqp.on}
+        ansible.run("node_forget", environment, extra=survivor, listen=progress.hear, all_or_none=False)
+        if is_replaced:
+            return
+        try:
+            ansible.enter(environment, [host])
+        except StackError as error:
+            report.note(f"RabbitMQ's files stay on {host}: {error.message}")
+            return
+        ansible.run("node_remove", environment, extra=extra, listen=progress.hear, all_or_none=False)
+
+
+def ask(environment: Environment, stack: Stack) -> tuple[Answer, Answer]:
+    """(nodes, queues) from the management API of the first broker that answers; StackError when none does."""
+    with connect.addresses(environment, stack) as addresses:
+        for broker in stack.brokers:
+            here = addresses.get("management", (broker.management.host, broker.management.port))
+            place = addresses.get(f"management/{broker.management.on}", here)
+            clients = Clients(stack, secrets.read(environment), {**addresses, "management": place})
+            try:
+                return clients.management("nodes"), clients.management(QUEUES)
+            except (OSError, Refused):
+                continue
+    hosts = ", ".join(one.amqp.on for one in stack.brokers)
+    raise StackError(f"no broker answers on {hosts}", "./inv doctor")
+
+
+def choose(stack: Stack, host: str) -> Broker:
+    """The broker on a host; StackError names the hosts with a broker."""
+    chosen = next((one for one in stack.brokers if host in (one.amqp.on, one.node)), None)
+    if chosen is None:
+        known = listed(one.amqp.on for one in stack.brokers)
+        raise StackError(f"no broker on host `{host}`; known: {known}", "./inv nodes")
+    return chosen
+
+
+def refuse(
+    leaving: Broker,
+    others: Sequence[Broker],
+    running: set[str],
+    queues: Answer,
+    *,
+    is_replaced: bool,
+) -> None:
+    """StackError when the node must not leave: it is the only one, a queue would lose its majority, or it is
+    to be replaced and still runs."""
+    if not others:
+        raise StackError(
+            f"`{leaving.node}` on {leaving.amqp.on} has to stay: no other node of the cluster runs",
+            "./inv nodes",
+        )
+    if is_replaced and leaving.node in running:
+        raise StackError(
+            f"`{leaving.node}` on {leaving.amqp.on} runs, and only a lost node can be replaced",
+            f"./inv nodes --remove {leaving.amqp.on}",
+        )
+    for queue in (one for one in queues if one.get("type") == "quorum"):
+        rest = set(queue.get("online") or []) - {leaving.node}
+        if len(rest) * 2 <= len(set(queue.get("members") or []) - {leaving.node}):
+            message = (
+                f"without `{leaving.node}` the queue `{queue['name']}` has no majority:"
+                f" {len(rest)} of its members would run"
+            )
+            raise StackError(message, "./inv nodes")
+
+
+def show(stack: Stack, members: Answer, queues: Answer, as_json: bool = False) -> int:
+    """Print a table of the brokers, and what is missing; returns 1 when something is."""
+    running = {str(one["name"]) for one in members if one.get("running")}
+    quorum = [one for one in queues if one.get("type") == "quorum"]
+    rows = [
+        {
+            "node": one.node,
+            "host": one.amqp.on,
+            "state": "running" if one.node in running else "not running",
+            "leads": sum(one.node == queue.get("leader") for queue in quorum),
+            "online": sum(one.node in (queue.get("online") or []) for queue in quorum),
+            "members": sum(one.node in (queue.get("members") or []) for queue in quorum),
+        }
+        for one in stack.brokers
+    ]
+    missing = incomplete_queues(queues, [one.node for one in stack.brokers])
+    unknown = sorted({str(one["name"]) for one in members} - {one.node for one in stack.brokers})
+    if as_json:
+        report.document(nodes=rows, missing=missing, unknown=unknown)
+    else:
+        report.table([[str(value) for value in row.values()] for row in rows], tuple(rows[0]))
+        for sentence in missing[:MOST_QUEUES]:
+            report.line(sentence)
+        if len(missing) > MOST_QUEUES:
+            report.line(f"and {len(missing) - MOST_QUEUES} queues more")
+        for name in unknown:
+            report.line(f"the cluster has the node `{name}`, which is not in the inventory")
+    return int(bool(missing or unknown) or any(one.node not in running for one in stack.brokers))
+
+
+COST = (
+    "confirmed messages that it had not received yet are lost",
+    "queues without a copy on it are empty",
+    "the other nodes are removed from the cluster, and their data cannot be used in it again",
+)
+
+
+def recover_alone(environment: Environment, stack: Stack, host: str, *, yes: bool = False) -> None:
+    """Let the broker on `host` go on alone with its copies of the queues, after a warning of the losses.
+
+    StackError when the user declines, and while a majority of the nodes runs, which needs no recovery.
+    """
+    survivor = choose(stack, host)
+    on = survivor.amqp.on
+    others = [one for one in stack.brokers if one is not survivor]
+    if not others:
+        raise StackError(f"`{survivor.node}` is the only broker: it has no majority to lose", "./inv doctor")
+    try:
+        members: Answer = ask(environment, stack)[0]
+    except StackError:
+        members = ()  # A node that waits for a majority does not answer.
+    running = sorted(str(one["name"]) for one in members if one.get("running"))
+    if len(running) * 2 > len(members) > 0:
+        message = f"{' and '.join(f'`{one}`' for one in running)} run and are the majority: nothing is lost"
+        gone = [one.amqp.on for one in stack.brokers if one.node not in running]
+        raise StackError(message, f"./inv nodes{f' --replace {gone[0]}' if gone else ''}")
+    report.line(f"`{survivor.node}` on {on} goes on alone:")
+    for line in COST:
+        report.line(f"- {line}")
+    if not yes and not report.confirm(f"Are {' and '.join(one.amqp.on for one in others)} gone for good?"):
+        raise StackError("nothing was changed", f"./inv nodes --recover {on} --yes")
+    with report.progress() as progress:
+        extra = {"rabbitry_host": on}
+        run = ansible.run("node_recover", environment, extra=extra, listen=progress.hear, all_or_none=False)
+    report.warnings(run.notes)
+    report.line(
+        "the cluster has one node; set the other hosts up again, with nothing of the old nodes on them: "
+        "./inv up"
+    )

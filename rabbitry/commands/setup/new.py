@@ -1,0 +1,168 @@
+"""The verb `new`: writes the starting inventory of an environment, from the files in rabbitry/templates."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.groups import STACK_GROUPS
+
+from rabbitry import report
+from rabbitry.errors import Fault, StackError, listed
+from rabbitry.installation import IS_INSTALLED, spoken
+from rabbitry.projects.decisions import decisions, told
+from rabbitry.projects.project import Project
+from rabbitry.projects.source import LOGIN, read
+from rabbitry.projects.yaml_text import JINJA, Template, scalar
+from rabbitry.stack.environment import ROOT, SUFFIXES
+
+# templates/<kind>/ has the files to write, at their paths from the root; `NAME` is replaced by the name.
+TEMPLATES = Path(__file__).parents[2] / "templates"
+PLACEHOLDER = re.compile(r"\bNAME\b")
+# A comment in a template that shows the default of a variable.
+DEFAULT = re.compile(r"^# (stack_\w+):.*(?:\n#   .*)*", re.M)
+# Names that `--env` accepts and that are also valid names of Ansible groups.
+NAME = re.compile(r"[a-z][a-z0-9_]{0,63}")
+# {meaning: names that already have this meaning}.
+TAKEN = {
+    "an environment of this repository": {"local", "example"},
+    "a group or a host of every inventory": {"all", "ungrouped", "localhost"},
+    "a group of the stack": set(STACK_GROUPS),
+    "a folder of inventory/": {"group_vars", "host_vars"},
+    "an account of the broker": {"admin", "guest", "monitor"},
+    "no text in YAML": {"false", "no", "null", "off", "on", "true", "yes"},
+}
+
+
+def new(what: str = "", source: str = "", root: Path = ROOT) -> None:
+    """Write the files of `new KIND NAME` below `root` and print the next steps.
+
+    StackError names all faults at once; nothing is written then, and no file is ever overwritten.
+
+    --what: `app` and the name, which can also stand without the option
+    --source: the project's folder, `git+https://…@ref`, or a package such as `shop==1.4.2`
+    """
+    words = what.split()
+    if len(words) != 2:
+        raise StackError(
+            f"`new` needs a kind of file and a name; known: {listed(kinds())}", "./inv new app shop"
+        )
+    kind, name = words
+    faults = list(_faults(kind, name))
+    decided: Mapping[str, str] = {}
+    project = None
+    try:
+        decided, project = _decided(source, root) if source else ({}, None)
+    except StackError as error:
+        faults += error.faults
+    texts = {} if faults else {root / path: text for path, text in files(kind, name, decided).items()}
+    faults += [_there(path, root) for target in texts for path in _namesakes(target)]
+    if faults:
+        raise StackError.of(faults)
+    _write(texts)
+    written = [str(path.relative_to(root)) for path in texts]
+    to_edit = f"{written[-1]}: name your application there{'' if source else ', or the sample runs'}"
+    report.table(
+        [
+            *(("wrote", path) for path in written),
+            *(told(project, written[-1]) if project else [("edit", to_edit)]),
+            ("next", f"./inv up --env {name}"),
+        ]
+    )
+
+
+def _decided(source: str, root: Path) -> tuple[dict[str, str], Project | None]:
+    """({variable: its lines}, the project) for a source; the project is None if the source is no folder."""
+    place, project = read(source)
+    if not project:
+        return {"stack_app_source": f"stack_app_source: {scalar(place)}"}, None
+    requirements = _path(project.requirements, root) if project.requirements else ""
+    return decisions(project, _path(project.source, root), requirements), project
+
+
+def _path(path: Path, root: Path) -> str:
+    """A path for the inventory. In a team's folder it is relative if it is in the folder or beside it."""
+    is_near = root.parent != root.parent.parent and path.is_relative_to(root.parent)
+    if not IS_INSTALLED or not is_near or JINJA.search(str(path)):
+        return str(path)
+    return Template(f"{{{{ inventory_dir }}}}/{os.path.relpath(path, root / 'inventory')}")
+
+
+def kinds() -> list[str]:
+    """The kinds of files for which there are templates, sorted."""
+    return sorted(path.name for path in TEMPLATES.iterdir() if path.is_dir())
+
+
+def files(kind: str, name: str, decided: Mapping[str, str] | None = None) -> Mapping[Path, str]:
+    """{path: text} of the files of a kind; `decided` has the lines of variables that replace defaults."""
+    folder = TEMPLATES / kind
+    return {
+        Path(PLACEHOLDER.sub(name, str(path.relative_to(folder)))): _filled(
+            PLACEHOLDER.sub(name, spoken(path.read_text(encoding="utf-8"))), decided or {}
+        )
+        for path in sorted(folder.rglob("*.yml"), key=lambda path: (len(path.parts), path))
+    }
+
+
+def _filled(text: str, decided: Mapping[str, str]) -> str:
+    """A template in which the lines of `decided` replace the comments that show defaults."""
+    return DEFAULT.sub(lambda default: decided.get(default[1], default[0]), text)
+
+
+def _faults(kind: str, name: str) -> Iterator[Fault]:
+    if kind not in kinds():
+        yield Fault(
+            f"`{kind}` is no kind of file that `new` writes; known: {listed(kinds())}", _command(kind, name)
+        )
+    if not NAME.fullmatch(name):
+        form = "lower-case letters, digits or `_`, a letter first, at most 64"
+        yield Fault(f"the name `{name}` must be {form}", _command(kind, name))
+    for meaning, names in TAKEN.items():
+        if name in names:
+            yield Fault(f"the name `{name}` is taken: it is {meaning}", _command(kind, name))
+
+
+def _command(kind: str, name: str) -> str:
+    """A valid command that is close to what the user typed."""
+    plain = re.sub(r"[^a-z0-9_]+", "_", name.lower()).strip("_").lstrip("0123456789_")[:60] or "shop"
+    if any(plain in names for names in TAKEN.values()):
+        plain += "_app"
+    return f"./inv new {kind if kind in kinds() else kinds()[0]} {plain}"
+
+
+def _namesakes(target: Path) -> list[Path]:
+    """Existing files that Ansible or `--env` would read instead of `target`, or together with it."""
+    paths = [target.with_suffix(suffix) for suffix in SUFFIXES]
+    return [path for path in paths if path.exists() or path.is_symlink()]
+
+
+def _there(path: Path, root: Path) -> Fault:
+    shown = path.relative_to(root)
+    return Fault(
+        f"`{shown}` exists already and is not overwritten",
+        f"ls {shown}" if path.is_dir() else f"$EDITOR {shown}",
+    )
+
+
+def _write(texts: Mapping[Path, str]) -> None:
+    written: list[Path] = []
+    try:
+        for path, text in texts.items():
+            path.parent.mkdir(parents=True, exist_ok=True)
+            # "x" fails if another process has just created the file.
+            with path.open("x", encoding="utf-8") as stream:
+                written.append(path)
+                # A URL with a password: only the user may read the file.
+                if LOGIN.search(text):
+                    path.chmod(0o600)
+                stream.write(text)
+    except OSError as error:
+        for path in written:
+            path.unlink()
+        raise StackError(
+            f"`{error.filename}` cannot be written: {error.strerror}",
+            f"ls -ld {shlex.quote(str(Path(error.filename).parent))}",
+        ) from error

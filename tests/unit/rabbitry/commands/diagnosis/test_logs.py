@@ -1,0 +1,82 @@
+"""`logs` puts the lines of all hosts in order, and refuses a time that is none before it asks a host."""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime
+from pathlib import Path
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+
+from rabbitry.commands.diagnosis import logs as verb
+from rabbitry.errors import StackError
+from rabbitry.hosts.connection import Connection
+from rabbitry.hosts.local import Local
+from rabbitry.hosts.ssh import Ssh
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
+from tests.unit.stack_document import document
+
+NOW = datetime(2026, 12, 20, 15, 0).timestamp()
+
+
+@pytest.fixture
+def environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Environment:
+    """Two hosts; the worker on the second one wrote its line first."""
+    data = document()
+    (first,) = data["hosts"]
+    data["hosts"] = [first, first | {"name": "web2", "connection": "ssh", "supervisor": "supervisord"}]
+
+    def answer(connection: Connection, call: Call) -> object:
+        time, asked = 1000 if connection.host.name == "web2" else 2000, call.arguments
+        name = f"{asked['supervisor']} {asked['names'][0]}"
+        return [{"time": time, "service": name, "text": f"about {asked['wanted'].task}"}]
+
+    monkeypatch.setattr(verb, "current", lambda _: Stack.from_data(data))
+    monkeypatch.setattr(Connection, "call", answer)
+    monkeypatch.setattr(Local, "enter", lambda _: None)
+    monkeypatch.setattr(Ssh, "enter", lambda _: None)
+    return Environment("local", tmp_path / "inventory/local.yml", tmp_path)
+
+
+def test_the_lines_of_all_hosts_are_in_the_order_of_their_times(
+    environment: Environment, capsys: pytest.CaptureFixture[str]
+) -> None:
+    verb.logs(environment, "worker-default", task="one", as_json=True)
+    assert json.loads(capsys.readouterr().out)["lines"] == [
+        {"host": "web2", "time": 1000, "service": "supervisord stack-worker-default", "text": "about one"},
+        {"host": "localhost", "time": 2000, "service": "systemd stack-worker-default", "text": "about one"},
+    ]
+
+
+@pytest.mark.parametrize(("most", "notes"), [(1, 2), (2, 0)])
+def test_a_note_says_when_older_lines_are_left_out(
+    environment: Environment,
+    most: int,
+    notes: int,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    monkeypatch.setattr(verb.log_lines, "MOST", most)
+    verb.logs(environment, "worker-default", since="2h")
+    assert capsys.readouterr().err.count("only the newest 1 such lines") == notes
+
+
+def test_lines_to_come_are_not_old_ones(environment: Environment) -> None:
+    with pytest.raises(StackError, match="new lines only"):
+        verb.logs(environment, follow=True, since="10m")
+
+
+@pytest.mark.parametrize(
+    ("since", "before"),
+    [("90s", 90), ("10m", 600), ("2h", 7200), ("3d", 259200), ("14:30", 1800), ("2026-12-20 14:00", 3600)],
+)
+def test_a_time_can_be_said_in_several_ways(since: str, before: int) -> None:
+    assert verb.moment(since, NOW) == NOW - before
+
+
+@pytest.mark.parametrize("since", ["10 minutes ago", "yesterday", "25:00", "-5m"])
+def test_another_word_is_no_time(environment: Environment, since: str) -> None:
+    with pytest.raises(StackError, match=f"`{since}` is no time"):
+        verb.logs(environment, since=since)
