@@ -24,7 +24,7 @@ DISTRIBUTIONS = {
     "dotenv": "python-dotenv", "environ": "django-environ", "jwt": "pyjwt", "magic": "python-magic",
     "MySQLdb": "mysqlclient", "OpenSSL": "pyopenssl", "PIL": "pillow", "psycopg2": "psycopg2-binary",
     "psycopg": "psycopg[binary]", "rest_framework": "djangorestframework", "sklearn": "scikit-learn",
-    "storages": "django-storages", "yaml": "pyyaml",
+    "pkg_resources": "setuptools<81", "storages": "django-storages", "yaml": "pyyaml",
 }  # fmt: skip
 # Messages about a missing environment variable.
 UNSET = re.compile(

@@ -14,6 +14,9 @@ from .requirements import Line
 
 # The message of `uv pip check` about a missing dependency.
 COMPLAINT = re.compile(r"The package `(?P<name>[^`]+)` requires `(?P<need>[^`]+)`,? but (?P<found>.+)")
+# Taken where a package needs setuptools and nothing pins it. Such packages mostly import its pkg_resources,
+# which version 81 is the last to have, and which Python's own environments and images brought until 3.11.
+SETUPTOOLS = "setuptools==80.10.2"
 
 
 class PackageInstaller:
@@ -105,7 +108,7 @@ class PackageInstaller:
         options = ("--quiet", "--no-header", "--no-annotate", "--generate-hashes", "--no-strip-extras")
         python = ("--python", str(self.path / "bin" / "python"))
         # uv keeps the versions that the output file already has, if they fit.
-        with self._file(requirements.lines(preferred)) as output_file:
+        with self._file(requirements.lines(f"{preferred}\n{SETUPTOOLS}")) as output_file:
             self.program.run("pip", "compile", *options, *python, "--output-file", output_file, *arguments)
             return requirements.lines(Path(output_file).read_text(encoding="utf-8"))
 

@@ -109,6 +109,7 @@ def test_without_a_traceback_an_error_leads(said: str, cause: str, tmp_path: Pat
     ("said", "hint"),
     [
         ("ModuleNotFoundError: No module named 'PIL'", "`pillow`"),
+        ("ModuleNotFoundError: No module named 'pkg_resources'", "`setuptools<81`"),
         ("ModuleNotFoundError: No module named 'django_filters'", "`django-filters`"),
         (
             "django.core.exceptions.ImproperlyConfigured: Set the DJANGO_SECRET_KEY environment variable",

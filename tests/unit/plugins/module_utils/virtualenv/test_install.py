@@ -136,7 +136,7 @@ def test_choices_are_the_set_s_as_far_as_they_fit(installer: PackageInstaller, p
         "requests\n--extra-index-url https://u:p@host\n", "celery==5.7.0\n", SET, "shop==1.4.2"
     )
     (_, _, words), (_, preferred, _), (_, synced, _) = program.calls
-    assert preferred == SET.splitlines()
+    assert preferred == [*SET.splitlines(), "setuptools==80.10.2"]
     assert (
         "--generate-hashes" in words and len([word for word in words if word.endswith((".txt", ".in"))]) == 4
     )
