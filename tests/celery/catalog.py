@@ -13,7 +13,7 @@ HERE = Path(__file__).parent
 VERSIONS = {
     "5.3": ("celery==5.3.6", "kombu==5.3.7", "redis==5.0.8"),
     "5.6": ("celery==5.6.3", "kombu==5.6.2", "redis==6.4.0"),
-    "5.7": ("celery==5.7.0", "kombu==5.7.0", "redis==8.1.0", "packaging"),
+    "5.7": ("celery==5.7.0", "kombu==5.7.0", "redis==8.2.1", "packaging"),
 }
 # How many applications a stack has room for: each takes one of Redis' 16 databases, or two.
 BROKERS = {"rabbitmq": 16, "redis": 8}

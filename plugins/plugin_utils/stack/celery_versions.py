@@ -14,8 +14,8 @@ from ..fault import Fault
 # The main packages of each set, and its default queue type; roles/celery_app/files/locks/<set>.txt pins all
 # packages. `incompatibility` knows which brokers a set works with.
 SETS: dict[str, dict[str, str]] = {
-    "5.7": {"celery": "5.7.0", "kombu": "5.7.0", "redis": "8.1.0", "queue_type": "quorum"},
-    "5.6": {"celery": "5.6.2", "kombu": "5.6.2", "redis": "6.4.0", "queue_type": "classic"},
+    "5.7": {"celery": "5.7.0", "kombu": "5.7.0", "redis": "8.2.1", "queue_type": "quorum"},
+    "5.6": {"celery": "5.6.3", "kombu": "5.6.2", "redis": "6.4.0", "queue_type": "classic"},
 }
 
 LEADING = ("celery", "kombu", "redis")
