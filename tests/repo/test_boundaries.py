@@ -44,7 +44,6 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
         "ansible.errors",
         "cryptography",
         "pyrage",
-        "watchfiles",
         "redis",
     ),
     # `new` decodes a project's files as `up` does.
