@@ -24,6 +24,8 @@ LEADING = ("celery", "kombu", "redis")
 DELAYED_BY_BROKER = (5, 5)
 # Since this release kombu sets the prefetch per consumer on RabbitMQ 4, which stalls classic queues.
 PREFETCH_PER_CONSUMER = (5, 7)
+# The oldest redis-py in which Celery 5.7 can store a result.
+OLDEST_REDIS = (5,)
 # The first Python that cannot import Celery 5.2.
 TOO_NEW = (3, 12)
 
@@ -38,13 +40,17 @@ def versions_of(celery_set: str) -> dict[str, str]:
 def fitting_set(pins: Mapping[str, str]) -> str:
     """The set whose settings and queue type fit the pinned Celery; "" when the pins leave Celery open.
 
-    A pinned kombu before 5.7 allows only Celery before 5.7.
+    A pinned kombu before 5.7, or redis-py before 5, allows only Celery before 5.7.
     """
     celery, kombu = numbers(pins.get("celery", "")), numbers(pins.get("kombu", ""))
     if not celery:
-        return "5.6" if () < kombu < (5, 7) else ""
+        return "5.6" if () < kombu < (5, 7) or _has_old_redis(pins) else ""
     newer = celery >= (5, 7) or (celery >= DELAYED_BY_BROKER and kombu >= PREFETCH_PER_CONSUMER)
     return "5.7" if newer else "5.6"
+
+
+def _has_old_redis(pins: Mapping[str, str]) -> bool:
+    return () < numbers(pins.get("redis", "")) < OLDEST_REDIS
 
 
 def wanted_set(requirements: str) -> str:
@@ -52,8 +58,9 @@ def wanted_set(requirements: str) -> str:
     parsed = lines(requirements)
     if fitting := fitting_set({line.name: line.version for line in parsed if line.version}):
         return fitting
-    ranges = [line.text for line in parsed if line.name in ("celery", "kombu") and not line.version]
-    return "5.6" if any(is_before(text, (5, 7)) for text in ranges) else ""
+    needed = {"celery": (5, 7), "kombu": (5, 7), "redis": OLDEST_REDIS}
+    ranges = [line for line in parsed if line.name in needed and not line.version]
+    return "5.6" if any(is_before(line.text, needed[line.name]) for line in ranges) else ""
 
 
 def is_before(requirement: str, version: tuple[int, ...]) -> bool:
@@ -97,6 +104,9 @@ def judge(pins: Mapping[str, str], celery_set: str, origin: str, variable: str) 
     message = f"`{origin}` pins {listed}"
     if reason := refusal(celery_pins):
         return Fault(f"{message}: {reason}", f"pin kombu=={SETS['5.6']['kombu']} in `{origin}`")
+    if _has_old_redis(pins) and numbers(pins.get("celery", "")) >= (5, 7):
+        hint = f"pin redis=={SETS['5.7']['redis']} in `{origin}`"
+        return Fault(f"{message}: Celery 5.7 stores no result with redis-py before 5", hint)
     fitting = fitting_set(celery_pins)
     # The newer set's quorum queues are consumed by every Celery that has the broker hold countdown tasks.
     if fitting in ("", celery_set) or (

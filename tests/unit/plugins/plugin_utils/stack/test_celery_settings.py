@@ -243,6 +243,17 @@ def test_a_range_decides_the_set_as_a_pin_does(wanted: str, celery_set: str) -> 
     assert wanted_set(wanted) == celery_set
 
 
+@pytest.mark.parametrize("wanted", ["celery\nredis==4.6.0\n", "celery>=5.3\nredis>=4.1,<5\n"])
+def test_an_old_redis_py_gets_a_celery_that_works_with_it(wanted: str) -> None:
+    assert wanted_set(wanted) == "5.6"
+
+
+def test_the_newest_celery_pinned_beside_an_old_redis_py_is_refused() -> None:
+    fault = judge({"celery": "5.7.0", "redis": "4.6.0"}, "5.7", "uv.lock", "stack_celery_set")
+    assert fault and "stores no result" in fault.message
+    assert fault.hint == f"pin redis=={SETS['5.7']['redis']} in `uv.lock`"
+
+
 def test_a_pinned_kombu_leaves_only_the_celery_that_goes_with_it() -> None:
     assert fitting_set({"kombu": "5.6.2"}) == "5.6"
 
