@@ -8,6 +8,7 @@ import re
 import shlex
 import shutil
 import sys
+from dataclasses import dataclass
 from importlib import metadata
 from pathlib import Path
 
@@ -24,6 +25,9 @@ COLLECTIONS = HERE if IS_INSTALLED else HERE / ".ansible" / "collections"
 MARK = Path("inventory") / "rabbitry.yml"
 # The same for an installed package. It is in a folder without group_vars, which would override the inventory.
 DEFAULTS = HERE / "rabbitry" / "templates" / "rabbitry.yml"
+# What a project's folder has of Rabbitry, and the file in it that leads to the folder of its stack.
+OWN = Path(".rabbitry")
+LINK = OWN / "stack.json"
 REQUIRES = re.compile(r"""^requires: *["']?([^"'#\n]*)""", re.M)
 # A command with a verb in a text; texts always have the form for a checkout, `./inv VERB`.
 CALL = re.compile(r"(?P<sudo>\bsudo )?(?<![\w/])\./inv(?= )")
@@ -31,11 +35,47 @@ CALL = re.compile(r"(?P<sudo>\bsudo )?(?<![\w/])\./inv(?= )")
 PAGE = re.compile(r"(?<![\w/.-])(?:troubleshooting/\w+/\w+/README\.md|inventory/(?:cluster\.)?example\.yml)")
 
 
+@dataclass(frozen=True)
+class Link:
+    """Says that `folder` is the project `name` of the environment `env`, whose inventory is in `root`."""
+
+    folder: Path
+    root: Path
+    env: str
+    name: str
+
+    @property
+    def state(self) -> Path:
+        return self.root / ".state" / self.env
+
+
+def read_link(folder: Path) -> Link | None:
+    """The link in a project's folder; None without one that can be read."""
+    try:
+        document = json.loads((folder / LINK).read_text(encoding="utf-8"))
+        return Link(folder, Path(document["stack"]), str(document["env"]), str(document["name"]))
+    except (OSError, ValueError, KeyError, TypeError):
+        return None
+
+
+def link_around(start: Path | None = None) -> Link | None:
+    """The link of the nearest project upwards, unless a team's folder is nearer."""
+    here = (start or Path.cwd()).absolute()
+    for path in (here, *here.parents):
+        if (path / MARK).is_file():
+            break
+        if link := read_link(path):
+            return link
+    return None
+
+
 def team_folder(start: Path | None = None) -> Path:
-    """The folder with inventory and state: the checkout, or the nearest folder upwards that `init` set up."""
+    """The folder with inventory and state: the checkout, or that of the nearest team or project upwards."""
     if not IS_INSTALLED:
         return HERE
     here = (start or Path.cwd()).absolute()
+    if (link := link_around(here)) and (link.root / "inventory").is_dir():
+        return link.root
     return next((path for path in (here, *here.parents) if (path / MARK).is_file()), here)
 
 

@@ -10,3 +10,4 @@
     label: "{{ rabbitry_each_app.label }}"
   vars:
     wiring_app: "{{ rabbitry_each_app }}"
+    __celery_app_kept: "{{ rabbitry_each_app.label in rabbitry_plan.kept }}"

@@ -7,6 +7,8 @@
   loop: [celery_app, celery_worker, celery_beat, flower]
   loop_control:
     loop_var: contents_role
+  vars:
+    __celery_app_kept: "{{ wiring_app.label in rabbitry_plan.kept }}"
 
 - name: Add it to the other applications
   ansible.builtin.set_fact:
@@ -15,6 +17,7 @@
     contents_before: "{{ [] if wiring_app.label == rabbitry_plan.apps[0].label else contents_apps }}"
     contents_this:
       label: "{{ wiring_app.label }}"
+      kept: "{{ wiring_app.label in rabbitry_plan.kept }}"
       files: "{{ celery_app_contained.files + flower_contained.files }}"
       services: "{{ celery_worker_contained.services + celery_beat_contained.services + flower_contained.services }}"
       volumes: "{{ celery_beat_contained.volumes | combine(flower_contained.volumes) }}"

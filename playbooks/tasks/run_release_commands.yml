@@ -14,7 +14,7 @@
       ansible.builtin.include_role:
         name: rabbitry.stack.celery_app
         tasks_from: run_release_commands
-      loop: "{{ rabbitry_plan.apps }}"
+      loop: "{{ rabbitry_plan.apps | rejectattr('label', 'in', rabbitry_plan.kept) }}"
       loop_control:
         loop_var: rabbitry_each_app
         label: "{{ rabbitry_each_app.label }}"

@@ -96,7 +96,7 @@ class ActionModule(ActionBase):
             raise AnsibleActionFail(str(error)) from error
         except OSError as error:
             raise AnsibleActionFail(f"cannot write {error.filename}: {error.strerror}") from error
-        notes = [python_note(app) for app in given["apps"] if staying(app, root)]
+        notes = [python_note(app) for app in given["apps"] if not app.get("kept") and staying(app, root)]
         paths = [str(path) for path in (*changed, *stale, *rebuilt)]
         return {**result, "changed": bool(paths), "paths": paths, "releases": releases, "notes": notes}
 
@@ -110,7 +110,9 @@ class ActionModule(ActionBase):
     def recipe(
         app: Mapping[str, Any], programs: Sequence[Mapping[str, Any]], root: Path
     ) -> list[archive.Entry]:
-        """The files of the build context of an application's image."""
+        """The files of the build context of an application's image; one that is kept has its last ones."""
+        if app.get("kept"):
+            return archive.read(root / compose_files.IMAGES / app["label"])
         image = app["image"]
         values = {
             "RABBITRY_HOME": image["home"],

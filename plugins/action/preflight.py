@@ -50,7 +50,8 @@ class Inventory:
     """The inventory as one host has it, and the `faults` that were found so far.
 
     `given` are all variables, `values` the resolved `stack_*` ones, `stack` the valid ones of these, and
-    `refused` the values of the others. `selected` says whether roles may run on the host.
+    `refused` the values of the others. `selected` says whether roles may run on the host. `kept` are the
+    labels of the applications whose releases stay as they are.
     """
 
     given: Vars
@@ -61,6 +62,7 @@ class Inventory:
     refused: list[Any]
     target: questions.TargetHost
     selected: bool
+    kept: list[str]
     faults: list[Fault]
 
     @property
@@ -121,7 +123,8 @@ class ActionModule(ModuleRunner):
             elif inventory.state.is_dir():
                 # The run itself writes to these folders.
                 inputs = files_read.inputs(read, [inventory.state, C.ANSIBLE_HOME, C.DEFAULT_LOCAL_TMP])
-                unchanged.record(inventory.state, asked, host.wanted, digest, list(fetched.values()), inputs)
+                taken = [one for label, one in fetched.items() if label not in inventory.kept]
+                unchanged.record(inventory.state, asked, host.wanted, digest, taken, inputs)
         standing = [{"message": text, "hint": "./inv deploy"} for text in facts["standing"]]
         standing += unchanged.additions(facts, target.host)
         return {
@@ -174,6 +177,7 @@ class ActionModule(ModuleRunner):
             refused=planned.refused,
             target=target,
             selected=target.host in selected,
+            kept=planned.plan["kept"] if planned.plan else [],
             faults=faults,
         )
 
@@ -181,6 +185,9 @@ class ActionModule(ModuleRunner):
         """The source of each application by its label; their faults are added to those of the inventory."""
         fetched, locate = {}, partial(located, self._loader)
         for app in applications(inventory.stack):
+            if app["label"] in inventory.kept:
+                fetched[app["label"]] = Application()
+                continue
             source = sources(app, inventory.stack, locate, COLLECTION, C.DEFAULT_LOCAL_TMP)
             fetched[app["label"]] = source
             inventory.faults.extend(source.faults)
@@ -229,7 +236,7 @@ def read_roles(
     """
     given, stack, resolver, faults = inventory.given, inventory.stack, inventory.resolver, inventory.faults
     for app in applications(stack):
-        if app["own_set"] and not faults:
+        if app["own_set"] and not faults and app["label"] not in inventory.kept:
             environment = {} if engine else facts["applications"].get(app["label"], {}).get("venv", {})
             celery_set = fitting_set(environment.get("packages", {})) or fetched[app["label"]].celery_set
             remember(str(inventory.state), app["label"], celery_set=celery_set)
@@ -248,6 +255,7 @@ def read_roles(
         stack=stack,
         apps=applications(stack),
         sources=fetched,
+        kept=inventory.kept,
         role_variables=role_variables,
         role_options=inventory.roles,
         wanted=questions.wanted(stack, role_variables[0], inventory.target),

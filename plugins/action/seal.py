@@ -27,6 +27,8 @@ class ActionModule(ModuleRunner):
         given = task_vars or {}
         if state := arguments.pop("passwords_of", None):
             arguments["passwords"] = passwords.for_host(Path(state), given["group_names"])
+            if self._connection.transport == "local":
+                arguments["directory"] = str(Path(state).resolve())
         answer = self.run_module("rabbitry.stack.seal", arguments, task_vars)
         if busy := answer.get("busy"):
             answer |= explained(busy, str(given["inventory_hostname"]))

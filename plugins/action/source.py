@@ -30,6 +30,7 @@ ARGUMENTS = {
     "exclude": {"type": "list", "elements": "str", "default": []},
     "groups": {"type": "list", "elements": "str", "default": []},
     "extras": {"type": "list", "elements": "str", "default": []},
+    "fetch": {"type": "bool", "default": True},
     "set": {"type": "str", "required": True},
     "cache": {"type": "path", "required": True},
     "index": {"type": "str", "default": "", "no_log": True},
@@ -58,7 +59,8 @@ class ActionModule(ActionBase):
             poetry=text("poetry.txt"),
             locate=partial(located, self._loader),
         )
-        found = application.resolve(decisions, Tools(Path(given["cache"]), given["index"], run=RUN))
+        tools = Tools(Path(given["cache"]), given["index"], run=RUN)
+        found = application.resolve(decisions, tools) if given["fetch"] else application.Application()
         if found.faults:
             return {**result, **refusal(found.faults)}
         return {

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from . import files, ledger
@@ -42,11 +42,19 @@ def name_file(root: Path = ledger.ROOT) -> Path:
     return root.parent / "environment.json"
 
 
-def claim(env: str, root: Path = ledger.ROOT) -> None:
-    """Record that the host belongs to an environment, even if its first run does not end."""
-    content = (json.dumps({"schema": SCHEMA, "env": env}) + "\n").encode()
-    if files.read(name_file(root)) != content:
-        files.write(name_file(root), content)
+def claim(env: str, root: Path = ledger.ROOT, state: str = "") -> None:
+    """Record that the host belongs to an environment, even if its first run does not end.
+
+    `state` is the environment's state directory if that is on this host; further projects find it that way.
+    """
+    document = {"schema": SCHEMA, "env": env}
+    before = {}
+    with suppress(ValueError, TypeError):
+        before = dict(json.loads(files.read(name_file(root)) or b"{}"))
+    if state := state or (before.get("state", "") if before.get("env") == env else ""):
+        document["state"] = state
+    if before != document:
+        files.write(name_file(root), (json.dumps(document) + "\n").encode())
 
 
 def seal(env: str, digest: str, root: Path = ledger.ROOT) -> None:

@@ -45,6 +45,10 @@ options:
     description: Generated passwords of the stack, which the host keeps in a file for root; set by the action
       plugin.
     type: dict
+  directory:
+    description: The environment's state directory if the host is the controller; set by the action plugin.
+    type: str
+    default: ""
   force:
     description: Whether to begin although another run is in progress; set by the action plugin.
     type: bool
@@ -88,6 +92,7 @@ ARGUMENTS = {
     "digest": {"type": "str", "default": ""},
     "verb": {"type": "str", "default": "up"},
     "run": {"type": "dict", "default": {}},
+    "directory": {"type": "str", "default": ""},
     "force": {"type": "bool", "default": False},
     "passwords": {"type": "dict", "no_log": True},
 }
@@ -107,7 +112,7 @@ def record(params: dict[str, Any]) -> None:
         seal.seal(params["env"], params["digest"])
         current_run.done(who)
     if params["env"] and params["state"] in ("absent", "present"):
-        seal.claim(params["env"])
+        seal.claim(params["env"], state=params["directory"])
     if params["passwords"]:
         passwords.put(params["passwords"])
 

@@ -57,6 +57,10 @@ options:
     type: list
     elements: str
     default: []
+  fetch:
+    description: With V(false) the source is not read, and the result describes no files and no packages.
+    type: bool
+    default: true
   set:
     description: Name of the pinned set of Celery packages.
     type: str

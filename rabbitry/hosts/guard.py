@@ -8,17 +8,22 @@ playbook, which has the rules and the messages.
 from __future__ import annotations
 
 import json
+import shlex
 
-from rabbitry.errors import StackError
+from rabbitry.errors import StackError, listed
 from rabbitry.hosts import ansible, connect
+from rabbitry.hosts.inventory import is_local, runs_on
+from rabbitry.stack import machine, project_folder
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.model import Stack
+from rabbitry.stack.model import COMPOSE, Stack
 
 PLAYBOOK_FILE = "playbooks/steps/guard"
 
 
 def check(environment: Environment, verb: str) -> None:
     """StackError when the verb would reach the stack of another environment."""
+    if verb in ("up", "destroy"):
+        _refuse_projects_of_another_folder(environment)
     # `up` follows the inventory and not the model. Its short way compares the host's seal.
     if verb == "up":
         return
@@ -26,6 +31,9 @@ def check(environment: Environment, verb: str) -> None:
         stack = Stack.load(environment.stack)
     except StackError:
         return  # without a model only playbooks reach a host
+    name = environment.app()
+    if name and verb != "destroy" and name not in {app.name for app in stack.apps}:
+        raise StackError(f"the project `{name}` is not in the stack of this machine", "./inv up")
     connections = connect.to_all(environment, stack)
     answers = connect.at_once(connections, lambda one: one.whose_stack())
     if any(_names_another(answer, stack.env) for answer in answers):
@@ -34,6 +42,20 @@ def check(environment: Environment, verb: str) -> None:
         environment.mark_described()
     elif not all(one.is_known_as_own(answer) for one, answer in zip(connections, answers, strict=True)):
         ansible.run(PLAYBOOK_FILE, environment, all_or_none=False)
+
+
+def _refuse_projects_of_another_folder(environment: Environment) -> None:
+    """A second folder for this machine's environment knows no projects, and would remove them."""
+    found = machine.on_host()
+    if not found or not found.state or found.env != environment.name:
+        return
+    if found.state.resolve() == environment.state.resolve():
+        return
+    names = [project.name for project in project_folder.installed(found.state)]
+    if names and runs_on(environment) != COMPOSE and is_local(environment):
+        root = found.state.parents[1]
+        message = f"the stack `{found.env}` of this machine has the projects {listed(names)}"
+        raise StackError(f"{message}, which only `{root}` knows", f"cd {shlex.quote(str(root))}")
 
 
 def _names_another(answer: str, env: str) -> bool:

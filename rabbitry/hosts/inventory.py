@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import projects
 from ansible_collections.rabbitry.stack.plugins.module_utils.groups import STACK_GROUPS
 
 from rabbitry.errors import StackError
@@ -52,6 +53,7 @@ def variables(environment: Environment) -> dict[str, str]:
         "RABBITRY_ENV": environment.name,
         "RABBITRY_STATE": str(environment.state),
         "RABBITRY_ON": runs_on(environment),
+        projects.VARIABLE: environment.app(),
         # Ansible forks for each host, and macOS kills forked processes that use Apple's frameworks.
         **({"OBJC_DISABLE_INITIALIZE_FORK_SAFETY": "YES"} if programs.is_mac() else {}),
     }

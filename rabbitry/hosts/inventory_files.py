@@ -34,7 +34,9 @@ MISPLACED = re.compile(
 
 def check_files(environment: Environment) -> None:
     """StackError with all faults in the files that Ansible reads for this environment."""
-    if faults := [fault for path in files(environment.inventory) for fault in faults_in(path)]:
+    own = [environment.project.settings_file] if environment.project else []
+    paths = [*files(environment.inventory), *(path for path in own if path.is_file())]
+    if faults := [fault for path in paths for fault in faults_in(path)]:
         raise StackError.of(faults)
 
 

@@ -82,11 +82,11 @@ def targets(histories: Mapping[str, ReleaseHistory], to: str) -> tuple[dict[str,
 
 
 def choose(environment: Environment, wanted: str) -> Stack:
-    """The stack with only the application `wanted`, which may be "" if the stack has only one.
+    """The stack with only the application `wanted`, which may be "" for a project or the only one.
 
     StackError for a stack in containers, where `up` builds an image instead of a release.
     """
-    stack = current(environment).only(wanted)
+    stack = current(environment).only(environment.app(wanted))
     if not stack.abilities.releases:
         raise StackError(
             f"the stack `{environment.name}` runs in containers, which have no releases: `up` builds an image"

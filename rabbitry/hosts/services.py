@@ -13,10 +13,14 @@ from rabbitry.stack.model import Host, Stack
 READ = 200
 
 
-def choose(stack: Stack, wanted: str = "") -> list[tuple[Host, list[str]]]:
-    """(host, its services in start order) for the service `wanted`, or those whose names contain it."""
+def choose(stack: Stack, wanted: str = "", app: str = "") -> list[tuple[Host, list[str]]]:
+    """(host, its services in start order) for the service `wanted`, or those whose names contain it.
+
+    Where services of the application `app` match, the others are left out.
+    """
     every = [service.name for one in stack.hosts for service in one.services]
     names = {wanted} if wanted in every else {name for name in every if wanted in name}
+    names = names & {name for one in stack.apps if one.name == app for name in one.services} or names
     if not names:
         raise StackError(f"no service `{wanted}`; known: {listed(dict.fromkeys(every))}", "./inv status")
     chosen = [

@@ -12,6 +12,7 @@ from itertools import chain
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import projects
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 
 from rabbitry import report
@@ -149,7 +150,9 @@ def inputs(environment: Environment, recorded: Mapping[str, Any], before: float 
         texts += f"{path}\0{text}\0"
     names = {name for name in os.environ if name.startswith("ANSIBLE_")} | set(VARIABLE.findall(texts))
     total.update(texts.encode() + repr([(name, os.environ.get(name)) for name in sorted(names)]).encode())
-    known = environment.in_use, environment.state / "applications.json"
+    total.update(environment.app().encode())
+    known = [environment.in_use, environment.state / "applications.json"]
+    known += sorted((environment.state / projects.DIRECTORY).glob("*"))
     for path in (*sorted((environment.state / "secrets").rglob("*")), *known):
         total.update(path.read_bytes() if path.is_file() else b"")
     paths = chain(

@@ -26,7 +26,7 @@ def show_new(environment: Environment, stack: Stack) -> None:
         before = dict(json.loads(path.read_text(encoding="utf-8")))
     except (OSError, TypeError, ValueError):
         before = {}
-    now = {app.name: [[one.setting, one.ours, one.why] for one in app.changes] for app in stack.apps}
+    now = before | {app.name: [[one.setting, one.ours, one.why] for one in app.changes] for app in stack.apps}
     for app in stack.apps:
         if app.changes and now[app.name] != before.get(app.name):
             show(app, MOST)

@@ -12,9 +12,10 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import hints
 
 from rabbitry import report
 from rabbitry.errors import StackError, listed
-from rabbitry.installation import IS_INSTALLED, MARK, installed_at
+from rabbitry.installation import IS_INSTALLED, MARK, installed_at, link_around
 from rabbitry.installation import ROOT as ROOT
-from rabbitry.stack import state_access
+from rabbitry.stack import project_folder, state_access
+from rabbitry.stack.project_folder import Project
 
 DEFAULT = "local"
 RUNS_ON = ("hosts", "compose")
@@ -31,6 +32,12 @@ class Environment:
     root: Path = ROOT
     on: str = ""
     """`--on` from the command line, `hosts` or `compose`; "" if the inventory decides it."""
+    project: Project | None = None
+    """The project that the command is for, of those that share the stack."""
+
+    def app(self, named: str = "") -> str:
+        """The application that a command means: the one it names, or else its project; "" without either."""
+        return named or (self.project.name if self.project else "")
 
     @property
     def state(self) -> Path:
@@ -43,13 +50,14 @@ class Environment:
 
     @property
     def inventory_files(self) -> list[Path]:
-        """The inventory and the files with its variables."""
+        """The inventory, and the files with its variables and with those of the command's project."""
         place = self.inventory if self.inventory.is_dir() else self.inventory.parent
         folders = [place / "group_vars", place / "host_vars", *([place] if place == self.inventory else [])]
         # `rglob` does not follow links, and group_vars/all may be one, so search each entry on its own.
         entries = [entry for folder in folders for entry in folder.glob("*")]
         found = [path for entry in entries for path in (entry, *entry.rglob("*")) if path.is_file()]
-        return sorted({*found, *([self.inventory] if self.inventory.is_file() else [])})
+        files = [self.inventory, *([self.project.settings_file] if self.project else [])]
+        return sorted({*found, *(path for path in files if path.is_file())})
 
     @property
     def edited(self) -> float:
@@ -87,12 +95,21 @@ class Environment:
     @property
     def option(self) -> str:
         """The options that a command needs for this environment: "", ` --env NAME`, ` -i FILE` or both."""
+        if self.project and not self._is_in_project_folder and self.project.inventory:
+            return f" --env {self.project.name}"
+        if self._is_in_project_folder:
+            return ""
         path, shown = self.inventory.absolute(), shlex.quote(str(self.inventory))
         if _name_of(path, self.root) != self.name:
             return f" --env {self.name} -i {shown}"
         if path.parent != (self.root / "inventory").resolve():
             return f" -i {shown}"
         return "" if self.name == DEFAULT else f" --env {self.name}"
+
+    @property
+    def _is_in_project_folder(self) -> bool:
+        link = link_around() if self.project else None
+        return link is not None and (link.state, link.name) == (self.state, self.app())
 
     def with_option(self, text: str) -> str:
         """`text` with this environment's options in each command that names no environment itself."""
@@ -127,17 +144,48 @@ def find(name: str = "", inventory: str = "", root: Path = ROOT, on: str = "") -
     """The environment called `name`, or the one for the inventory file or directory `inventory`.
 
     With both it is the environment `name` with its state and passwords, but with the other inventory; its own
-    inventory must exist too. `on` is where the stack runs: hosts or compose.
+    inventory must exist too. `on` is where the stack runs: hosts or compose. In a project's folder the
+    default is the project's environment, and the command is for that project.
     """
     if on not in ("", *RUNS_ON):
         raise StackError(f"`--on {on}` is neither hosts nor compose", "./inv up --on compose")
-    return replace(_found(name, inventory, root), on=on)
+    found = None if inventory else _of_project(name, root)
+    return replace(found or _found(name, inventory, root), on=on)
+
+
+def plain(name: str, root: Path) -> Environment:
+    """The environment called `name` in `root`, for no project, wherever the command runs."""
+    return _found(name, "", root)
+
+
+def _of_project(name: str, root: Path) -> Environment | None:
+    """The environment with the project of this folder, or with the one that `new app NAME` has added."""
+    link = link_around()
+    if link and link.root == root and name in ("", link.env, link.name):
+        if project := project_folder.linked(link):
+            return replace(plain(link.env, root), project=project)
+        if name != link.name:
+            message = (
+                f"`{link.folder}` is not the folder of the project `{link.name}`, which its `.rabbitry` names"
+            )
+            raise StackError(message, "./inv init   # makes it a project of its own")
+    for shared in (plain(one, root) for one in names(root) if name and one != name):
+        for project in project_folder.recorded(shared.state):
+            # After `destroy` of that stack, the environment NAME can have the machine for itself.
+            if (
+                project.name == name
+                and project.inventory
+                and not project.is_detached
+                and shared.in_use.exists()
+            ):
+                return replace(shared, project=project)
+    return None
 
 
 def _found(name: str, inventory: str, root: Path) -> Environment:
     if inventory:
         environment = _from_path(Path(inventory).expanduser(), root)
-        return replace(environment, name=find(name, root=root).name) if name else environment
+        return replace(environment, name=plain(name, root).name) if name else environment
     wanted = name or DEFAULT
     for path in (root / "inventory" / f"{wanted}{suffix}" for suffix in SUFFIXES):
         if path.exists() and _is_name(wanted):

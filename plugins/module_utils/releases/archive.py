@@ -15,7 +15,7 @@ from ..errors import HintedError
 
 IGNORED_DIRECTORIES = {
     ".git", ".hg", ".svn", "__pycache__", ".venv", "venv", "node_modules", ".tox", ".nox", ".eggs",
-    ".mypy_cache", ".ruff_cache", ".pytest_cache", ".idea", ".vscode", ".ansible", ".state",
+    ".mypy_cache", ".ruff_cache", ".pytest_cache", ".idea", ".vscode", ".ansible", ".state", ".rabbitry",
 }  # fmt: skip
 IGNORED_SUFFIXES = (".pyc", ".pyo", ".swp", ".swo", "~", ".orig", ".rej")
 IGNORED_FILES = {".DS_Store", "Thumbs.db"}

@@ -10,7 +10,7 @@ from typing import Any
 from ...module_utils.virtualenv import requirements
 from ..fault import Fault
 from ..source.groups import NOUNS, Part, advice
-from ..stack.apps import variable_of
+from ..stack.apps import of_project, variable_of
 from ..stack.celery_programs import GROUP, NAMED, SERVERS, Program, is_here, processes, words
 from .environment import check_environment, environment_texts
 
@@ -101,7 +101,7 @@ def complete(app: App) -> list[Program]:
 
 def port_variable(app: App, program: Program) -> str:
     """The port of a program, as messages name it."""
-    return f"{variable_of(app, 'programs')} ({program['name']}).port"
+    return of_project(f"{variable_of(app, 'programs')} ({program['name']}).port", app)
 
 
 def _faults(app: App, program: Program, groups: Groups) -> Iterator[Fault]:

@@ -10,7 +10,7 @@ from typing import Any
 from ..fault import Fault
 from ..schema.option import MODEL, Option, read, unknown
 from ..schema.stack import GROUPS, STACK
-from ..stack.apps import variable_of
+from ..stack.apps import of_project, variable_of
 
 PREFIX = "stack_"
 ACCOUNTS = ("stack_admin_user", "stack_monitor_user")
@@ -199,7 +199,7 @@ def check_accounts(values: Values, found: Sequence[Values]) -> Iterator[Fault]:
 
     `found` are the applications, each of which has a user.
     """
-    users = {variable_of(app, "user"): app["user"] for app in found if app.get("user")}
+    users = {of_project(variable_of(app, "user"), app): app["user"] for app in found if app.get("user")}
     users |= {variable: values[variable] for variable in ACCOUNTS if values.get(variable)}
     for name in dict.fromkeys(users.values()):
         variables = [variable for variable, value in users.items() if value == name]

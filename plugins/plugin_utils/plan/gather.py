@@ -18,9 +18,12 @@ from typing import Any
 
 from ansible import constants
 from ansible.errors import AnsibleError
+from ansible.parsing.dataloader import DataLoader
 from ansible.template import trust_as_template
 
 from ...module_utils import files
+from ...module_utils.errors import HintedError
+from ...module_utils.projects import VARIABLE
 from .. import passwords
 from ..certificates import wiring as certificates
 from ..collection import COLLECTION
@@ -33,6 +36,7 @@ from ..schema.option import Option
 from ..schema.stack import STACK
 from ..stack import application_facts, apps, layout, rabbitmq_entries
 from ..stack.managed_addresses import managed_ca
+from . import projects
 from .inputs import Controller, Decisions, Host, Inputs, Inventory, Overrides, Stored
 from .make import as_variable, plan
 from .servers import Servers
@@ -93,8 +97,10 @@ def working_state(state: Path, given: Mapping[str, Any]) -> Path:
 def planned(resolver: Resolver, *, makes_keys: bool = False) -> Planned:
     """Resolve and check the decisions, and plan. Certificates are made or renewed only with `makes_keys`."""
     given = {**resolver.given, PLAN: NO_PLAN_YET}
-    written.look_in(partial(variable_files.texts, given, partial(_decrypted, resolver)))
     state = resolver.values(["stack_state_dir"], given)[0].get("stack_state_dir")
+    shared, unreadable = _projects(Path(str(state)), given) if state else ([], [])
+    texts = partial(variable_files.texts, given, partial(_decrypted, resolver))
+    written.look_in(lambda: [*(one.text for one in shared), *texts()])
     folder = working_state(Path(str(state)), given) if state else Path(constants.DEFAULT_LOCAL_TMP)
     generated = [name for name in GENERATED if name in given]
     secrets, _ = resolver.values(generated, {**given, "stack_state_dir": str(folder)})
@@ -103,24 +109,59 @@ def planned(resolver: Resolver, *, makes_keys: bool = False) -> Planned:
 
     names = [name for name in given if name.startswith(variables.PREFIX)]
     values, unresolved = resolver.values(names, given)
-    made, failures = gatherer.plan(values)
+    entries, of_projects = gatherer.entries(shared, values, None)
+    made, failures = gatherer.plan(values, entries)
     # A decision may use the plan, as `REDIS_URL: "{{ stack_app_backend_url }}"` does.
     if made and (waiting := [name for name in names if name not in values]):
         late, unresolved = resolver.values(waiting, {**given, **values, PLAN: made})
         values |= late
-        if late.keys() - set(URLS):
-            made, failures = gatherer.plan(values)
+        is_waiting = any(WAITS in one.message for one in of_projects)
+        if is_waiting:
+            entries, of_projects = gatherer.entries(shared, values, made)
+        if is_waiting or late.keys() - set(URLS):
+            made, failures = gatherer.plan(values, entries)
     stack, refused = variables.read_model(values)
+    if entries:
+        stack["stack_apps"] = [*(stack.get("stack_apps") or ()), *entries]
+    if not made or failures:
+        of_projects = [one for one in of_projects if WAITS not in one.message]
     if not made:
         unresolved = [one for one in unresolved if WAITS not in one.message]
     return Planned(
         values=values,
         stack=left_open(stack, given),
         refused=[values[name] for name in refused],
-        faults=variables.model_faults(refused, unresolved),
+        faults=variables.model_faults(refused, unresolved) + unreadable + of_projects,
         failures=failures,
         plan=made,
     )
+
+
+def _current(given: Vars) -> str:
+    """The application that the run is for: the one that it deploys, or the project of the user's command."""
+    return str(given.get("rabbitry_app") or os.environ.get(VARIABLE, ""))
+
+
+def _projects(state: Path, given: Vars) -> tuple[list[projects.Settings], list[Fault]]:
+    """(the settings of the projects that share the stack, why there can be none)."""
+
+    def load(text: str) -> Any:
+        try:
+            return DataLoader().load(trust_as_template(text))
+        except AnsibleError as error:
+            raise ValueError(str(error).splitlines()[0]) from error
+
+    try:
+        found = projects.settings(state, "" if given.get("rabbitry_leaves") else _current(given), load)
+    except HintedError as error:
+        return [], [Fault(str(error), f"ls -l {state}/projects")]
+    if found and given.get("ansible_connection") != "local":
+        name, host = found[0].project.name, given["inventory_hostname"]
+        message = (
+            f"the project `{name}` shares a stack of this machine, and the inventory has the host {host}"
+        )
+        return [], [Fault(message, "./inv new app NAME   # an environment of its own for other hosts")]
+    return found, []
 
 
 def role_variables(resolver: Resolver, names: list[str]) -> tuple[list[Vars], list[Fault]]:
@@ -162,17 +203,36 @@ class _Gatherer:
     """The environment's state, or its copy in check mode."""
     makes_keys: bool
 
-    def plan(self, values: Vars) -> tuple[Vars | None, list[Fault]]:
+    def entries(
+        self, shared: Sequence[projects.Settings], values: Vars, made: Vars | None
+    ) -> tuple[list[Vars], list[Fault]]:
+        """(the entries of the projects, their faults); only a plan that is `made` has their addresses."""
+        stack = variables.read_model(values)[0] if shared else {}
+        entries, faults = [], []
+        for one in shared:
+            name = one.project.name
+            around = {**self.given, **projects.addresses(name, made, NO_PLAN_YET)}
+            if projects.SECRET_KEY in one.text:
+                django = [{"name": name, "django_settings": True}]
+                terms = apps.app_secret_key_terms(django, str(self.folder / passwords.SECRETS))
+                around[projects.SECRET_KEY] = self.generate(terms)[0]
+            entry, wrong = projects.entry(one, self.resolver, around, stack)
+            entries.append(entry)
+            faults += wrong
+        return entries, faults
+
+    def plan(self, values: Vars, entries: Sequence[Vars]) -> tuple[Vars | None, list[Fault]]:
         """(the plan as a variable, []), or (one without the applications' queues or None, what is wrong)."""
         stack, refused = variables.read_model(values)
         stand_ins = {name: _stand_in(option) for name, option in STACK.items()}
         usable = stand_ins | {
             name: value for name, value in left_open(stack, self.given).items() if name not in refused
         }
+        usable["stack_apps"] = [*usable["stack_apps"], *entries]
         failures: list[Fault] = []
         for decisions in (usable, usable | ONE_QUEUE):
             try:
-                return as_variable(plan(self.inputs(Decisions.of(decisions)))), failures
+                return as_variable(plan(self.inputs(Decisions.of(decisions)), _current(self.given))), failures
             except (AnsibleError, OSError, ValueError, files.Refused) as error:
                 failures = failures or [self.failure(error)]
         return None, failures

@@ -7,7 +7,7 @@ from typing import Any
 
 from ..stack import apps as applications
 from ..stack.apps import App
-from . import described, host_roles, server_roles
+from . import described, host_roles, projects, server_roles
 from .accounts import Accounts, accounts
 from .application_roles import ApplicationRoles, application_roles, surroundings
 from .containers import Containers, containers
@@ -39,6 +39,8 @@ class Plan:
     apps: list[App]
     by_app: dict[str, ApplicationRoles]
     """By the application's label."""
+    kept: list[str]
+    """The labels of the applications whose releases this run leaves as they are."""
     rabbitmq: server_roles.Rabbitmq
     redis: server_roles.Redis
     watch: host_roles.Watch
@@ -57,8 +59,11 @@ class Plan:
     described_host: dict[str, Any]
 
 
-def plan(inputs: Inputs) -> Plan:
-    """Raises ValueError for decisions that are valid one by one, but make no queue or no URL together."""
+def plan(inputs: Inputs, current: str = "") -> Plan:
+    """The plan of a run for the application `current`, or for none in particular.
+
+    Raises ValueError for decisions that are valid one by one, but make no queue or no URL together.
+    """
     servers, decisions, stored = Servers(inputs), inputs.decisions, inputs.stored
     home = decisions.stack_home or inputs.host.layout["home"]
     only = {**decisions.only_app, "db": servers.managed_backend["db"]}
@@ -71,6 +76,7 @@ def plan(inputs: Inputs) -> Plan:
     return Plan(
         apps=apps,
         by_app={app["label"]: application_roles(servers, app, logins) for app in apps},
+        kept=projects.kept(apps, current, stored.in_use),
         rabbitmq=server_roles.rabbitmq(servers, apps, logins),
         redis=server_roles.redis(servers),
         watch=host_roles.watch(servers, logins),

@@ -41,6 +41,7 @@ class ProbedHost:
 
     `sources` are those of `apps` by label, `role_variables` has the roles' variables for each application,
     `role_options` their names by role, and `engine` the facts of Docker, if the stack runs in containers.
+    `kept` are the labels of the applications whose releases stay as they are.
     """
 
     target: questions.TargetHost
@@ -52,6 +53,7 @@ class ProbedHost:
     wanted: Wanted
     facts: Vars
     engine: Vars | None
+    kept: Collection[str] = ()
 
     def faults(self) -> list[Fault]:
         """Why the host cannot work with the stack's other servers, or cannot run its applications."""
@@ -63,7 +65,7 @@ class ProbedHost:
         faults += managed_logins.judge(facts["managed"], host)
         if not self.engine:
             faults += judge_valkey(facts, host, groups, str(stack.get("stack_redis_package") or ""))
-        for app in self.apps:
+        for app in (one for one in self.apps if one["label"] not in self.kept):
             existing = {} if self.engine else facts["applications"].get(app["label"], {})
             faults += application.judge_application(existing, app, groups, host)
             faults += database.judge(facts.get("databases", {}).get(app["label"], {}), app, host)
@@ -91,7 +93,7 @@ class ProbedHost:
     def digest(self) -> str:
         """The digest of everything that decides what the roles do on this host."""
         checksums = [source.checksums for source in self.sources.values()]
-        return fingerprint.compose(
+        digest = fingerprint.compose(
             {
                 "variables": questions.deciding(self.stack),
                 **roles.parts([*map(questions.deciding, self.role_variables)], self.role_options),
@@ -101,6 +103,10 @@ class ProbedHost:
                 "inventory": questions.places(self.target),
             }
         )
+        sealed = self.facts["seal"]["digest"] if self.kept and self.facts["seal"] else ""
+        for label in self.kept:
+            digest = fingerprint.only(digest, sealed, deploy.part(label))
+        return digest
 
     def work(self, digest: str, *, selected: bool, full: bool) -> Vars:
         """The facts by which playbooks choose their work; one that is not `selected` only gets upgrades."""

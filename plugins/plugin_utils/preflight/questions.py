@@ -19,7 +19,7 @@ from ..schema.stack import DISTRIBUTION_PORT, EPMD_PORT, GROUPS, METRICS_PORT, P
 from ..sizes import size
 from ..source.application import Application
 from ..stack import brokers, celery_programs
-from ..stack.apps import variable_of
+from ..stack.apps import of_project, variable_of
 from ..stack.celery_versions import incompatibility
 from ..stack.rabbitmq_vendor import refuse, vendors
 from . import application, between_hosts, broker_change, database, deploy, encryption, managed_logins
@@ -129,7 +129,7 @@ def ports(stack: Values, role_values: Values, target: TargetHost) -> list[Wanted
         # A Flower whose switch is missing or invalid is checked like a running one.
         if "dashboard" in groups and app.get("flower") is not False and app.get("flower_port") is not None:
             purpose = f"Flower of {app['name']}" if app["name"] else "Flower"
-            want(app["flower_port"], purpose, variable_of(app, "flower_port"))
+            want(app["flower_port"], purpose, of_project(variable_of(app, "flower_port"), app))
     for app in applications(stack):
         for program in complete(app):
             if program.get("port") and celery_programs.is_here(program, target.host, target.groups):

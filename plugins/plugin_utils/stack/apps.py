@@ -89,6 +89,7 @@ def apps(
     """Return every application with the keys of DECISIONS, name, label, secret, db and home.
 
     ``entries`` are those of ``stack_apps``; without any, ``one`` is the only application, whose name is "".
+    Entries with the key ``project`` come last, and leave ``one`` in place unless it is the sample.
     ``passwords`` (one for each entry) and ``secret_keys`` (one for each Django project) were generated, for
     entries that set none. ``home`` is the directory of the only application; several have theirs below it.
     In each result ``label`` names the application on the command line, ``secret`` its password in
@@ -97,16 +98,17 @@ def apps(
     application_facts has.
     """
     around = around or Surroundings()
-    if not entries:
-        only = {**one, "name": "", "label": ONLY, "secret": ONLY, "db": int(one.get("db") or 0), "home": home}
-        return [completed(only, (facts or {}).get(ONLY, {}), around)]
+    only = {**one, "name": "", "label": ONLY, "secret": ONLY, "db": int(one.get("db") or 0), "home": home}
+    has_only = not entries or (one.get("source") and all(entry.get("project") for entry in entries))
     generated = [*passwords, *[""] * (len(entries) - len(passwords))]
     keys = iter(secret_keys)
     named = [
         _named(entry, one, place, password, home, next(keys, "") if entry.get("django_settings") else "")
         for place, (entry, password) in enumerate(zip(entries, generated, strict=True))
     ]
-    return [completed(app, (facts or {}).get(app["label"], {}), around) for app in named]
+    return [
+        completed(app, (facts or {}).get(app["label"], {}), around) for app in [only] * bool(has_only) + named
+    ]
 
 
 def _named(
@@ -115,6 +117,8 @@ def _named(
     settings = {key: value for key, value in entry.items() if value is not None}
     name = str(settings["name"])
     port = one.get("flower_port")
+    # A project keeps its port when another one is removed.
+    number = int(settings["db"]) if settings.get("project") else number
     app = {
         "label": name,
         "db": int(one.get("db") or 0) + number,
@@ -167,7 +171,12 @@ def completed(app: Mapping[str, Any], facts: Mapping[str, Any], around: Surround
 
 def variable_of(app: Mapping[str, Any], key: str) -> str:
     """The inventory's variable for this key of an application, for messages."""
-    return f"stack_apps ({app['name']}).{key}" if app["name"] else DECISIONS[key]
+    return f"stack_apps ({app['name']}).{key}" if app["name"] and not app.get("project") else DECISIONS[key]
+
+
+def of_project(variable: str, app: Mapping[str, Any]) -> str:
+    """A variable for messages that compare applications: all projects have variables of the same names."""
+    return f"{variable} of {app['name']}" if app.get("project") else variable
 
 
 def app_password_terms(entries: Iterable[Mapping[str, Any]], directory: str) -> list[str]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
+from ...module_utils.redis.databases import LAST_DATABASE as LAST_DATABASE
 from .managed_addresses import GROUPS
 
 RABBITMQ, REDIS = "rabbitmq", "redis"
@@ -43,8 +44,6 @@ MANAGED = {
     "reset": "somebody else runs the broker, and nothing in it is emptied from here",
     "nodes": "somebody else runs the broker, and its nodes are theirs",
 }
-# Redis numbers its databases from 0 to this one. Results have the first ones, and tasks the last ones.
-LAST_DATABASE = 15
 
 
 def broker_kind(kind: str, managed: Collection[str] = ()) -> dict[str, Any]:

@@ -19,7 +19,7 @@ def restart(environment: Environment, service: str = "") -> None:
     --service: part of the service's name, which can also stand without the option
     """
     stack = Stack.load(environment.stack)
-    order = restart_order.order(stack, services.choose(stack, service))
+    order = restart_order.order(stack, services.choose(stack, service, environment.app()))
     hosts = {host.name: connect.to(environment, stack, host) for host, _ in order.restarts}
     connect.enter(list(hosts.values()))
 
@@ -40,4 +40,4 @@ def restart(environment: Environment, service: str = "") -> None:
             if order.stops:
                 report.warnings([Fault("`restart` has left services stopped", "./inv up")])
             raise
-        prove(environment, stack, progress)
+        prove(environment, stack.only(environment.app()) if environment.project else stack, progress)

@@ -28,7 +28,7 @@ def run(
             "`run` needs a command after `--`",
             f"./inv run -- {shlex.join(app.split()) or 'python manage.py shell'}",
         )
-    stack = Stack.load(environment.stack).only(app)
+    stack = Stack.load(environment.stack).only(environment.app(app))
     connection = connect.to(environment, stack, _host(stack, host))
     has_terminal = sys.stdin.isatty() and sys.stdout.isatty()
     programs.replace_process(connection.in_release(stack.app, command, has_terminal=has_terminal))

@@ -51,7 +51,7 @@ def logs(
             )
         after = moment(since, time.time())
     stack = current(environment)
-    chosen = services.choose(stack, service)
+    chosen = services.choose(stack, service, environment.app())
     names = {host.name: wanted for host, wanted in chosen}
     connections = connect.to_all(environment, stack, [host for host, _ in chosen])
     if follow:

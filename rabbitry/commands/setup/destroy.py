@@ -8,13 +8,14 @@ import math
 import shlex
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from rabbitry import report
-from rabbitry.errors import StackError
+from rabbitry.errors import StackError, listed
 from rabbitry.hosts import ansible
 from rabbitry.hosts.ask import host_states
-from rabbitry.stack import contents
+from rabbitry.sharing import membership, removal
+from rabbitry.stack import contents, project_folder
 from rabbitry.stack.contents import counted
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.health import Overview
@@ -54,14 +55,46 @@ class HostPlan:
 
 
 def destroy(
-    environment: Environment, *, yes: bool = False, delete_data: bool = False, verbose: bool = False
+    environment: Environment,
+    *,
+    yes: bool = False,
+    delete_data: bool = False,
+    verbose: bool = False,
+    app: str = "",
+    all: bool = False,
 ) -> None:
     """Remove the stack from its hosts if the user agrees, after an export of RabbitMQ's definitions.
+
+    For a project that shares the stack with other applications, only that project is removed.
 
     --yes: do not ask
     --delete-data: keep no copy of the applications' data directories
     --verbose: list every service, package and file before the question
+    --app: take this project out of the stack; in a project's folder that is the default
+    --all: in a project's folder, remove the whole stack with all projects
     """
+    if app and all:
+        raise StackError("`--app` and `--all` exclude each other", f"./inv destroy --app {shlex.quote(app)}")
+    environment = _for_project(environment, app) if app else environment
+    project, stack = environment.project, membership.model(environment)
+    if project and not all:
+        if not stack and any(one != project for one in project_folder.installed(environment.state)):
+            ansible.run("describe", environment)
+            stack = Stack.load(environment.stack)
+        if stack and any(one.name != project.name for one in stack.apps):
+            removal.remove(environment, stack, project, yes=yes, delete_data=delete_data)
+            return
+    _destroy_stack(environment, yes=yes, delete_data=delete_data, verbose=verbose)
+
+
+def _for_project(environment: Environment, name: str) -> Environment:
+    projects = {one.name: one for one in project_folder.recorded(environment.state)}
+    if name not in projects:
+        raise StackError(f"the stack has no project `{name}`; known: {listed(projects)}", "./inv status")
+    return replace(environment, project=projects[name])
+
+
+def _destroy_stack(environment: Environment, *, yes: bool, delete_data: bool, verbose: bool) -> None:
     extra = {"rabbitry_delete_data": delete_data}
     (environment.state / PLAN).unlink(missing_ok=True)
     with report.progress() as progress:
@@ -74,14 +107,15 @@ def destroy(
         show_all(hosts)
     summarize(environment, hosts, _overview(environment, hosts))
     if not yes and not report.confirm("Remove this stack?"):
-        option = " --delete-data" if delete_data else ""
+        option = (" --all" if environment.project else "") + (" --delete-data" if delete_data else "")
         raise StackError("nothing was removed", f"./inv destroy --yes{option}")
     managed = Stack.load(environment.stack).managed if environment.stack.exists() else ()
     backup = environment.state / "backup"
     before = set(backup.glob("definitions-*.json"))
     with report.progress() as progress:
         ansible.run("destroy", environment, extra=extra, listen=progress.hear)
-    for path in (environment.stack, environment.secrets, environment.in_use):
+    copies = [one.copy(environment.state) for one in project_folder.installed(environment.state)]
+    for path in (environment.stack, environment.secrets, environment.in_use, *copies):
         path.unlink(missing_ok=True)
     for host in read(environment):
         for data in (one for one in host.data if one.to):
@@ -129,6 +163,8 @@ def summarize(environment: Environment, hosts: Sequence[HostPlan], overview: Ove
     env = "`, `".join(dict.fromkeys(host.env for host in hosts if host.env)) or environment.name
     report.line(f"This removes {contents.whose(env, [host.name for host in hosts], runs_on)}.")
     unknown, rows = "an unknown number: the servers cannot be asked", []
+    if projects := project_folder.installed(environment.state):
+        rows.append(("projects", ", ".join(one.name for one in projects)))
     has_redis = any(host.removes(BACKEND) for host in hosts)
     is_redis_broker = has_redis and overview is not None and not overview.stack.has_amqp
     if is_redis_broker or any(host.removes(BROKER) for host in hosts):
@@ -142,7 +178,7 @@ def summarize(environment: Environment, hosts: Sequence[HostPlan], overview: Ove
     rows.append(("also goes", ", ".join(counts)))
     if kept := list(dict.fromkeys(f"{one['kind']} {one['name']}" for host in hosts for one in host.kept)):
         rows.append(("stays", contents.some(kept)))
-    rows.append(("whole list", "./inv destroy --verbose"))
+    rows.append(("whole list", f"./inv destroy{' --all' if environment.project else ''} --verbose"))
     report.table([(f"  {name}", text) for name, text in rows])
 
 

@@ -1,7 +1,8 @@
-"""The verb `init`: sets up a team's own folder with inventory and variables, which releases never change."""
+"""The verb `init`: adds the project of this folder to the machine's stack, or sets up a team's folder."""
 
 from __future__ import annotations
 
+import os
 import shlex
 from collections.abc import Mapping
 from pathlib import Path
@@ -9,9 +10,15 @@ from pathlib import Path
 from rabbitry import report
 from rabbitry.commands.setup.new import files
 from rabbitry.errors import StackError
-from rabbitry.installation import DEFAULTS, IS_INSTALLED, MARK, PRODUCT, version
+from rabbitry.installation import DEFAULTS, IS_INSTALLED, MARK, PRODUCT, Link, read_link, spoken, version
+from rabbitry.projects import own_settings
+from rabbitry.projects.decisions import told
+from rabbitry.projects.project import Project
+from rabbitry.sharing import membership
+from rabbitry.stack import machine, project_folder
 from rabbitry.stack.clone import DECISIONS, changed_variables, check, copy
-from rabbitry.stack.environment import DEFAULT
+from rabbitry.stack.environment import DEFAULT, Environment, plain
+from rabbitry.stack.project_folder import SETTINGS
 
 HEAD = """\
 # Variables for all environments of this team; those for one environment go into group_vars/NAME.yml.
@@ -23,14 +30,25 @@ IGNORED = """\
 """
 
 
-def init(from_: str = "", root: Path | None = None) -> None:
-    """Write the files that do not exist yet.
+def init(from_: str = "", root: Path | None = None, join: str = "") -> None:
+    """Write the files that do not exist yet: in a project its settings, elsewhere those of a team's folder.
 
     --from: also copy inventory, variables, passwords and backups from this clone of Rabbitry
+    --join: add the project to this machine's stack of this environment; only `local` is joined unasked
     """
     if not IS_INSTALLED:
         raise StackError("the checkout has its inventory already", "./inv new app shop")
     root = root or Path.cwd()
+    folder = None if from_ else own_settings.top(root)
+    project = own_settings.read(folder) if folder and not (folder / SETTINGS).is_file() else None
+    if folder and (project or (folder / SETTINGS).is_file()):
+        try:
+            report.table([*_add(folder, project, join), ("next", "./inv up")])
+        except OSError as error:
+            raise _unwritable(Path(error.filename or folder), error) from error
+        return
+    if join:
+        raise StackError(f"`--join` is for a project, and `{root}` has no Celery application", "./inv init")
     rows, written = [], dict(texts())
     if from_:
         source = Path(from_).expanduser().resolve()
@@ -41,6 +59,13 @@ def init(from_: str = "", root: Path | None = None) -> None:
         if kept := changed_variables(source):
             written[DECISIONS] += "\n# Decided in the clone.\n" + "\n".join(kept.values())
             rows.append(("decided", ", ".join(kept)))
+    rows += _write(root, written)
+    report.table([*rows, ("defaults", f"{PRODUCT / DECISIONS} lists all variables"), ("next", "./inv up")])
+
+
+def _write(root: Path, written: Mapping[Path, str]) -> list[tuple[str, str]]:
+    """Write the files that are missing; returns a row of a table for each file."""
+    rows = []
     for path, text in written.items():
         target = root / path
         exists = target.exists() or target.is_symlink()
@@ -49,10 +74,81 @@ def init(from_: str = "", root: Path | None = None) -> None:
                 target.parent.mkdir(parents=True, exist_ok=True)
                 target.write_text(text, encoding="utf-8")
             except OSError as error:
-                message = f"`{target}` cannot be written: {error.strerror}"
-                raise StackError(message, f"ls -ld {shlex.quote(str(target.parent))}") from error
+                raise _unwritable(target, error) from error
         rows.append(("exists" if exists else "wrote", str(path)))
-    report.table([*rows, ("defaults", f"{PRODUCT / DECISIONS} lists all variables"), ("next", "./inv up")])
+    return rows
+
+
+def _unwritable(path: Path, error: OSError) -> StackError:
+    return StackError(
+        f"`{path}` cannot be written: {error.strerror}", f"ls -ld {shlex.quote(str(path.parent))}"
+    )
+
+
+def _add(folder: Path, project: Project | None, join: str) -> list[tuple[str, str]]:
+    """Add a folder to the machine's stack; without `project` it has its settings already. Raises OSError."""
+    shown = os.path.relpath(folder / SETTINGS)
+    link = read_link(folder)
+    if link and (known := project_folder.linked(link)):
+        return [("exists", shown), *membership.told(plain(link.env, link.root), known)]
+    environment = _stack_to_join(join)
+    decided = own_settings.decided(project, folder) if project else {}
+    rows = [("wrote", shown), *told(project, shown)] if project else [("exists", shown)]
+    if "stack_broker" in decided:
+        rows += _choose_broker(environment, decided["stack_broker"], shown)
+    if project:
+        variables = list(files("app", DEFAULT, decided).values())[-1]
+        text = f"{spoken(own_settings.HEAD)}\n{own_settings.of_application(variables, decided)}"
+    else:
+        text = (folder / SETTINGS).read_text(encoding="utf-8", errors="replace")
+    # The record outlives a `git clean`, which deletes the link.
+    records = project_folder.recorded(environment.state)
+    record = next((one for one in records if one.settings_file == folder / SETTINGS), None)
+    if not record:
+        name = membership.free_name(environment, folder.name)
+        record = membership.placed(environment, name, str(folder), SETTINGS, text)
+    project_folder.write_link(Link(folder, environment.root, environment.name, record.name))
+    if project:
+        (folder / SETTINGS).touch(mode=0o600)
+        (folder / SETTINGS).write_text(text, encoding="utf-8")
+    environment.prepare()
+    record.save(environment.state)
+    return [*rows, *membership.told(environment, record)]
+
+
+def _stack_to_join(join: str) -> Environment:
+    """The environment of this machine's stack, or the user's own; StackError if it may not be joined."""
+    wanted, own = join or DEFAULT, machine.own_folder()
+    found = machine.in_containers(wanted) or machine.on_host()
+    if found and found.env != wanted and found.env:
+        message = f"this machine has the stack of the environment `{found.env}`, which may be in production"
+        raise StackError(message, f"./inv init --join {shlex.quote(found.env)}   # adds this project to it")
+    root = found.state.parents[1] if found and found.state else None
+    if root and found and found.state and os.access(found.state, os.W_OK):
+        return plain(wanted, root)
+    if wanted != DEFAULT and not found:
+        raise StackError(f"this machine has no stack of the environment `{wanted}`", "./inv init")
+    if found and root != own.resolve() and (not join or wanted != DEFAULT or not found.env):
+        where = f"`{root}`, which is gone or another user's" if root else "a folder that it does not name"
+        hint = "./inv up   # in that folder, then `./inv init` here again"
+        if found.env == DEFAULT:
+            hint += f"; or `./inv init --join {DEFAULT}`, which replaces the stack's applications"
+        raise StackError(f"this machine has a stack that was set up from {where}", hint)
+    _write(own, texts())
+    return plain(DEFAULT, own)
+
+
+def _choose_broker(environment: Environment, line: str, shown: str) -> list[tuple[str, str]]:
+    """Give a stack that has no application yet the broker that its first project needs."""
+    stack = membership.model(environment)
+    variables = Path("inventory") / "group_vars" / f"{environment.name}.yml"
+    if not stack and not (environment.root / variables).exists():
+        _write(environment.root, {variables: f"{line}\n"})
+        return [("wrote", f"{environment.root / variables}: Redis is the broker of all projects")]
+    if stack and not stack.has_amqp:
+        return []
+    what = f"the project seems to need Redis as the broker; write that into {environment.root / variables}"
+    return [("edit", f"{shown}: {what}, or remove stack_broker")]
 
 
 def texts() -> Mapping[Path, str]:

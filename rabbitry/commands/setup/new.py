@@ -6,18 +6,23 @@ import os
 import re
 import shlex
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.files import digest
 from ansible_collections.rabbitry.stack.plugins.module_utils.groups import STACK_GROUPS
 
 from rabbitry import report
 from rabbitry.errors import Fault, StackError, listed
-from rabbitry.installation import IS_INSTALLED, spoken
+from rabbitry.installation import IS_INSTALLED, link_around, spoken
 from rabbitry.projects.decisions import decisions, told
 from rabbitry.projects.project import Project
 from rabbitry.projects.source import LOGIN, read
 from rabbitry.projects.yaml_text import JINJA, Template, scalar
-from rabbitry.stack.environment import ROOT, SUFFIXES
+from rabbitry.sharing import membership
+from rabbitry.stack import project_folder
+from rabbitry.stack.environment import DEFAULT as LOCAL
+from rabbitry.stack.environment import ROOT, SUFFIXES, Environment, names, plain
 
 # templates/<kind>/ has the files to write, at their paths from the root; `NAME` is replaced by the name.
 TEMPLATES = Path(__file__).parents[2] / "templates"
@@ -37,13 +42,14 @@ TAKEN = {
 }
 
 
-def new(what: str = "", source: str = "", root: Path = ROOT) -> None:
+def new(what: str = "", source: str = "", root: Path = ROOT, join: str = "") -> None:
     """Write the files of `new KIND NAME` below `root` and print the next steps.
 
     StackError names all faults at once; nothing is written then, and no file is ever overwritten.
 
     --what: `app` and the name, which can also stand without the option
     --source: the project's folder, `git+https://…@ref`, or a package such as `shop==1.4.2`
+    --join: add the project to this machine's stack of this environment; only `local` is joined unasked
     """
     words = what.split()
     if len(words) != 2:
@@ -60,18 +66,65 @@ def new(what: str = "", source: str = "", root: Path = ROOT) -> None:
         faults += error.faults
     texts = {} if faults else {root / path: text for path, text in files(kind, name, decided).items()}
     faults += [_there(path, root) for target in texts for path in _namesakes(target)]
+    running = _running(root)
+    if join and join not in running:
+        message = f"`{root}` has set up no stack `{join}` on this machine; known: {listed(running)}"
+        faults.append(Fault(message, f"./inv new app {name}"))
     if faults:
         raise StackError.of(faults)
+    folder = str(Path(source).expanduser().resolve()) if source and Path(source).expanduser().is_dir() else ""
+    shared = _shared(running, join, name, folder)
+    hosts, variables = texts
+    record = membership.placed(shared, name, folder, variables, texts[variables]) if shared else None
     _write(texts)
-    written = [str(path.relative_to(root)) for path in texts]
+    rows = []
+    if shared and record:
+        record = replace(record, inventory=str(hosts), checksum=digest(hosts.read_bytes()))
+        record.save(shared.state)
+        rows = [
+            *membership.told(shared, record),
+            ("note", f"with other hosts in {hosts.name} it is a stack of its own"),
+        ]
+    # In a project's folder the inventory is elsewhere.
+    is_near = not link_around()
+    written = [str(path.relative_to(root) if is_near else path) for path in texts]
     to_edit = f"{written[-1]}: name your application there{'' if source else ', or the sample runs'}"
     report.table(
         [
             *(("wrote", path) for path in written),
             *(told(project, written[-1]) if project else [("edit", to_edit)]),
+            *rows,
             ("next", f"./inv up --env {name}"),
         ]
     )
+
+
+def _running(root: Path) -> dict[str, Environment]:
+    """{name: environment} of the stacks that were set up from `root` on this machine alone."""
+    environments = (plain(name, root) for name in names(root))
+    return {
+        one.name: one
+        for one in environments
+        if os.access(one.in_use, os.R_OK) and (stack := membership.model(one)) and stack.is_local
+    }
+
+
+def _shared(running: Mapping[str, Environment], join: str, name: str, folder: str) -> Environment | None:
+    """The environment whose stack the new application shares; unasked, that is only `local`."""
+    shared = running.get(join or LOCAL) or next(iter(running.values()), None)
+    if not shared:
+        return None
+    # For a project that is in the stack already, the new environment is one for other hosts.
+    is_in_it = bool(folder) and folder in {one.folder for one in project_folder.recorded(shared.state)}
+    if membership.free_name(shared, name) != name:
+        if join:
+            message = f"`{name}` cannot be the name of a project in the stack `{join}`"
+            raise StackError(message, f"./inv new app {membership.free_name(shared, name).replace('-', '_')}")
+        return None
+    if join or is_in_it or shared.name == LOCAL:
+        return shared if join or not is_in_it else None
+    question = f"This machine has the stack of the environment `{shared.name}`. Add `{name}` to it?"
+    return shared if report.confirm(question) else None
 
 
 def _decided(source: str, root: Path) -> tuple[dict[str, str], Project | None]:
@@ -120,17 +173,17 @@ def _faults(kind: str, name: str) -> Iterator[Fault]:
     if not NAME.fullmatch(name):
         form = "lower-case letters, digits or `_`, a letter first, at most 64"
         yield Fault(f"the name `{name}` must be {form}", _command(kind, name))
-    for meaning, names in TAKEN.items():
-        if name in names:
+    for meaning, taken in TAKEN.items():
+        if name in taken:
             yield Fault(f"the name `{name}` is taken: it is {meaning}", _command(kind, name))
 
 
 def _command(kind: str, name: str) -> str:
     """A valid command that is close to what the user typed."""
-    plain = re.sub(r"[^a-z0-9_]+", "_", name.lower()).strip("_").lstrip("0123456789_")[:60] or "shop"
-    if any(plain in names for names in TAKEN.values()):
-        plain += "_app"
-    return f"./inv new {kind if kind in kinds() else kinds()[0]} {plain}"
+    close = re.sub(r"[^a-z0-9_]+", "_", name.lower()).strip("_").lstrip("0123456789_")[:60] or "shop"
+    if any(close in taken for taken in TAKEN.values()):
+        close += "_app"
+    return f"./inv new {kind if kind in kinds() else kinds()[0]} {close}"
 
 
 def _namesakes(target: Path) -> list[Path]:

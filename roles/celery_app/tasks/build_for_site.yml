@@ -13,4 +13,6 @@
     __celery_app_now:
       built: "{{ __celery_app_built }}"
       pair: "{{ {'release': '', 'venv': ''} if __celery_app_own else __celery_app_made }}"
-  when: celery_app_release_commands | length > 0 or not __celery_app_at_once
+  when:
+    - not __celery_app_kept | default(false)
+    - celery_app_release_commands | length > 0 or not __celery_app_at_once

@@ -1,4 +1,5 @@
 # A deployment skips the first two tasks: preflight has refused it if more than the source was changed.
+# An application that is kept gets only its configuration: its source is not read, and its release stays.
 # Python creates the virtual environment, and building Python packages may need further system packages.
 - name: System packages are installed
   rabbitry.stack.packages:
@@ -25,6 +26,7 @@
 
 - name: Source is fetched
   ansible.builtin.import_tasks: source.yml
+  when: not __celery_app_kept | default(false)
 
 # The new virtual environment is put in use below, after the release was tested with it.
 - name: Virtual environment has the packages of the lock file
@@ -49,6 +51,8 @@
     switch: false
     keep: "{{ celery_app_keep_releases }}"
   register: __celery_app_venv
+  when: not __celery_app_kept | default(false)
 
 - name: Release is tested and put in use
   ansible.builtin.import_tasks: use_release.yml
+  when: not __celery_app_kept | default(false)

@@ -10,6 +10,7 @@
     exclude: "{{ celery_app_exclude }}"
     groups: "{{ celery_app_groups }}"
     extras: "{{ celery_app_extras }}"
+    fetch: "{{ not __celery_app_kept | default(false) }}"
     set: "{{ celery_app_set }}"
     cache: "{{ celery_app_cache }}"
     index: "{{ celery_app_index }}"

@@ -1,6 +1,6 @@
 # The environment NAME: this machine carries its whole stack. `./inv up --env NAME` sets it up.
 # What it decides is in group_vars/NAME.yml. A host behind ssh has its name in the place of localhost.
-# A machine carries one environment's stack: `./inv destroy` of another one makes room for this.
+# A machine carries one stack, which several projects can share.
 all:
   children:
     NAME:

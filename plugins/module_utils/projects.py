@@ -1,0 +1,84 @@
+"""The projects that share the stack of one machine, as the state directory of its environment records them.
+
+A project is in the stack from the first `up` that is run for it. Only a run for a project reads that
+project's own files. Other runs use a copy of its settings and keep its release, so that neither an unfinished
+edit nor a deleted folder gets in their way.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+
+from . import files
+from .errors import HintedError
+
+DIRECTORY = "projects"
+SCHEMA = 1
+# The environment variable by which a command tells its playbook which project the run is for.
+VARIABLE = "RABBITRY_PROJECT"
+
+
+@dataclass(frozen=True)
+class Project:
+    """A project's record. It outlives the project's removal, so that no other project gets its data.
+
+    `folder` is "" for a source that is no folder. `settings` is the file with its variables, absolute or
+    relative to `folder`. `db` is its Redis database, and `ports` are {port in its settings: port that it
+    has}. For a project from `new app`, `inventory` is the file of hosts that was written with it, and
+    `checksum` the digest of that file.
+    """
+
+    name: str
+    folder: str
+    settings: str
+    db: int
+    ports: dict[str, int] = field(default_factory=dict)
+    inventory: str = ""
+    checksum: str = ""
+
+    @property
+    def settings_file(self) -> Path:
+        return Path(self.folder, self.settings)
+
+    @property
+    def is_detached(self) -> bool:
+        """Whether its inventory was edited: its settings are then for other hosts, such as production."""
+        return bool(self.inventory) and files.digest(files.read(Path(self.inventory)) or b"") != self.checksum
+
+    def record(self, state: Path) -> Path:
+        return state / DIRECTORY / f"{self.name}.json"
+
+    def copy(self, state: Path) -> Path:
+        """The file with its settings as of its last `up`; it exists while the project is in the stack."""
+        return state / DIRECTORY / f"{self.name}.yml"
+
+    def save(self, state: Path) -> None:
+        """Write its record. Raises OSError."""
+        self.record(state).parent.mkdir(mode=0o700, exist_ok=True)
+        document = json.dumps({"schema": SCHEMA, **asdict(self)}, indent=2)
+        files.write(self.record(state), f"{document}\n".encode(), 0o600)
+
+
+def recorded(state: Path) -> list[Project]:
+    """All projects of an environment, by their Redis databases; HintedError for a damaged record."""
+    folder = state / DIRECTORY
+    paths = folder.glob("*.json") if os.access(folder, os.R_OK) else ()
+    return sorted(map(_read, paths), key=lambda project: project.db)
+
+
+def installed(state: Path) -> list[Project]:
+    """The projects that are in the stack; HintedError for a damaged record."""
+    return [project for project in recorded(state) if project.copy(state).exists()]
+
+
+def _read(path: Path) -> Project:
+    try:
+        document = dict(json.loads(path.read_text(encoding="utf-8")))
+        if document.pop("schema", None) != SCHEMA:
+            raise ValueError("it is of another version of Rabbitry")
+        return Project(**document)
+    except (OSError, ValueError, TypeError) as error:
+        raise HintedError(f"the record of a project, `{path}`, cannot be used: {error}") from error

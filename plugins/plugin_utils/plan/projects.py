@@ -1,0 +1,131 @@
+"""Turns the settings of the projects that share a stack into entries like those of `stack_apps`."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from ...module_utils import projects
+from ...module_utils.projects import Project
+from ..fault import Fault
+from ..inventory.resolve import Resolver
+from ..inventory.variables import PREFIX
+from ..schema.option import read, unknown
+from ..schema.stack import STACK
+from ..stack.apps import DECISIONS
+
+Vars = dict[str, Any]
+
+# {variable of one application: its key in an entry}
+KEYS = {variable: key for key, variable in DECISIONS.items()}
+# {variable with an address of the application: its name in the plan of the role celery_app}
+URLS = {"stack_app_broker_url": "broker_url", "stack_app_backend_url": "result_backend"}
+SECRET_KEY = "stack_app_secret_key"
+
+
+@dataclass(frozen=True)
+class Settings:
+    """A project's settings: their file, its text, and the unresolved variables or what is wrong with them."""
+
+    project: Project
+    path: Path
+    text: str = ""
+    variables: Mapping[str, Any] | None = None
+    fault: Fault | None = None
+
+
+def settings(state: Path, current: str, load: Callable[[str], Any]) -> list[Settings]:
+    """The settings of the project `current` as they are now, and of the others as of their last `up`.
+
+    `load` parses YAML as that of an inventory, and raises ValueError. HintedError for a damaged record.
+    """
+    found = []
+    for project in projects.recorded(state):
+        if project.name == current and not project.is_detached:
+            found.append(_loaded(project, project.settings_file, load))
+        elif project.copy(state).exists():
+            found.append(_loaded(project, project.copy(state), load))
+    return found
+
+
+def _loaded(project: Project, path: Path, load: Callable[[str], Any]) -> Settings:
+    try:
+        text = path.read_text(encoding="utf-8-sig")
+        variables = load(text) or {}
+        if not isinstance(variables, Mapping):
+            raise ValueError("it must have names with values")
+    except (OSError, ValueError) as error:
+        reason = getattr(error, "strerror", None) or error
+        message = f"the settings of the project `{project.name}`, `{path}`, cannot be read: {reason}"
+        hint = f"$EDITOR {shlex.quote(str(path))}" if path.exists() else f"./inv destroy --app {project.name}"
+        return Settings(project, path, fault=Fault(message, hint))
+    return Settings(project, path, text, variables)
+
+
+def entry(one: Settings, resolver: Resolver, around: Vars, stack: Vars) -> tuple[Vars, list[Fault]]:
+    """(a project's entry without the values that have a fault, these faults).
+
+    `around` are the variables that its templates can use beside its own, `stack` the stack's decisions.
+    """
+    project, own = one.project, dict(one.variables or {})
+    names = [str(name) for name in own if str(name).startswith(PREFIX)]
+    values, unresolved = resolver.values(names, {**around, "project_folder": project.folder, **own})
+    edit = f"$EDITOR {shlex.quote(str(one.path))}"
+    faults = [replace(fault, hint=edit) for fault in unresolved]
+    found: Vars = {"name": project.name, "db": project.db, "project": True}
+    for name, value in values.items():
+        if name not in STACK:
+            faults.append(unknown(f"the variable `{name}`", name, KEYS))
+        elif value is not None:
+            plain, invalid = read(name, value, STACK[name])
+            faults += invalid
+            if name in KEYS and not invalid:
+                found[KEYS[name]] = plain
+            elif not invalid and plain != stack.get(name):
+                faults.append(_of_whole_stack(name, around))
+    if not found.get("source"):
+        found.setdefault("module", "sample")
+    # Containers have no programs, and a project is the same for both kinds of stack.
+    programs = [] if stack.get("stack_runs_on") == "compose" else found.get("programs", [])
+    found["programs"] = [_at_its_port(program, project) for program in programs]
+    placed = [replace(fault, message=f"`{one.path}`: {fault.message}") for fault in faults]
+    return found, [one.fault] if one.fault else placed
+
+
+def _of_whole_stack(name: str, around: Vars) -> Fault:
+    inventory = Path(str(around.get("inventory_file") or "inventory/local.yml"))
+    place = shlex.quote(str(inventory.parent / "group_vars" / f"{inventory.stem}.yml"))
+    message = f"`{name}` differs from the value of the stack, which all projects share"
+    return Fault(message, f"$EDITOR {place}   # to change it for all of them; or remove it")
+
+
+def _at_its_port(program: Vars, project: Project) -> Vars:
+    port = project.ports.get(str(program.get("port")))
+    return {**program, "port": port} if port else program
+
+
+def addresses(name: str, plan: Vars | None, unknown_yet: str) -> Vars:
+    """The variables with a project's own addresses; each is `unknown_yet` until the plan has the project."""
+    planned = (plan or {}).get("by_app", {}).get(name)
+    return {
+        variable: planned["celery_app"][key] if planned else unknown_yet for variable, key in URLS.items()
+    }
+
+
+def kept(apps: Iterable[Vars], current: str, in_use: Mapping[str, str]) -> list[str]:
+    """The labels of the applications whose releases stay as they are, in a run for the application `current`.
+
+    These are the other projects. A run for a project also keeps the inventory's own applications, as far as
+    they are set up, which `in_use`, the passwords of the last run, tells.
+    """
+    apps = list(apps)
+    is_for_project = any(app.get("project") and app["label"] == current for app in apps)
+    is_for_project |= bool(current) and current not in {app["label"] for app in apps}
+    return [
+        app["label"]
+        for app in apps
+        if app["label"] != current and (app.get("project") or (is_for_project and app["secret"] in in_use))
+    ]

@@ -1,0 +1,1 @@
+"""Several projects on the stack of one machine: adds one, and takes it out again."""

@@ -1,0 +1,135 @@
+"""Adds a project to an environment: its name, Redis database and ports, apart from those of the others."""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import re
+import socket
+from collections.abc import Collection, Iterable
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.redis.databases import LAST_DATABASE
+
+from rabbitry import report
+from rabbitry.errors import Fault, StackError, listed
+from rabbitry.installation import Link, read_link
+from rabbitry.stack import project_folder
+from rabbitry.stack.environment import Environment, names
+from rabbitry.stack.model import COMPOSE, App, Stack
+from rabbitry.stack.project_folder import Project
+
+# An application's name is part of the name of its account, which has 32 characters at most.
+LONGEST = 24
+# The inventory's own application, and the accounts of the broker.
+RESERVED = {"app", "admin", "guest", "monitor"}
+PORT = re.compile(r"^[^#\n]*\bport: *(\d+)", re.M)
+PROGRAMS = re.compile(r"^stack_programs:(?! *\[\])", re.M)
+
+
+def model(environment: Environment) -> Stack | None:
+    """The environment's stack, if it was set up."""
+    with contextlib.suppress(StackError):
+        return Stack.load(environment.stack)
+    return None
+
+
+def own_part(environment: Environment) -> Stack:
+    """The stack with only the command's project, or with all applications if the command has none."""
+    stack = Stack.load(environment.stack)
+    return stack.only(environment.app()) if environment.project else stack
+
+
+def free_name(environment: Environment, wanted: str) -> str:
+    """A name for a project that is close to `wanted`, such as `shop`, or `shop2` for a second checkout."""
+    taken = RESERVED | set(names(environment.root))
+    taken |= {one.name for one in project_folder.recorded(environment.state)}
+    taken |= {name for app in _apps(environment) for name in (app.name, app.vhost, app.account.username)}
+    plain = re.sub(r"[^a-z0-9_]+", "-", wanted.lower()).lstrip("0123456789_-") or "project"
+    endings = itertools.chain([""], map(str, itertools.count(2)))
+    close = (plain[: LONGEST - len(ending)].rstrip("_-") + ending for ending in endings)
+    return next(name for name in close if name not in taken)
+
+
+def placed(environment: Environment, name: str, folder: str, settings: Path, text: str) -> Project:
+    """The record of a new project with the settings `text`; StackError when Redis has no database left."""
+    others, apps = project_folder.recorded(environment.state), _apps(environment)
+    stack = model(environment)
+    # The first database is that of the inventory's own application. With Redis as the broker, tasks have the
+    # upper half.
+    numbers = range(1, (LAST_DATABASE + 1) // (2 if stack and not stack.has_amqp else 1))
+    used = {one.db for one in others} | {app.db for app in apps}
+    db = next((number for number in numbers if number not in used), None)
+    if db is None:
+        unused = [one for one in others if not one.copy(environment.state).exists()]
+        message = (
+            f"Redis has no database left for `{name}`; the projects {listed(one.name for one in others)}"
+        )
+        hint = f"./inv destroy --app {(unused or others)[0].name} --delete-data" if others else "./inv status"
+        raise StackError(f"{message} have one each", hint)
+    taken = {port for one in others for port in one.ports.values()}
+    taken |= {program.port for app in apps for program in app.programs}
+    return Project(name, folder, str(settings), db, free_ports(map(int, PORT.findall(text)), taken))
+
+
+def free_ports(wanted: Iterable[int], taken: Collection[int]) -> dict[str, int]:
+    """{port in a project's settings: that one, or a free one}; steps of 100 leave room for replicas."""
+    chosen: dict[str, int] = {}
+    for port in dict.fromkeys(wanted):
+        free = (one for one in range(port, 65536, 100) if one not in (*taken, *chosen.values()))
+        chosen[str(port)] = next((one for one in free if not _answers(one)), port)
+    return chosen
+
+
+def _answers(port: int) -> bool:
+    """Whether a program of this machine has the port."""
+    with socket.socket() as trial:
+        trial.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        try:
+            trial.bind(("127.0.0.1", port))
+        except OSError:
+            return True
+    return False
+
+
+def _apps(environment: Environment) -> tuple[App, ...]:
+    stack = model(environment)
+    return stack.apps if stack else ()
+
+
+def told(environment: Environment, project: Project) -> list[tuple[str, str]]:
+    """Rows of a table that say what a project has of the stack."""
+    others = [one.name for one in project_folder.installed(environment.state) if one.name != project.name]
+    beside = f", beside {listed(others)}" if others else ""
+    return [
+        ("project", f"`{project.name}`, with a virtual host, an account and Redis database {project.db}"),
+        ("stack", f"that of this machine{beside}; its inventory and passwords are in {environment.root}"),
+        *(
+            ("port", f"{port} in place of {wanted}, which is taken")
+            for wanted, port in project.ports.items()
+            if str(port) != wanted
+        ),
+    ]
+
+
+def settle(environment: Environment) -> None:
+    """After `up` for a project: record that it is in the stack, with the settings that it has now."""
+    project = environment.project
+    if not project:
+        return
+    copy, content = project.copy(environment.state), project.settings_file.read_bytes()
+    if files.read(copy) == content:
+        return
+    files.write(copy, content, 0o600)
+    if project.inventory and project.folder and not read_link(Path(project.folder)):
+        # A source may be read-only; `--env` names the project anyway.
+        with contextlib.suppress(OSError):
+            link = Link(Path(project.folder), environment.root, environment.name, project.name)
+            project_folder.write_link(link)
+    stack = model(environment)
+    if stack and stack.runs_on == COMPOSE and PROGRAMS.search(content.decode(errors="replace")):
+        message = (
+            f"`stack_programs` of `{project.name}` are left out: containers run workers, beat and Flower"
+        )
+        report.warnings([Fault(message, "./inv dev   # runs them on this machine")])

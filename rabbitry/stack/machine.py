@@ -1,0 +1,43 @@
+"""Finds the stack that this machine has, and the folder in which a user's projects get one."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+from dataclasses import dataclass
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils import ledger, seal
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers import engine
+
+
+@dataclass(frozen=True)
+class Found:
+    """A stack of this machine: its environment, and the state directory from which it was set up.
+
+    Each is "" or None where the machine does not tell it, as with a stack of an earlier release.
+    """
+
+    env: str
+    state: Path | None
+
+
+def own_folder() -> Path:
+    """The folder with the inventory and state of the stack that `init` makes for this user's projects."""
+    data = os.environ.get("XDG_DATA_HOME", "")
+    return (Path(data) if Path(data).is_absolute() else Path.home() / ".local" / "share") / "rabbitry"
+
+
+def on_host(ledgers: Path = ledger.ROOT) -> Found | None:
+    """The stack whose services run on this machine itself."""
+    with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
+        document = json.loads(seal.name_file(ledgers).read_text(encoding="utf-8"))
+        return Found(document["env"], Path(document["state"]) if document.get("state") else None)
+    return Found("", None) if ledgers.is_dir() else None
+
+
+def in_containers(env: str) -> Found | None:
+    """The stack of the environment `env` in containers of this machine."""
+    values = engine.look()["values"].get(f"rabbitry-{env}")
+    return Found(env, Path(values).parents[1]) if values else None

@@ -1,0 +1,56 @@
+"""Tells which project a folder belongs to, and keeps the records of projects up to date."""
+
+from __future__ import annotations
+
+import json
+import shlex
+from dataclasses import replace
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils import files, projects
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.projects import Project as Project
+
+from rabbitry.errors import StackError
+from rabbitry.installation import LINK, OWN, Link, read_link
+
+SETTINGS = OWN / "settings.yml"
+
+
+def recorded(state: Path) -> list[Project]:
+    """All projects of the environment with this state directory; StackError for a damaged record."""
+    try:
+        return projects.recorded(state)
+    except HintedError as error:
+        raise StackError(str(error), f"ls -l {shlex.quote(str(state / projects.DIRECTORY))}") from error
+
+
+def installed(state: Path) -> list[Project]:
+    """Those projects that are in the stack."""
+    return [project for project in recorded(state) if project.copy(state).exists()]
+
+
+def linked(link: Link) -> Project | None:
+    """The project of a folder with this link, also if the folder was moved; None for a copy of its folder."""
+    project = next((one for one in recorded(link.state) if one.name == link.name), None)
+    if not project or project.is_detached:
+        return None
+    if project.folder == str(link.folder):
+        return project
+    former = Path(project.folder)
+    there = read_link(former)
+    if project.inventory or (there and there.name == link.name and not former.samefile(link.folder)):
+        return None
+    project = replace(project, folder=str(link.folder))
+    project.save(link.state)
+    return project
+
+
+def write_link(link: Link) -> None:
+    """Let the commands in a folder work on its project. Raises OSError."""
+    own = link.folder / OWN
+    own.mkdir(mode=0o700, exist_ok=True)
+    if not (own / ".gitignore").exists():
+        (own / ".gitignore").write_text("*\n", encoding="utf-8")
+    document = {"schema": 1, "stack": str(link.root), "env": link.env, "name": link.name}
+    files.write(link.folder / LINK, f"{json.dumps(document, indent=2)}\n".encode(), 0o600)

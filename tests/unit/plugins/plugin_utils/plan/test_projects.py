@@ -1,0 +1,103 @@
+"""Projects that share a stack, in a real run of Ansible: what each gets, and whose files a run reads."""
+
+from __future__ import annotations
+
+import json
+import shutil
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.projects import Project
+
+from tests.unit.plugins.plugin_utils.plan.test_gather import run, shown, team
+
+__all__ = ["team"]
+
+APPS = """
+shown:
+  apps: "{{ rabbitry_plan.apps }}"
+  roles: "{{ rabbitry_plan.by_app }}"
+  kept: "{{ rabbitry_plan.kept }}"
+"""
+SETTINGS = """\
+stack_app_source: "{{ project_folder }}"
+stack_app_django_settings: site.settings
+stack_app_database_url: postgresql://db.example.org/NAME
+stack_app_environment:
+  PIN: 0042
+  DATABASE: "{{ stack_app_database_url | urlsplit('path') }}"
+  REDIS_DB: "{{ stack_app_backend_url | urlsplit('path') }}"
+  KEY: "{{ stack_app_secret_key }}"
+  RAW: !unsafe "{{ not a template }}"
+stack_programs: [{name: web, command: gunicorn site.wsgi, port: 8000}]
+stack_broker: rabbitmq
+"""
+
+
+def add(team: Path, name: str, db: int, *, is_installed: bool = True, **more: object) -> Project:
+    project, state = Project(name, str(team / name), "settings.yml", db, **more), team / ".state/local"
+    state.mkdir(parents=True, exist_ok=True)
+    project.save(state)
+    (team / name).mkdir()
+    for path in (project.settings_file, *[project.copy(state)] * is_installed):
+        path.write_text(SETTINGS.replace("NAME", name))
+    return project
+
+
+def planned(team: Path, current: str, variables: str = "") -> dict:
+    found = shown(run(team, APPS + variables, f"--extra-vars=rabbitry_app={current}"))
+    return {**found, "apps": {app["label"]: app for app in found["apps"]}}
+
+
+def test_each_project_has_its_own_values_and_the_sample_gives_way(team: Path) -> None:
+    add(team, "shop", 1)
+    add(team, "blog", 3, is_installed=False, ports={"8000": 8100})
+    add(team, "later", 2, is_installed=False)
+    shutil.rmtree(team / "shop")
+    plan = planned(team, "blog")
+    assert list(plan["apps"]) == ["shop", "blog"] and plan["kept"] == ["shop"]
+    for name, db, port in (("shop", 1, 8000), ("blog", 3, 8100)):
+        app = plan["apps"][name]
+        assert (app["vhost"], app["user"], app["source"]) == (name, name, str(team / name))
+        assert (app["db"], app["flower_port"], app["programs"][0]["port"]) == (db, 5555 + db, port)
+        assert plan["roles"][name]["celery_app"]["environment"] == {
+            "PIN": "0042",
+            "DATABASE": f"/{name}",
+            "REDIS_DB": f"/{db}",
+            "KEY": app["secret_key"],
+            "RAW": "{{ not a template }}",
+        }
+    assert plan["apps"]["shop"]["secret_key"] != plan["apps"]["blog"]["secret_key"]
+
+
+def test_the_inventorys_own_application_stays_as_it_is(team: Path) -> None:
+    own = "stack_app_source: /srv/office\nstack_app_environment: {REDIS: '{{ stack_app_backend_url }}'}\n"
+    alone = planned(team, "app", own)
+    (team / ".state/local/in-use.json").write_text(json.dumps({"app": "its password"}))
+    add(team, "shop", 1, is_installed=False)
+    shared = planned(team, "shop", own)
+    assert list(shared["apps"]) == ["app", "shop"] and shared["kept"] == ["app"]
+    assert (shared["apps"]["app"], shared["roles"]["app"]) == (alone["apps"]["app"], alone["roles"]["app"])
+
+
+def test_containers_run_a_project_without_its_programs(team: Path) -> None:
+    add(team, "shop", 1)
+    assert planned(team, "shop", "stack_runs_on: compose\n")["apps"]["shop"]["programs"] == []
+
+
+def test_all_mistakes_in_the_settings_are_named_with_their_file_and_block_no_other_project(
+    team: Path,
+) -> None:
+    shop = add(team, "shop", 1)
+    add(team, "blog", 2)
+    shop.settings_file.write_text("stack_app_modul: x\nstack_redis_port: 7000\nstack_app_install: maybe\n")
+    said = " ".join(run(team, APPS, "--extra-vars=rabbitry_app=shop").stdout.split())
+    for words in ("did you mean `stack_app_module`", "`stack_redis_port` differs", "`stack_app_install` is"):
+        assert words in said
+    assert said.count(f"`{shop.settings_file}`:") >= 3
+    assert planned(team, "blog")["apps"]["shop"]["django_settings"] == "site.settings"
+
+
+def test_projects_are_refused_on_other_hosts(team: Path) -> None:
+    add(team, "shop", 1)
+    said = " ".join(run(team, APPS, "--extra-vars=ansible_connection=ssh").stdout.split())
+    assert "the project `shop` shares a stack of this machine" in said

@@ -1,0 +1,266 @@
+"""`init` and `new app` add a project to the machine's stack, and commands in its folder mean that project."""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import DECISIONS
+
+from rabbitry import installation, report
+from rabbitry.commands.setup import destroy
+from rabbitry.commands.setup import init as verb
+from rabbitry.commands.setup.new import new
+from rabbitry.errors import StackError
+from rabbitry.hosts import ansible, guard, services
+from rabbitry.sharing import membership
+from rabbitry.stack import machine
+from rabbitry.stack.environment import Environment, find, plain
+from rabbitry.stack.model import Stack
+from rabbitry.stack.project_folder import SETTINGS, recorded
+from tests.unit import stack_document
+
+
+class Machine:
+    """A user's home, on a machine whose stack the test decides."""
+
+    def __init__(self, home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+        self.home, self.monkeypatch = home, monkeypatch
+        self.stack: machine.Found | None = None
+        self.own = home / "data/rabbitry"
+
+    def project(self, path: str, procfile: str = "") -> Path:
+        folder = self.home / path
+        folder.mkdir(parents=True)
+        (folder / "tasks.py").write_text('from celery import Celery\napp = Celery("tasks")\n')
+        (folder / "web.py").write_text("from flask import Flask\napp = Flask(__name__)\n")
+        (folder / "requirements.txt").write_text("celery\ngunicorn\n")
+        (folder / "Procfile").write_text(procfile)
+        return folder
+
+    def init(self, folder: Path, **options: str) -> Environment:
+        verb.init(root=folder, **options)
+        return self.at(folder)
+
+    def at(self, folder: Path, env: str = "") -> Environment:
+        """The environment of a command in a folder."""
+        self.monkeypatch.chdir(folder)
+        return find(env, root=installation.team_folder())
+
+    def up(self, environment: Environment, *apps: str) -> None:
+        """Leave what `up` leaves, for a stack with these applications."""
+        environment.prepare()
+        document = stack_document.document()
+        first = document["apps"][0]
+        document["apps"] = [
+            {**first, "name": name, "workers": [{**first["workers"][0], "service": f"stack-worker-{name}"}]}
+            for name in apps or ["app"]
+        ]
+        document["hosts"][0]["services"] += [
+            {"name": f"stack-worker-{one}", "description": ""} for one in apps
+        ]
+        environment.stack.write_text(json.dumps(document))
+        environment.in_use.write_text("{}")
+        membership.settle(environment)
+        self.stack = machine.Found(environment.name, environment.state)
+
+    def team(self, env: str = "local") -> Path:
+        """A team's folder whose environment `env` has the machine."""
+        folder = self.home / "infra"
+        folder.mkdir()
+        verb.init(root=folder)
+        if env != "local":
+            new(f"app {env}", root=folder)
+        self.up(plain(env, folder))
+        return folder
+
+
+@pytest.fixture
+def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
+    made = Machine(tmp_path, monkeypatch)
+    monkeypatch.setenv("XDG_DATA_HOME", str(tmp_path / "data"))
+    monkeypatch.setattr(verb, "IS_INSTALLED", True)
+    monkeypatch.setattr(installation, "IS_INSTALLED", True)
+    monkeypatch.setattr(machine, "on_host", lambda: made.stack)
+    monkeypatch.setattr(machine, "in_containers", lambda env: None)
+    monkeypatch.setattr(membership, "_answers", lambda port: False)
+    return made
+
+
+def test_a_project_gets_its_settings_and_the_stack_a_folder_elsewhere(here: Machine) -> None:
+    shop = here.project("My Shop")
+    (shop / "docs").mkdir()
+    here.init(shop)
+    environment = here.at(shop / "docs")
+    assert (environment.root, environment.app(), environment.app("blog")) == (here.own, "my-shop", "blog")
+    assert environment.option == "" and shop / SETTINGS in environment.inventory_files
+    assert yaml.safe_load((shop / SETTINGS).read_text())["stack_app_module"] == "tasks"
+    assert (shop / SETTINGS).stat().st_mode & 0o077 == 0 and (
+        shop / ".rabbitry/.gitignore"
+    ).read_text() == "*\n"
+    assert set(re.findall(r"(stack_\w+):", (shop / SETTINGS).read_text())) <= set(DECISIONS.values())
+    assert not (shop / "inventory").exists() and not (shop / ".gitignore").exists()
+
+
+def test_a_second_init_changes_nothing_also_in_a_package_or_after_git_clean(here: Machine) -> None:
+    shop = here.project("shop")
+    (shop / "package").mkdir()
+    (shop / "package/__init__.py").touch()
+    first = here.init(shop / "package")
+    (shop / SETTINGS).write_text("stack_app_module: mine\n")
+    assert here.init(shop) == first and (shop / SETTINGS).read_text() == "stack_app_module: mine\n"
+    shutil.rmtree(shop / ".rabbitry")
+    assert here.init(shop) == first and len(recorded(first.state)) == 1
+
+
+@pytest.mark.parametrize("files", [{}, {"requirements.txt": "ansible\n"}, {"README.md": "celery"}])
+def test_a_folder_without_celery_is_a_teams(here: Machine, files: dict[str, str]) -> None:
+    here.init(here.project("shop"))
+    folder = here.home / "shop/infra"
+    folder.mkdir()
+    if files:
+        folder = folder.rename(here.home / "infra")
+    for name, text in files.items():
+        (folder / name).write_text(text)
+    environment = here.init(folder)
+    assert (environment.root, environment.project) == (folder, None)
+
+
+def test_two_checkouts_get_other_names_databases_and_ports(here: Machine) -> None:
+    first = here.project("one/shop", "web: gunicorn web:app\n")
+    one = here.init(first).project
+    second = shutil.copytree(first, here.home / "two/shop")
+    with pytest.raises(StackError, match="is not the folder of the project `shop`"):
+        here.at(second)
+    two = here.init(second).project
+    assert [(each.name, each.db, each.ports) for each in (one, two)] == [
+        ("shop", 1, {"8000": 8000}),
+        ("shop2", 2, {"8000": 8100}),
+    ]
+    assert here.at(first).project == one
+
+
+def test_a_folder_that_was_moved_is_the_same_project(here: Machine) -> None:
+    shop = here.project("shop")
+    here.init(shop)
+    moved = here.at(shop.rename(here.home / "store")).project
+    assert (moved.name, moved.settings_file) == ("shop", here.home / "store" / SETTINGS)
+
+
+@pytest.mark.parametrize(("folder", "name"), [("app", "app2"), ("2024", "project"), ("x" * 40, "x" * 24)])
+def test_any_folder_gives_a_valid_name(here: Machine, folder: str, name: str) -> None:
+    assert here.init(here.project(folder)).app() == name
+
+
+def test_the_sixteenth_project_is_refused_before_anything_is_written(here: Machine) -> None:
+    for number in range(15):
+        here.init(here.project(f"p{number}"))
+    with pytest.raises(StackError, match="no database left") as refused:
+        here.init(here.project("last"))
+    assert refused.value.hint == "./inv destroy --app p0 --delete-data"
+    assert not (here.home / "last/.rabbitry").exists()
+
+
+def test_the_stack_of_a_teams_folder_is_joined_there(here: Machine) -> None:
+    team = here.team()
+    assert here.init(here.project("shop")).root == team and not here.own.exists()
+    assert here.at(team).project is None
+
+
+def test_another_environment_is_joined_only_by_its_name(here: Machine) -> None:
+    here.team("prod")
+    shop = here.project("shop")
+    with pytest.raises(StackError, match="environment `prod`, which may be in production"):
+        here.init(shop)
+    assert not (shop / ".rabbitry").exists()
+    environment = here.init(shop, join="prod")
+    assert (environment.name, environment.app(), environment.option) == ("prod", "shop", "")
+
+
+@pytest.mark.parametrize("state", [None, Path("/gone/.state/local")])
+def test_a_stack_of_an_unknown_folder_is_not_replaced_unasked(here: Machine, state: Path | None) -> None:
+    here.stack, shop = machine.Found("local", state), here.project("shop")
+    with pytest.raises(StackError, match="has a stack that was set up from"):
+        here.init(shop)
+    assert here.init(shop, join="local").root == here.own
+
+
+def test_new_adds_the_project_until_its_inventory_names_other_hosts(here: Machine) -> None:
+    team, shop = here.team(), here.project("shop")
+    new("app shop", str(shop), team)
+    environment = here.at(team, "shop")
+    assert (environment.name, environment.app(), environment.option) == ("local", "shop", " --env shop")
+    assert not (shop / ".rabbitry").exists()
+    here.up(environment, "shop")
+    assert here.at(shop) == environment
+    hosts = team / "inventory/shop.yml"
+    hosts.write_text(hosts.read_text().replace("localhost:", "web1:"))
+    assert here.at(team, "shop") == plain("shop", team)
+    with pytest.raises(StackError):
+        here.at(shop)
+
+
+def test_after_destroy_an_environment_from_new_has_the_machine_for_itself(here: Machine) -> None:
+    team = here.team()
+    new("app shop", str(here.project("shop")), team)
+    plain("local", team).in_use.unlink()
+    assert here.at(team, "shop") == plain("shop", team)
+
+
+def test_new_joins_neither_production_nor_a_project_twice(here: Machine) -> None:
+    team, shop = here.team("prod"), here.project("shop")
+    new("app blog", str(shop), team)
+    assert here.at(team, "blog").name == "blog"
+    new("app shop", str(shop), team, join="prod")
+    assert here.at(team, "shop").name == "prod"
+    new("app staging", str(shop), team)
+    assert [one.name for one in recorded(plain("prod", team).state)] == ["shop"]
+
+
+@pytest.fixture
+def two(here: Machine) -> Environment:
+    """The project blog, in a stack that also has shop."""
+    here.up(here.init(here.project("shop")), "shop")
+    blog = here.init(here.project("blog"))
+    here.up(blog, "shop", "blog")
+    return blog
+
+
+def test_a_service_is_the_projects_own_if_it_has_such_a_one(two: Environment) -> None:
+    stack = Stack.load(two.stack)
+    for wanted, names in (("worker", ["stack-worker-blog"]), ("redis", ["redis-server"])):
+        assert services.choose(stack, wanted, "blog")[0][1] == names
+
+
+def test_another_folder_may_not_remove_the_projects(here: Machine, two: Environment, monkeypatch) -> None:
+    (here.home / "more").mkdir()
+    monkeypatch.setattr(guard, "is_local", lambda environment: True)
+    with pytest.raises(StackError, match="has the projects `shop`, `blog`"):
+        guard.check(here.init(here.home / "more"), "up")
+    guard.check(two, "up")
+
+
+def test_destroy_in_a_project_asks_and_removes_only_that(two: Environment, monkeypatch, capsys) -> None:
+    runs = []
+    monkeypatch.setattr(ansible, "run", lambda playbook, *_, **more: runs.append((playbook, more["extra"])))
+    monkeypatch.setattr(report, "confirm", lambda question: False)
+    with pytest.raises(StackError, match="nothing was removed"):
+        destroy.destroy(two)
+    assert not runs and "goes on      `shop`" in capsys.readouterr().out
+    destroy.destroy(two, yes=True)
+    assert runs == [("site", {"rabbitry_leaves": True})]
+    assert [one.copy(two.state).exists() for one in recorded(two.state)] == [True, False]
+
+
+def test_a_project_stays_when_its_removal_is_refused(two: Environment, monkeypatch) -> None:
+    def refuse(*_: object, **__: object) -> None:
+        raise StackError("sudo has refused")
+
+    monkeypatch.setattr(ansible, "run", refuse)
+    with pytest.raises(StackError, match="sudo has refused"):
+        destroy.destroy(two, yes=True)
+    assert two.project.copy(two.state).exists()
