@@ -17,6 +17,7 @@ from rabbitry.hosts import ansible, connect, unchanged
 from rabbitry.hosts.inventory import abilities
 from rabbitry.probes.clients import import_meanwhile
 from rabbitry.probes.proof import prove
+from rabbitry.sharing import membership
 from rabbitry.stack import changes, last_up, secrets
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Account, App, Endpoint, Stack
@@ -173,7 +174,7 @@ def up(
         import_meanwhile()
         if plain and unchanged.is_unchanged(environment, progress, unchanged.HOST):
             begin()
-            stack = Stack.load(environment.stack)
+            stack = membership.own_part(environment)
             prove(environment, stack, progress)
             show(environment, stack)
             return
@@ -202,8 +203,9 @@ def up(
             report.warnings(run.notes)
             return
         environment.mark_described()
+        membership.settle(environment)
         unchanged.remember(environment, began, unchanged.HOST)
-        stack = Stack.load(environment.stack)
+        stack = membership.own_part(environment)
         notes = [*run.notes, *application_warnings.warnings(environment, stack)]
         try:
             prove(environment, stack, progress)
