@@ -196,7 +196,8 @@ class Clients:
         # Celery prefers variables of the environment to these settings, and the user's shell may have some.
         for name in [name for name in os.environ if name.startswith("CELERY_")]:
             del os.environ[name]
-        client = Celery("rabbitry", set_as_current=False)
+        # Without fixups, since that shell may also name Django's settings.
+        client = Celery("rabbitry", set_as_current=False, fixups=[])
         tls = self._redis_tls(self._redis_name)
         if tls:
             client.conf.update(redis_backend_use_ssl=tls)

@@ -16,8 +16,8 @@ YAML = [path for path in files() if path.suffix == ".yml" and path.parts[0] == "
 PLAYS = [play for path in YAML if path.parent.name != "tasks" for play in load(path) if "hosts" in play]
 # It runs `true` to learn which hosts need a password for sudo, and the guard needs that password.
 LOGIN_TEST = Path("playbooks/access.yml")
-# The second one only reads the inventory.
-UNGUARDED = (LOGIN_TEST, Path("playbooks/logins.yml"))
+# The others only read the inventory.
+UNGUARDED = (LOGIN_TEST, Path("playbooks/logins.yml"), Path("playbooks/client.yml"))
 
 
 def first_play(path: Path) -> Path:

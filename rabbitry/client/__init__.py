@@ -1,0 +1,1 @@
+"""An application's variables and Rabbitry's modules for programs that the user runs on this machine."""

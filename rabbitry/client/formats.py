@@ -1,0 +1,55 @@
+"""Writes variables for a POSIX shell, for fish and as a `.env` file."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Iterable, Mapping
+
+# What terminal_text.py does not print as it is: control characters, and its own marks of colours.
+CONTROL = re.compile(r"([\x00-\x08\x0b-\x1f\x7f-\x9f\ufdd0-\ufdef]+)")
+PLAIN = re.compile(r"[A-Za-z0-9_@%+=:,./-]*")
+ESCAPES = str.maketrans({"\\": "\\\\", '"': '\\"', "\n": "\\n", "\r": "\\r"})
+
+
+def sh(variables: Mapping[str, str], stale: Iterable[str] = ()) -> list[str]:
+    """Commands for sh, bash and zsh that export the variables, and unset the `stale` ones."""
+
+    def word(value: str) -> str:
+        parts = CONTROL.split(value)
+        return "".join(printed(one) if at % 2 else shlex.quote(one) for at, one in enumerate(parts))
+
+    def printed(text: str) -> str:
+        return "\"$(printf '" + "".join(f"\\{byte:03o}" for byte in text.encode()) + "')\""
+
+    lines = [f"unset {name}" for name in stale]
+    return lines + [f"export {name}={word(value)}" for name, value in variables.items()]
+
+
+def fish(variables: Mapping[str, str], stale: Iterable[str] = ()) -> list[str]:
+    """The same for fish."""
+
+    def word(value: str) -> str:
+        parts = CONTROL.split(value)
+        return "".join(escaped(one) if at % 2 else quoted(one) for at, one in enumerate(parts))
+
+    def escaped(text: str) -> str:
+        return "".join(f"\\u{ord(one):04x}" for one in text)
+
+    def quoted(text: str) -> str:
+        return "'" + re.sub(r"(['\\])", r"\\\1", text) + "'"
+
+    # With the semicolons `eval (…)` works too, which joins the lines.
+    lines = [f"set -e {name};" for name in stale]
+    return lines + [f"set -gx {name} {word(value)};" for name, value in variables.items()]
+
+
+def dotenv(variables: Mapping[str, str]) -> list[str]:
+    """Lines that python-dotenv, uv and compose read; `docker --env-file` takes those without quotes."""
+
+    def text(value: str) -> str:
+        if PLAIN.fullmatch(value):
+            return value
+        return f'"{value.translate(ESCAPES)}"' if re.search(r"['\\\n\r]", value) else f"'{value}'"
+
+    return [f"{name}={text(value)}" for name, value in variables.items()]

@@ -1,0 +1,50 @@
+"""The verb `env`: prints the variables with which the user's own programs use the stack."""
+
+from __future__ import annotations
+
+import json
+import os
+import stat
+import sys
+from contextlib import suppress
+
+from rabbitry import report
+from rabbitry.client import description, formats, variables
+from rabbitry.errors import StackError, listed
+from rabbitry.hosts import connect
+from rabbitry.stack.environment import Environment
+
+FORMATS = ("sh", "fish", "dotenv", "json")
+
+
+def env(environment: Environment, app: str = "", format: str = "sh", as_json: bool = False) -> None:
+    """Print an application's variables, with paths and addresses of this machine; no host is asked.
+
+    --app: the application, of several; it can also stand without the option
+    --format: `sh` (also for bash and zsh), `fish`, `dotenv` for a .env file, or `json`
+    --json: the same as --format json
+    """
+    if format not in FORMATS:
+        raise StackError(f"there is no format `{format}`; known: {listed(FORMATS)}", "./inv env --format sh")
+    stack = description.chosen(environment, app)
+    given = variables.for_client(stack, description.describe(environment, stack.app.name))
+    _close_to_others()
+    if as_json or format == "json":
+        report.foreign(json.dumps({"schema": 1, "app": stack.app.name, "variables": given}, indent=2))
+    elif format == "dotenv":
+        report.foreign("\n".join(formats.dotenv(given)))
+    else:
+        stale = [name for name in os.environ.get(variables.EXPORTED, "").split() if name not in given]
+        given = variables.before_path(given, variables.users_own(os.environ))
+        given[variables.EXPORTED] = " ".join(given)
+        write = formats.fish if format == "fish" else formats.sh
+        report.foreign("\n".join(write(given, filter(str.isidentifier, stale))))
+    for host, command in connect.tunnel_commands(environment, stack):
+        report.note(f"From here the URLs of {host} work while this runs:\n  {command}")
+
+
+def _close_to_others() -> None:
+    """Let only its owner read the file that standard output leads to: it gets passwords."""
+    with suppress(OSError):
+        if stat.S_ISREG(os.fstat(sys.stdout.fileno()).st_mode):
+            os.fchmod(sys.stdout.fileno(), 0o600)

@@ -1,0 +1,17 @@
+# Entry point that changes nothing: sets `celery_app_client` to what a program outside of the release needs to be like one in it.
+- name: Describe the application for clients
+  ansible.builtin.set_fact:
+    celery_app_client:
+      variables: "{{ __celery_app_variables | rabbitry.stack.environment_texts }}"
+      files: "{{ __celery_app_files }}"
+      home: "{{ celery_app_home }}"
+      run: "{{ __celery_app_layout.run }}"
+      source: "{{ celery_app_source or role_path ~ '/files/sample' }}"
+      requirements: "{{ celery_app_requirements_file }}"
+      venv: "{{ celery_app_venv }}"
+      python: "{{ celery_app_python }}"
+      python_mirror: "{{ celery_app_python_mirror }}"
+      index: "{{ celery_app_index }}"
+      lock: "{{ __celery_app_lock }}"
+      release_commands: "{{ celery_app_release_commands }}"
+  no_log: true
