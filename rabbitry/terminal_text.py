@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 
 COLOURS = {"red": "31", "green": "32", "yellow": "33", "bold": "1", "dim": "2"}
+COLOURS |= {"blue": "34", "magenta": "35", "cyan": "36"}
 # Until a text is printed, our colours are noncharacters, which Unicode reserves for a program's own use.
 MARKERS = {name: chr(0xFDD0 + number) for number, name in enumerate((*COLOURS, "end"))}
 SEQUENCES = {ord(marker): f"\033[{COLOURS.get(name, '0')}m" for name, marker in MARKERS.items()}

@@ -10,6 +10,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
+
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
@@ -78,8 +80,9 @@ def tell(environment: Environment, stack: Stack, *, logs: bool = False) -> dict[
     engine = client()
     containers = by_service(environment, engine)
     names = [service.name for one in stack.hosts for service in one.services]
+    states = {name: state(containers[name]) if name in containers else MISSING for name in names}
     answer: dict[str, Any] = {
-        "services": {name: state(containers[name]) if name in containers else MISSING for name in names},
+        "services": resting.shown(states, environment.state),
         "versions": {},
     }
     if logs:
@@ -183,9 +186,9 @@ def stop(environment: Environment, services: Sequence[str]) -> None:
 
 
 def start(environment: Environment, services: Sequence[str]) -> None:
-    """Start the containers that these services have."""
-    containers = by_service(environment, client())
-    for container in (containers[name] for name in services if name in containers):
+    """Start the containers that these services have; those that rest start when `dev` ends."""
+    containers, at_rest = by_service(environment, client()), resting.services(environment.state)
+    for container in (containers[name] for name in services if name in containers and name not in at_rest):
         container.start()
 
 

@@ -124,6 +124,28 @@ def call(
         return process.wait()
 
 
+def start(
+    argv: Sequence[str], *, folder: Path, environment: Mapping[str, str], keep: Sequence[int]
+) -> subprocess.Popen[bytes]:
+    """Start a program with these variables alone, with pipes for its input and all its output.
+
+    It has no terminal, so Ctrl-C does not reach it. It inherits the descriptors `keep`.
+    """
+    try:
+        return subprocess.Popen(
+            argv,
+            cwd=folder,
+            env=environment,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            pass_fds=keep,
+            start_new_session=True,
+        )
+    except OSError as error:
+        raise _missing(argv, error) from error
+
+
 def replace_process(argv: Sequence[str]) -> NoReturn:
     """Replace this process by a program, which takes over its terminal, pipes, signals and exit code."""
     words = list(argv)

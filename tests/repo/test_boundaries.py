@@ -48,6 +48,9 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     ),
     # `new` decodes a project's files as `up` does.
     "rabbitry/projects/": ("rabbitry", f"{COLLECTION}.plugins.plugin_utils.source", "packaging", "yaml"),
+    "rabbitry/foreground/": ("rabbitry", *SHARED, "watchfiles"),
+    # The application's Python imports them.
+    "rabbitry/foreground/injected/": (),
     # They judge a login and an unchanged host as the playbooks do.
     "rabbitry/hosts/": ("rabbitry", *PURE, "ansible.parsing.vault", "ansible.errors", "yaml"),
     # Of Ansible, the format in which its users keep secrets.

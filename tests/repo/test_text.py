@@ -70,8 +70,9 @@ def test_folders_have_few_python_files() -> None:
 
 
 def test_tests_do_not_sleep() -> None:
-    # turns.py is of a benchmark, which counts what is done in a given time.
-    paths = [path for path in python_files("tests/") if path.name not in ("wait.py", "turns.py", THIS.name)]
+    # turns.py and saves.py are of benchmarks, which measure times.
+    excepted = ("wait.py", "turns.py", "saves.py", THIS.name)
+    paths = [path for path in python_files("tests/") if path.name not in excepted]
     assert [str(path) for path in paths if re.search(r"\btime\.sleep\(", text(path))] == []
 
 

@@ -16,6 +16,7 @@ from ..host.ports import clients_of, listeners
 from ..layout import HERE
 from ..packages import versions
 from ..rabbitmq import erlang_cookie
+from ..services import resting
 from . import foreign_servers, peers
 
 LEDGERS = f"{HERE.state}/ledger"
@@ -132,11 +133,12 @@ def collect(params: Mapping[str, Any], check: bool = False) -> dict[str, Any]:
         facts["tasks_left"] = waiting(Path(arguments["ledgers"]), arguments["brokers"])
         if HERE.system == "Darwin":
             set_services(facts["listeners"], Path(arguments["ledgers"]))
-    ours = set(facts["ours"])
+    ours, lent = set(facts["ours"]), resting.ports(root / resting.FOLDER.relative_to("/"))
     for listener in facts["listeners"]:
         name = listener["service"] or listener["unit"].rpartition(".")[0]
         is_hidden_process = listener["pid"] is None and listener["user"] in facts["accounts"]
         listener["ours"] = bool(listener["service"]) or name in ours or is_hidden_process
+        listener["ours"] |= listener["port"] in lent
     # On a Mac the search for foreign servers asks launchd, by code that needs the newer Python.
     is_searched = sys.version_info >= PYTHON or HERE.system != "Darwin"
     facts["strangers"] = (

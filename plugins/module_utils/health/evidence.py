@@ -9,6 +9,7 @@ from functools import cached_property
 from typing import Any
 
 from ..model import App, Stack
+from ..services import resting
 from .limits import CRASHES, SHORT_LIFE
 from .servers import BrokerState, RedisState
 
@@ -80,9 +81,18 @@ class Evidence:
 
     @cached_property
     def services(self) -> Mapping[str, Mapping[str, Any]]:
-        """{service: its running, state, enabled, pid, since, restarts, reason, frozen, listens, from}."""
+        """{service: its running, state, enabled, pid, since, restarts, reason, frozen, listens, from}.
+
+        It lacks the services that rest.
+        """
         services: Mapping[str, Mapping[str, Any]] = self.section("pulse").get("services", {})
-        return services
+        return {name: one for name, one in services.items() if name not in self.resting}
+
+    @cached_property
+    def resting(self) -> frozenset[str]:
+        """The services in whose place `dev` runs."""
+        services = self.section("pulse").get("services", {})
+        return frozenset(name for name, one in services.items() if one.get("state") == resting.STATE)
 
     @cached_property
     def broker(self) -> BrokerState:

@@ -14,6 +14,7 @@ from ..redis import persistence
 from ..redis.client import Refused
 from ..redis.settings import Server
 from ..releases import history
+from ..services import resting
 from ..services.control import SupervisorError
 from ..services.supervisor import states
 from . import additions, intrusion, root_daemons
@@ -142,7 +143,7 @@ def service_drift(pairs: Sequence[tuple[str, Entry]], root: Path) -> tuple[list[
     differences = []
     for name, state in service_states.items():
         why = ""
-        if not state["running"]:
+        if not state["running"] and state["state"] != resting.STATE:
             why = f"the service {name} is not running"
             why += f" ({state['state']})" if state["state"] != "stopped" else ""
         elif not state["enabled"]:

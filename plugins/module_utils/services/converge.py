@@ -15,7 +15,7 @@ from ..packages.request import Request
 from ..placement import selinux
 from ..placement.permissions import Trees
 from ..placement.place import Placement
-from . import data_dir, readiness, started_with, supervisor
+from . import data_dir, readiness, resting, started_with, supervisor
 from .control import Control, State
 from .description import LAUNCH, LOGS, RUN, Service
 from .readiness import Fault
@@ -64,6 +64,12 @@ def install_supervisor(control: Control) -> None:
     """
     units = [f"{name}.service" for name in control.packages]
     Request(owner=SHARED, names=control.packages, mask=units).converge(check=False)
+
+
+def _awake(services: Sequence[Service]) -> list[Service]:
+    """The services without those that rest: `dev` starts those when it ends."""
+    at_rest = resting.services()
+    return [service for service in services if service.name not in at_rest]
 
 
 @dataclass
@@ -151,6 +157,7 @@ class Converge:
         texts = {service.name: self.control.files(service) for service in services}
         before = self.describe(services, shared, prune)
         due = [s for s in services if restart or self._needs_start(s, texts[s.name], before[s.name])]
+        due = _awake(due)
         self.outcome.started += [s.name for s in due if not before[s.name].pid]
         self.outcome.restarted += [s.name for s in due if before[s.name].pid]
         if due and not self.check:
@@ -192,7 +199,7 @@ class Converge:
 
     def wait(self, services: Sequence[Service]) -> None:
         """Wait until the services are ready, and record the files they run with; others become faults."""
-        states, faults = readiness.wait(self.control, services, self.before_start)
+        states, faults = readiness.wait(self.control, _awake(services), self.before_start)
         self.outcome.faults += faults
         for service in services:
             if service.name in states:

@@ -9,7 +9,7 @@ from typing import Any
 
 from .. import ledger
 from ..layout import is_darwin
-from . import order, started_with
+from . import order, resting, started_with
 from .control import Control, SupervisorError, tail
 from .description import RUN, Service
 from .launchd import Launchd
@@ -52,7 +52,7 @@ def states(names: Sequence[str], root: Path = ledger.ROOT) -> dict[str, dict[str
     by_name: dict[str, dict[str, Any]] = {}
     for kind, services in _by_supervisor(names, root).items():
         by_name |= {name: state.public() for name, state in control(kind).states(services).items()}
-    return {name: by_name[name] for name in names}
+    return resting.shown({name: by_name[name] for name in names})
 
 
 def logs(name: str, lines: int = 30, root: Path = ledger.ROOT) -> list[str]:

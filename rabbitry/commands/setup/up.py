@@ -9,16 +9,18 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
 from rabbitry import report
+from rabbitry.commands.daily.dev import dev
 from rabbitry.containers.watch import restart_on_change
 from rabbitry.doctor import application_warnings
 from rabbitry.errors import StackError
 from rabbitry.events import Event
+from rabbitry.foreground.rest import refuse_other_hosts
 from rabbitry.hosts import ansible, connect, unchanged
 from rabbitry.hosts.inventory import abilities
 from rabbitry.probes.clients import import_meanwhile
 from rabbitry.probes.proof import prove
 from rabbitry.sharing import membership
-from rabbitry.stack import changes, last_up, secrets
+from rabbitry.stack import changes, dev_lock, last_up, secrets
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Account, App, Endpoint, Stack
 
@@ -160,11 +162,19 @@ def up(
     --limit: change this host only, or these, separated by commas
     --upgrade: install newer packages of RabbitMQ and Redis, one host after another
     --new-passwords: replace all generated passwords
-    --watch: with --on compose, mount the application's code and restart its programs when it changes
+    --watch: then run `dev`; in containers, mount the application's code and restart them when it changes
     --verbose: print a line for each task
     """
     if watch and not abilities(environment).mounted_code:
-        raise StackError("`--watch` is for a stack in containers", "./inv up --on compose --watch")
+        refuse_other_hosts(environment)
+        flags = {"full": full, "verbose": verbose, "upgrade": upgrade, "new_passwords": new_passwords}
+        up(environment, check=check, limit=limit, **flags)
+        if not check:
+            dev(environment)
+        return
+    if abilities(environment).mounted_code and not check:
+        # Compose would start the containers that rest.
+        dev_lock.refuse(environment, "up")
     if upgrade and not abilities(environment).package_upgrades:
         raise StackError(
             "`--upgrade` is for packages of hosts, not for images", "./inv up --on hosts --upgrade"

@@ -13,6 +13,8 @@ from ..limits import STALLED, TICK_AGE
 from . import service as services
 from .service import STOPPED, hung, last_lines, seconds_since_start, service_of, waits_for_server
 
+# On the command line of each beat that Rabbitry starts, also under `dev`.
+OUR_SCHEDULER = "rabbitry_beat:scheduler"
 CANNOT_WRITE = (
     r"Removing corrupted schedule file|cannot add item to database"
     r"|beat raised exception <class '(?:_?g?dbm\.|PermissionError)"
@@ -42,6 +44,7 @@ def double(stack: Stack, evidence: Evidence) -> Finding | None:
         and one["pid"] != own
         # Another application of the stack may have the same module, and a beat of its own.
         and service_of(one) not in evidence.services
+        and not (evidence.resting and OUR_SCHEDULER in one["command"])
     ]
     if not others:
         return None

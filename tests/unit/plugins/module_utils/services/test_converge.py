@@ -287,3 +287,11 @@ def test_a_side_file_is_written_and_takes_effect_without_a_restart(machine, monk
     assert (machine.hand.calls, adjusted) == (["reload"], [4711])
     assert str(side) in Ledger("test", machine.folder / "ledger").find("service", "a")["unit_path"]
     assert not machine.up(service).changed
+
+
+def test_a_service_that_rests_gets_its_files_and_is_not_started(
+    machine: Machine, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(converge.resting, "services", lambda: {"a": "`dev` of ann runs in its place"})
+    outcome = machine.up(machine.service("a"), machine.service("b"))
+    assert (outcome.started, outcome.enabled) == (["b"], ["a", "b"])

@@ -1,0 +1,59 @@
+"""Which services rest because `dev` runs in their place; foreground/hold.py writes the marks.
+
+A mark counts only while a process has it locked, so none outlives its process or a reboot.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import json
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from ..layout import HERE
+
+STATE = "resting"
+FOLDER = Path(HERE.run)
+
+
+def mark(app: str, folder: Path = FOLDER) -> Path:
+    """An application's file, with the fields of `Rest` in foreground/hold.py."""
+    return folder / f"resting-{app}.json"
+
+
+def while_locked(path: Path) -> str:
+    """The text of a file on which a process has an exclusive lock; "" for any other file, or none."""
+    with suppress(OSError), path.open(encoding="utf-8") as stream:
+        try:
+            fcntl.flock(stream, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        except BlockingIOError:
+            return stream.read()
+    return ""
+
+
+def _marks(folder: Path) -> Iterator[dict[str, Any]]:
+    for path in folder.glob(mark("*").name):
+        with suppress(ValueError):
+            yield json.loads(while_locked(path))
+
+
+def services(folder: Path = FOLDER) -> dict[str, str]:
+    """{resting service: the reason}."""
+    reason = "`dev` of {} runs in its place"
+    return {name: reason.format(one["user"]) for one in _marks(folder) for name in one["services"]}
+
+
+def ports(folder: Path = FOLDER) -> set[int]:
+    """Those of resting programs, at which the programs of `dev` listen."""
+    return {port for one in _marks(folder) for port in one["ports"]}
+
+
+def shown(states: Mapping[str, dict[str, Any]], folder: Path = FOLDER) -> dict[str, dict[str, Any]]:
+    """The states of services, with `resting` for those that rest, also while they stop and start again."""
+    reasons = services(folder)
+    return {
+        name: {**one, "running": False, "state": STATE, "reason": reasons[name]} if name in reasons else one
+        for name, one in states.items()
+    }

@@ -1,0 +1,58 @@
+"""Finds an application's working folder, its virtual environment and the files that list its packages."""
+
+from __future__ import annotations
+
+import os
+import re
+import sys
+from collections.abc import Mapping
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements
+
+from rabbitry.errors import StackError
+
+LISTS = (
+    *("pyproject.toml", "uv.lock", "poetry.lock", "pylock*.toml", "setup.py", "setup.cfg", ".python-version"),
+    *("*requirements*.txt", "constraints*.txt", "requirements/*.txt"),
+)
+VENVS = (".venv", "venv", "env")
+
+
+def working_folder(source: Path, module: str, current: Path) -> Path:
+    """The application's source if that is a folder, else the nearest one upwards with its module."""
+    if source.is_dir():
+        return source
+    top = re.split(r"[.:]", module)[0]
+    for folder in (one for one in (current, *current.parents) if one.name != "src"):
+        if any((folder / name).exists() for name in (top, f"{top}.py", f"src/{top}")):
+            return folder
+    raise StackError(
+        f"the application's source is no folder of this machine, and `{current}` has no module `{top}`",
+        "./inv dev   # in a clone of the project",
+    )
+
+
+def project_folders(folder: Path) -> list[Path]:
+    """The folder and its parents up to the top of its repository, where a workspace has its lock."""
+    above = [folder, *folder.parents]
+    return above[: next((depth for depth, one in enumerate(above) if (one / ".git").exists()), 0) + 1]
+
+
+def package_lists(folder: Path, named: Path | None) -> list[Path]:
+    """The files that may list the project's packages; `named` is the one that the inventory names."""
+    found = {path for one in project_folders(folder) for pattern in LISTS for path in one.glob(pattern)}
+    return sorted(path for path in found | ({named} if named else set()) if path.is_file())
+
+
+def own_venv(folder: Path, shell: Mapping[str, str] = os.environ) -> Path | None:
+    """The user's virtual environment: the project's, else the active one if that has Celery."""
+    names = [*filter(None, [shell.get("UV_PROJECT_ENVIRONMENT")]), *VENVS]
+    for venv in (one / name for one in project_folders(folder) for name in names):
+        if (venv / "pyvenv.cfg").is_file() and (venv / "bin/python").exists():
+            return venv
+    for venv in (Path(shell[name]) for name in ("VIRTUAL_ENV", "CONDA_PREFIX") if shell.get(name)):
+        # Rabbitry's own environment has Celery too.
+        if venv.resolve() != Path(sys.prefix).resolve() and "celery" in requirements.installed(venv):
+            return venv
+    return None

@@ -1,0 +1,74 @@
+"""Lets the stack's own workers, beat and programs of an application rest while `dev` runs."""
+
+from __future__ import annotations
+
+import fcntl
+import getpass
+import json
+import os
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
+
+from rabbitry.errors import Fault, StackError, listed
+from rabbitry.foreground.log import Log
+from rabbitry.hosts import inventory
+from rabbitry.hosts.connection import Connection
+from rabbitry.stack import dev_lock
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
+
+
+def refuse_other_hosts(environment: Environment) -> None:
+    """StackError for a stack that is not on this machine, by its model or by its inventory."""
+    was_elsewhere = environment.stack.exists() and not Stack.load(environment.stack).is_local
+    if was_elsewhere or not inventory.is_local(environment):
+        raise StackError(
+            f"the stack `{environment.name}` runs on other hosts, whose tasks `dev` must not take",
+            "./inv deploy   # `dev` is for a stack on this machine",
+        )
+
+
+def names(connection: Connection) -> Sequence[str]:
+    """The services that rest, in their start order. Flower runs on, and shows the tasks of `dev`."""
+    app = connection.stack.app
+    own = set(app.services) - {app.flower.service if app.flower else ""}
+    return [service.name for service in connection.host.services if service.name in own]
+
+
+@contextmanager
+def services_rest(connection: Connection, log: Log) -> Iterator[int]:
+    """Stop the services until the lock of `dev` is free, whose descriptor the block gets.
+
+    After the block it waits until they are back; StackError if one does not start.
+    """
+    environment, app, services = connection.environment, connection.stack.app.name, names(connection)
+    states = connection.facts(logs=False).get("docker", {}).get("services", {})
+    mark = resting.mark(app, environment.state if states else resting.FOLDER)
+    rest = {
+        "services": services,
+        "ports": [program.port for program in connection.stack.app.programs if program.port],
+        "containers": {name: one["container"] for name, one in states.items() if one["container"]},
+        "lock": dev_lock.path(environment, app),
+        "mark": mark,
+        "user": getpass.getuser(),
+        "pid": os.getpid(),
+    }
+    with ExitStack() as opened:
+        with dev_lock.held(environment, app) as lock:
+            connection.enter()
+            log.say(f"the stack's {listed(services)} finish their tasks, and rest until `dev` ends")
+            connection.call(Call("foreground.hold", "hold", {"rest": rest}))
+            told = opened.enter_context(mark.open(encoding="utf-8"))
+            yield lock
+        log.say("starting the stack's services again")
+        fcntl.flock(told, fcntl.LOCK_SH)
+        faults = json.loads(told.read()).get("faults")
+    if faults is None:
+        raise StackError("the process that starts the stack's services again was killed", "./inv up")
+    if faults:
+        raise StackError.of(Fault(one["message"], one["hint"], tuple(one["log"])) for one in faults)
+    verb = "deploy" if connection.stack.abilities.releases else "up"
+    log.say(f"the stack's services are back, with the code that they had; `./inv {verb}` gives them yours")

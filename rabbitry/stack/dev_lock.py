@@ -1,0 +1,58 @@
+"""The lock that `dev` holds for an application, by which other verbs know that it runs."""
+
+from __future__ import annotations
+
+import fcntl
+import os
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
+
+from rabbitry.errors import StackError
+from rabbitry.stack.environment import Environment
+
+
+def path(environment: Environment, app: str) -> Path:
+    return environment.state / f"dev-{app}.lock"
+
+
+def holder(environment: Environment, app: str) -> int:
+    """The process of the `dev` that runs for an application; 0 without one."""
+    return int(resting.while_locked(path(environment, app)) or 0)
+
+
+def refuse(environment: Environment, verb: str, only: str = "*") -> None:
+    """StackError while `dev` runs for any application, or for this one: the verb would start its services."""
+    for app in (
+        one.stem.removeprefix("dev-") for one in environment.state.glob(path(environment, only).name)
+    ):
+        if pid := holder(environment, app):
+            message = f"`{verb}` cannot run while `dev` (pid {pid}) runs the application `{app}`"
+            raise StackError(message, f"kill {pid}   # or press Ctrl-C in its terminal")
+
+
+def refuse_running(environment: Environment, app: str) -> None:
+    """StackError while another `dev` runs; the processes of a killed one have its lock for a few seconds."""
+    if (pid := holder(environment, app)) and processes.find(pid):
+        message = f"`dev` runs the application `{app}` already, in process {pid}"
+        raise StackError(message, f"kill {pid}   # or press Ctrl-C in its terminal")
+
+
+@contextmanager
+def held(environment: Environment, app: str) -> Iterator[int]:
+    """Take the lock, and give its descriptor to the block; it lasts while any process has that.
+
+    StackError while another `dev` runs. Each `dev` has a new file, so that whoever waits for the lock of a
+    killed one does not go on waiting for its successor.
+    """
+    refuse_running(environment, app)
+    lock = path(environment, app)
+    lock.unlink(missing_ok=True)
+    with os.fdopen(os.open(lock, os.O_WRONLY | os.O_CREAT, 0o600), "w") as stream:
+        stream.write(str(os.getpid()))
+        stream.flush()
+        fcntl.flock(stream, fcntl.LOCK_EX)
+        yield stream.fileno()
