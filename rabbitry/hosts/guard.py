@@ -34,6 +34,8 @@ def check(environment: Environment, verb: str) -> None:
     name = environment.app()
     if name and verb != "destroy" and name not in {app.name for app in stack.apps}:
         raise StackError(f"the project `{name}` is not in the stack of this machine", "./inv up")
+    if verb == "env":
+        return  # it reaches no host, and must not ask for root
     connections = connect.to_all(environment, stack)
     answers = connect.at_once(connections, lambda one: one.whose_stack())
     if any(_names_another(answer, stack.env) for answer in answers):

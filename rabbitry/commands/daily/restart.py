@@ -7,6 +7,7 @@ from rabbitry.errors import Fault
 from rabbitry.hosts import connect, restart_order, services
 from rabbitry.hosts.planned import planned
 from rabbitry.probes.proof import prove
+from rabbitry.stack import dev_lock
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Host, Stack
 
@@ -20,6 +21,8 @@ def restart(environment: Environment, service: str = "") -> None:
     """
     stack = Stack.load(environment.stack)
     order = restart_order.order(stack, services.choose(stack, service, environment.app()))
+    for app in filter(None, (stack.app_of(name) for _, name in order.restarts)):
+        dev_lock.refuse(environment, "restart", app.name)
     hosts = {host.name: connect.to(environment, stack, host) for host, _ in order.restarts}
     connect.enter(list(hosts.values()))
 
