@@ -55,6 +55,39 @@ class Screen:
     asked: int
 
 
+@dataclass
+class Running:
+    """A command on a terminal: all that it has printed, and how much of the visible text was looked at."""
+
+    terminal: int
+    heard: bytes = b""
+    seen: int = 0
+
+    @property
+    def text(self) -> str:
+        return _visible(self.heard)
+
+    def press(self, keys: str) -> None:
+        os.write(self.terminal, keys.encode())
+
+    def shows(self, *patterns: str, seconds: float = 180) -> str:
+        """Wait until the new text has all patterns, and return it; sudo gets its password."""
+        deadline = time.monotonic() + seconds
+        while not all(found := [re.search(one, self.text[self.seen :]) for one in patterns]):
+            assert not PROMPT.search(self.heard[-40:]), f"ended before {patterns}:\n{self.text[-6000:]}"
+            is_ready = select.select([self.terminal], [], [], max(deadline - time.monotonic(), 0))[0]
+            assert is_ready, f"not {patterns} after {seconds:g} s:\n{self.text[-6000:]}"
+            self.heard += os.read(self.terminal, 65536)
+            if ASKS_PASSWORD.search(self.heard[-200:]):
+                self.press(f"{PASSWORD}\n")
+        began, self.seen = self.seen, self.seen + max(one.end() for one in found)
+        return self.text[began : self.seen]
+
+    def ends(self) -> int:
+        """Wait for the shell's prompt, and return the exit code."""
+        return int(self.shows(r"<ended \d+>").rpartition(" ")[2][:-1])
+
+
 @dataclass(frozen=True)
 class Shell:
     """A user's shell on one terminal, so that sudo's ticket lasts from one command to the next."""
@@ -95,6 +128,12 @@ class Shell:
         assert "Traceback" not in screen.text and PASSWORD not in screen.text, screen.text
         assert not check or screen.rc == 0, screen.text
         return screen
+
+    def begin(self, line: str) -> Running:
+        """Type a command that runs on."""
+        running = Running(self.terminal)
+        running.press(f"{line}\n")
+        return running
 
     def _until_prompt(self, passwords: Sequence[str], answers: Sequence[str], seconds: float) -> Screen:
         deadline, heard, asked = time.monotonic() + seconds, b"", 0
