@@ -41,6 +41,7 @@ WORDS = {
     "deploy": "app",
     "rollback": "app",
     "run": "app",
+    "destroy": "app",
     "bench": "name",
     "fix": "name",
     "doctor": "slug",

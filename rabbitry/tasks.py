@@ -25,12 +25,12 @@ smoke = Command(
 down = Command("down", "Stop all services; data stays, and `up` starts them again.", SETUP)
 destroy = Command(
     "destroy",
-    "Remove what `up` brought, after a question; applications' data and RabbitMQ's definitions are kept.",
+    "Remove what `up` installed, or one of several projects, after a question; applications' data is kept.",
     SETUP,
 )
 init = Command(
     "init",
-    "Write an inventory, variables to edit and a .gitignore into this folder, which is then a team's own.",
+    "Add the project of this folder to this machine's stack; in another folder, write a team's inventory.",
     SETUP,
 )
 new = Command("new", "Look at a project and write an inventory for it: ./inv new app NAME", SETUP)
