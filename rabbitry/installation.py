@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import json
 import re
@@ -60,12 +61,14 @@ def read_link(folder: Path) -> Link | None:
 
 def link_around(start: Path | None = None) -> Link | None:
     """The link of the nearest project upwards, unless a team's folder is nearer."""
-    here = (start or Path.cwd()).absolute()
-    for path in (here, *here.parents):
-        if (path / MARK).is_file():
-            break
-        if link := read_link(path):
-            return link
+    # The current directory may be deleted, or closed to this user.
+    with contextlib.suppress(OSError):
+        here = (start or Path.cwd()).absolute()
+        for path in (here, *here.parents):
+            if (path / MARK).is_file():
+                break
+            if link := read_link(path):
+                return link
     return None
 
 

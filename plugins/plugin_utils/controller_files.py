@@ -8,6 +8,8 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
+from ..module_utils import projects
+
 # This file comes with each version of Rabbitry, and users do not change it.
 RELEASED = "wiring.yml"
 VARIABLES = ("group_vars", "host_vars")
@@ -29,7 +31,12 @@ def controller_files(inventory: str, names: Iterable[str], state: str) -> str:
     ``names`` are the inventory's groups and hosts, ``state`` is the environment's directory in `.state`.
     """
     folder = Path(state)
-    return json.dumps(packed(Path(inventory), names, folder.parent.parent, folder, [folder / "secrets"]))
+    return json.dumps(packed(Path(inventory), names, folder.parent.parent, folder, generated(folder)))
+
+
+def generated(state: Path) -> list[Path]:
+    """What cannot be made anew: the passwords, and the records that say which project has which database."""
+    return [state / "secrets", *sorted((state / projects.DIRECTORY).glob("*.json"))]
 
 
 def packed(

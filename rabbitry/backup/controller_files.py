@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup import archive
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.controller_files import File, packed
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.controller_files import File, generated, packed
 
 from rabbitry.errors import Fault
 from rabbitry.hosts.inventory import listed
@@ -26,7 +26,7 @@ def pack(environment: Environment) -> dict[str, Any]:
     """The environment's inventory, its passwords and those that its services use now, for JSON."""
     groups = listed(environment)
     names = [*groups, *groups["_meta"]["hostvars"]]
-    state = [environment.state / "secrets", environment.in_use]
+    state = [*generated(environment.state), environment.in_use]
     return packed(environment.inventory, names, environment.root, environment.state, state)
 
 

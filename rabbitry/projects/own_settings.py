@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import takewhile
 from pathlib import Path
 
 from rabbitry.installation import MARK
@@ -24,27 +25,39 @@ VARIABLE = re.compile(r"^(?:# )?(stack_\w+):", re.M)
 NOT_OWN = re.compile(r"stack_(vhost|user|broker|watch_notify|\w+_port)")
 
 
-def top(start: Path) -> Path | None:
-    """The top of what may be a project around `start`; None in a team's folder and in an empty one."""
+def around(start: Path) -> tuple[Path, Project | None] | None:
+    """(the top of the project that `start` is in, what its files say unless it has its settings already).
+
+    None in a team's folder, in an empty one, and where nothing uses Celery.
+    """
     if not any(start.iterdir()):
         return None
-    for folder in (start, *start.parents):
-        if (folder / MARK).is_file():
-            return None
+    below_team = list(takewhile(lambda folder: not (folder / MARK).is_file(), (start, *start.parents)))
+    for folder in below_team:
         if (folder / SETTINGS).is_file():
-            return folder
-    folder = start
-    while (folder / "__init__.py").is_file() and folder != folder.parent:
-        folder = folder.parent
-    has_sign = any(any(folder.glob(sign)) for sign in SIGNS)
-    return folder if has_sign and folder != Path.home() else None
+            return folder, None
+    for folder in (one for one in _tops(start) if one in below_team):
+        project = look(folder)
+        lists = (path for path in _matching(folder, LISTS) if path.is_file())
+        if project.modules or any(b"celery" in one.read_bytes().replace(b"\0", b"").lower() for one in lists):
+            return folder, project
+    return None
 
 
-def read(folder: Path) -> Project | None:
-    """The project in a folder; None if it has no Celery application, and Celery is not among its packages."""
-    project = look(folder)
-    lists = (path for pattern in LISTS for path in folder.glob(pattern) if path.is_file())
-    return project if project.modules or any(b"celery" in one.read_bytes().lower() for one in lists) else None
+def _tops(start: Path) -> Iterator[Path]:
+    """The folders that may be the top of a project: `start` or what has its package, then the next above."""
+    first = start
+    while first != first.parent and ((first / "__init__.py").is_file() or first.name == "src"):
+        first = first.parent
+    below_home = list(takewhile(lambda folder: folder != Path.home(), (first, *first.parents[:-1])))
+    if below_home and _matching(first, SIGNS):
+        yield first
+    if not (first / ".git").exists():
+        yield from [folder for folder in below_home[1:] if _matching(folder, (*LISTS, ".git"))][:1]
+
+
+def _matching(folder: Path, patterns: Sequence[str]) -> list[Path]:
+    return [path for pattern in patterns for path in folder.glob(pattern)]
 
 
 def decided(project: Project, folder: Path) -> dict[str, str]:

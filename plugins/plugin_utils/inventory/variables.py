@@ -132,11 +132,16 @@ def check_ports(ports: Iterable[tuple[str, int]]) -> list[Fault]:
     return [
         Fault(
             f"port {number} is used twice: by " + " and ".join(f"`{name}`" for name in names),
-            f"give `{[name for name in names if name.startswith(OURS)][-1]}` another port in {MODEL}",
+            _other_port([name for name in names if name.startswith(OURS)][-1]),
         )
         for number, names in sorted(users.items())
         if len(names) > 1
     ]
+
+
+def _other_port(variable: str) -> str:
+    name, _, project = variable.partition(" of ")
+    return f"give `{name}` another port in {f'the settings of `{project}`' if project else MODEL}"
 
 
 def check_groups(

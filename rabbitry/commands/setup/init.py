@@ -39,9 +39,8 @@ def init(from_: str = "", root: Path | None = None, join: str = "") -> None:
     if not IS_INSTALLED:
         raise StackError("the checkout has its inventory already", "./inv new app shop")
     root = root or Path.cwd()
-    folder = None if from_ else own_settings.top(root)
-    project = own_settings.read(folder) if folder and not (folder / SETTINGS).is_file() else None
-    if folder and (project or (folder / SETTINGS).is_file()):
+    if found := None if from_ else own_settings.around(root):
+        folder, project = found
         try:
             report.table([*_add(folder, project, join), ("next", "./inv up")])
         except OSError as error:

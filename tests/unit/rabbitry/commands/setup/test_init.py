@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.controller_files import controller_files
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import DECISIONS
 
 from rabbitry import installation, report
@@ -130,6 +131,14 @@ def test_a_folder_without_celery_is_a_teams(here: Machine, files: dict[str, str]
     assert (environment.root, environment.project) == (folder, None)
 
 
+@pytest.mark.parametrize("inside", ["docs/index.md", "scripts/tool.py", "src/shop/__init__.py"])
+def test_the_first_init_finds_the_project_from_a_subfolder(here: Machine, inside: str) -> None:
+    path = here.project("shop") / inside
+    path.parent.mkdir(parents=True)
+    path.touch()
+    assert here.init(path.parent).project.folder == str(here.home / "shop")
+
+
 def test_two_checkouts_get_other_names_databases_and_ports(here: Machine) -> None:
     first = here.project("one/shop", "web: gunicorn web:app\n")
     one = here.init(first).project
@@ -169,6 +178,13 @@ def test_the_stack_of_a_teams_folder_is_joined_there(here: Machine) -> None:
     team = here.team()
     assert here.init(here.project("shop")).root == team and not here.own.exists()
     assert here.at(team).project is None
+
+
+def test_a_project_may_lie_in_a_teams_folder_which_stays_one(here: Machine) -> None:
+    team = here.team()
+    (team / "requirements.txt").write_text("celery\n")
+    assert here.init(here.project("infra/shop")).app() == "shop"
+    assert here.init(team).project is None and not (team / ".rabbitry").exists()
 
 
 def test_another_environment_is_joined_only_by_its_name(here: Machine) -> None:
@@ -234,6 +250,11 @@ def test_a_service_is_the_projects_own_if_it_has_such_a_one(two: Environment) ->
     stack = Stack.load(two.stack)
     for wanted, names in (("worker", ["stack-worker-blog"]), ("redis", ["redis-server"])):
         assert services.choose(stack, wanted, "blog")[0][1] == names
+
+
+def test_a_backup_has_the_records_and_does_not_claim_that_the_projects_are_set_up(two: Environment) -> None:
+    packed = json.loads(controller_files(str(two.inventory), [], str(two.state)))
+    assert [one["path"] for one in packed["state"]] == ["projects/blog.json", "projects/shop.json"]
 
 
 def test_another_folder_may_not_remove_the_projects(here: Machine, two: Environment, monkeypatch) -> None:
