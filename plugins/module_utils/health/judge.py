@@ -28,6 +28,9 @@ AFFECTED_CHECKS = {
 }
 # {group of checks: the services that its findings are about, unless they name one}
 SERVERS = {"rabbitmq": (BROKER,), "redis": (BACKEND,), "certificates": (BROKER, BACKEND)}
+# The groups of checks that also judge an application while `dev` runs it. Its workers, queues and schedule
+# are then the developer's, who sees their log.
+BESIDE_DEV = (*SERVERS, "host", "backup", "watch", "flower", "macos")
 # The role `watch` alone may be given a stack that has only servers.
 NO_APP = App("", "", "", "", "", Account("", ""), 0, "", "", (), 0, (), None, None)
 
@@ -62,10 +65,12 @@ class Judge:
             (replace(self.stack, apps=(app,)), evidence.for_app(app, self.stack.apps))
             for app in self.stack.apps or (NO_APP,)
         ]
+        awake = [view for view in views if evidence.resting.isdisjoint(view[0].app.services)]
         for slug, check in self.checks.items():
             try:
                 # A trouble that all applications share is found once for each of them and reported once.
-                once = dict.fromkeys(one for view in views for one in _each(check(*view)))
+                judged = views if slug.partition("/")[0] in BESIDE_DEV else awake
+                once = dict.fromkeys(one for view in judged for one in _each(check(*view)))
                 found += [self._completed(one, slug, host) for one in once]
             except Exception as error:  # a check that crashes becomes a finding, and the other checks go on
                 found.append(self._crashed(slug, host, error))
