@@ -42,6 +42,8 @@ WORDS = {
     "rollback": "app",
     "run": "app",
     "destroy": "app",
+    "env": "app",
+    "dev": "app",
     "bench": "name",
     "fix": "name",
     "doctor": "slug",

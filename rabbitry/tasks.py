@@ -45,6 +45,16 @@ images = Command(
     SETUP,
 )
 
+env = Command(
+    "env",
+    'Print the variables with which your own programs use the stack: eval "$(./inv env [APP])"',
+    DAILY,
+)
+dev = Command(
+    "dev",
+    "Run workers, beat and programs from your working folder, and again at each save: ./inv dev [APP]",
+    DAILY,
+)
 run = Command(
     "run",
     "Run a command in the release in use, as the application: ./inv run [APP] -- python manage.py shell",
