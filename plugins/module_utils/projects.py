@@ -18,7 +18,7 @@ from .errors import HintedError
 DIRECTORY = "projects"
 SCHEMA = 1
 # The environment variable by which a command tells its playbook which project the run is for.
-VARIABLE = "RABBITRY_PROJECT"
+VARIABLE = "RABBITRY_FOR_APP"
 
 
 @dataclass(frozen=True)
