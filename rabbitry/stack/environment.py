@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import json
 import re
 import shlex
 from dataclasses import dataclass, replace
@@ -21,6 +22,8 @@ DEFAULT = "local"
 RUNS_ON = ("hosts", "compose")
 SUFFIXES = (".yml", ".yaml", ".ini", "")
 NOT_INVENTORIES = {"group_vars", "host_vars"}
+# Variables by which an environment asks for servers beside those that this machine has.
+OWN_SERVERS = re.compile(r"^stack_(?:runs_on|(?:amqp|management|redis)_port):", re.M)
 
 
 @dataclass(frozen=True)
@@ -149,7 +152,7 @@ def find(name: str = "", inventory: str = "", root: Path = ROOT, on: str = "") -
     """
     if on not in ("", *RUNS_ON):
         raise StackError(f"`--on {on}` is neither hosts nor compose", "./inv up --on compose")
-    found = None if inventory else _of_project(name, root)
+    found = None if inventory else _of_project(name, root, on)
     return replace(found or _found(name, inventory, root), on=on)
 
 
@@ -158,28 +161,33 @@ def plain(name: str, root: Path) -> Environment:
     return _found(name, "", root)
 
 
-def _of_project(name: str, root: Path) -> Environment | None:
+def _of_project(name: str, root: Path, on: str) -> Environment | None:
     """The environment with the project of this folder, or with the one that `new app NAME` has added."""
     link = link_around()
-    if link and link.root == root and name in ("", link.env, link.name):
+    if link and link.root == root and name in ("", link.env):
         if project := project_folder.linked(link):
             return replace(plain(link.env, root), project=project)
-        if name != link.name:
-            message = (
-                f"`{link.folder}` is not the folder of the project `{link.name}`, which its `.rabbitry` names"
-            )
-            raise StackError(message, "./inv init   # makes it a project of its own")
+        message = f"`{link.folder}` is not the folder of the project `{link.name}`, which it names"
+        raise StackError(message, "./inv init   # makes it a project of its own")
     for shared in (plain(one, root) for one in names(root) if name and one != name):
         for project in project_folder.recorded(shared.state):
-            # After `destroy` of that stack, the environment NAME can have the machine for itself.
-            if (
-                project.name == name
-                and project.inventory
-                and not project.is_detached
-                and shared.in_use.exists()
-            ):
+            if project.name == name and project.inventory and _shares(project, shared, on):
                 return replace(shared, project=project)
     return None
+
+
+def _shares(project: Project, shared: Environment, on: str) -> bool:
+    """Whether an environment from `new app` means a project of `shared`, and not a stack of its own."""
+    if project.is_detached or not shared.in_use.exists():
+        return False
+    if project.copy(shared.state).exists():
+        return True
+    try:
+        is_elsewhere = on not in ("", json.loads(shared.stack.read_bytes())["runs_on"])
+        has_servers = OWN_SERVERS.search(project.settings_file.read_text(encoding="utf-8", errors="replace"))
+    except (OSError, ValueError, KeyError):
+        return False
+    return not (is_elsewhere or has_servers or replace(shared, name=project.name).stack.exists())
 
 
 def _found(name: str, inventory: str, root: Path) -> Environment:

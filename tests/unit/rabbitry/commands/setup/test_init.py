@@ -17,7 +17,7 @@ from rabbitry.commands.setup import destroy
 from rabbitry.commands.setup import init as verb
 from rabbitry.commands.setup.new import new
 from rabbitry.errors import StackError
-from rabbitry.hosts import ansible, guard, services
+from rabbitry.hosts import ansible, guard, inventory, services
 from rabbitry.sharing import membership
 from rabbitry.stack import machine
 from rabbitry.stack.environment import Environment, find, plain
@@ -227,6 +227,15 @@ def test_after_destroy_an_environment_from_new_has_the_machine_for_itself(here: 
     assert here.at(team, "shop") == plain("shop", team)
 
 
+def test_an_environment_from_new_may_still_have_containers_of_its_own(here: Machine) -> None:
+    team = here.team()
+    new("app shop", str(here.project("shop")), team)
+    assert [find("shop", root=team, on=on).name for on in ("hosts", "compose")] == ["local", "shop"]
+    with (team / "inventory/group_vars/shop.yml").open("a") as variables:
+        variables.write("stack_amqp_port: 5673\n")
+    assert here.at(team, "shop") == plain("shop", team)
+
+
 def test_new_joins_neither_production_nor_a_project_twice(here: Machine) -> None:
     team, shop = here.team("prod"), here.project("shop")
     new("app blog", str(shop), team)
@@ -285,3 +294,10 @@ def test_a_project_stays_when_its_removal_is_refused(two: Environment, monkeypat
     with pytest.raises(StackError, match="sudo has refused"):
         destroy.destroy(two, yes=True)
     assert two.project.copy(two.state).exists()
+
+
+def test_no_variable_for_ansible_overrides_one_of_compose(two: Environment) -> None:
+    of_compose = re.findall(
+        r"\$\{(RABBITRY_\w+)", (installation.PRODUCT / "compose/compose.yaml").read_text()
+    )
+    assert of_compose and not set(of_compose) & set(inventory.variables(two))
