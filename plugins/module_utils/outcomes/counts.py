@@ -1,0 +1,99 @@
+"""How many tasks succeeded, failed and were retried, and how long they waited and ran."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+
+
+@dataclass(frozen=True)
+class Counts:
+    """Sums over runs of tasks. A retry is neither a success nor a failure: the task has not ended."""
+
+    succeeded: int = 0
+    retried: int = 0
+    exceptions: Mapping[str, int] = field(default_factory=dict)
+    """The failures, by the name of their exception."""
+    waits: int = 0
+    """How many runs have a waiting time. Only senders with the stack's loader say when they sent a task."""
+    waited: float = 0.0
+    """Seconds from sending, or from the end of a countdown, to the start."""
+    runs: int = 0
+    """How many runs have a run time; a killed or unregistered task has none."""
+    ran: float = 0.0
+
+    @property
+    def failed(self) -> int:
+        return sum(self.exceptions.values())
+
+    @property
+    def ended(self) -> int:
+        return self.succeeded + self.failed
+
+    @property
+    def mean_wait(self) -> float | None:
+        return self.waited / self.waits if self.waits else None
+
+    @property
+    def mean_run(self) -> float | None:
+        return self.ran / self.runs if self.runs else None
+
+    def __add__(self, other: Counts) -> Counts:
+        return Counts(
+            self.succeeded + other.succeeded,
+            self.retried + other.retried,
+            dict(Counter(self.exceptions) + Counter(other.exceptions)),
+            self.waits + other.waits,
+            self.waited + other.waited,
+            self.runs + other.runs,
+            self.ran + other.ran,
+        )
+
+    def __sub__(self, earlier: Counts) -> Counts:
+        """What was counted since `earlier`; nothing is negative, also where Redis has lost its data."""
+        return Counts(
+            max(0, self.succeeded - earlier.succeeded),
+            max(0, self.retried - earlier.retried),
+            dict(Counter(self.exceptions) - Counter(earlier.exceptions)),
+            max(0, self.waits - earlier.waits),
+            max(0.0, self.waited - earlier.waited),
+            max(0, self.runs - earlier.runs),
+            max(0.0, self.ran - earlier.ran),
+        )
+
+
+@dataclass(frozen=True)
+class Row:
+    """The counts of one task name under one release and its environment; both are digests, or empty."""
+
+    task: str
+    release: str
+    venv: str
+    counts: Counts
+
+
+@dataclass(frozen=True)
+class Bucket:
+    """The runs that ended within `seconds` from `start`, which is in seconds since 1970."""
+
+    start: int
+    seconds: int
+    rows: tuple[Row, ...]
+
+    @property
+    def counts(self) -> Counts:
+        return sum((row.counts for row in self.rows), Counts())
+
+
+def rows_of(buckets: Iterable[Bucket], since: float = 0.0, until: float = float("inf")) -> list[Row]:
+    """The rows of the buckets that begin at `since` or later, and before `until`."""
+    return [row for bucket in buckets if since <= bucket.start < until for row in bucket.rows]
+
+
+def by_task(rows: Iterable[Row]) -> dict[str, Counts]:
+    """{task name: the sum of its rows}."""
+    sums: dict[str, Counts] = {}
+    for row in rows:
+        sums[row.task] = sums.get(row.task, Counts()) + row.counts
+    return sums

@@ -1,0 +1,190 @@
+"""Reads what workers have written about their tasks to the application's database in Redis.
+
+rabbitry_record.py of the role celery_app is the writer, and docs/task-outcomes.md has the format. What does
+not fit the format is left out. Times are seconds since 1970.
+"""
+
+from __future__ import annotations
+
+import json
+import typing
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, fields, replace
+from itertools import accumulate
+
+from ..from_json import build
+from ..redis.client import Session
+from .counts import Bucket, Counts, Row
+
+PREFIX = "rabbitry:outcomes:"
+MINUTE, HOUR, DAY = 60, 3600, 86400
+# {seconds of a bucket: how many are kept, with the present one}.
+KEPT = {MINUTE: 61, HOUR: 25, DAY: 8}
+# Upper bounds in seconds of the histograms of waiting and run time.
+BOUNDS = (0.01, 0.1, 0.5, 1.0, 5.0, 15.0, 60.0, 300.0, 1800.0)
+MICROSECONDS = 1e6
+
+Kind = typing.TypeVar("Kind")
+
+
+@dataclass(frozen=True)
+class Total:
+    """A task's counters, which only grow until Redis loses them. Its failures are all under the name ""."""
+
+    task: str
+    counts: Counts
+    waits_within: tuple[int, ...]
+    """For each of BOUNDS, how many runs waited at most so long."""
+    runs_within: tuple[int, ...]
+
+
+@dataclass(frozen=True)
+class Failure:
+    """The latest failure of a task with one kind of exception under one release; secrets are masked."""
+
+    task: str
+    exception: str
+    release: str
+    message: str
+    place: str
+    """The innermost line of the application's own code, as `shop/tasks.py:12 in work`; or empty."""
+    code: str
+    """That line's text."""
+    time: float
+    id: str
+    worker: str
+
+    @property
+    def summary(self) -> str:
+        return f"{self.exception}: {self.message}" if self.message else self.exception
+
+
+@dataclass(frozen=True)
+class EntryOutcome:
+    """How the latest task ended that was sent for an entry of beat's schedule."""
+
+    name: str
+    state: str
+    """SUCCESS, FAILURE, RETRY or REVOKED; an expired task is revoked."""
+    time: float
+    id: str
+    error: str
+    failures_in_a_row: int = 0
+    """Failed and expired runs since the last success."""
+
+
+@dataclass(frozen=True)
+class Outcomes:
+    """An application's record. Buckets are oldest first, and the empty ones are left out."""
+
+    minutes: tuple[Bucket, ...] = ()
+    hours: tuple[Bucket, ...] = ()
+    days: tuple[Bucket, ...] = ()
+    totals: tuple[Total, ...] = ()
+    failures: tuple[Failure, ...] = ()
+    """The newest first."""
+    entries: tuple[EntryOutcome, ...] = ()
+
+    @classmethod
+    def from_data(cls, data: object) -> Outcomes:
+        """The record from parsed JSON of `asdict`; ValueError names the key that does not fit."""
+        return typing.cast(Outcomes, build(cls, data, "outcomes"))
+
+
+def read(
+    redis: Session,
+    database: int,
+    now: float,
+    *,
+    minutes: int = KEPT[MINUTE],
+    hours: int = KEPT[HOUR],
+    days: int = KEPT[DAY],
+) -> Outcomes:
+    """The record in this database, which stays selected, with so many of the latest buckets of each length.
+
+    Raises NotReady, Refused.
+    """
+    redis.call("SELECT", str(database))
+    return Outcomes(
+        buckets(redis, MINUTE, now, minutes),
+        buckets(redis, HOUR, now, hours),
+        buckets(redis, DAY, now, days),
+        totals(redis),
+        failures(redis),
+        entries(redis),
+    )
+
+
+def buckets(redis: Session, seconds: int, now: float, count: int) -> tuple[Bucket, ...]:
+    """The latest `count` buckets of this length in the selected database, without the empty ones."""
+    last = int(now) // seconds * seconds
+    found = []
+    for start in range(last - (count - 1) * seconds, last + 1, seconds):
+        measured = _measures(redis.pairs("HGETALL", f"{PREFIX}{seconds}:{start}"), 3)
+        rows = tuple(Row(task, release, venv, _counts(one)) for (task, release, venv), one in measured)
+        found += [Bucket(start, seconds, rows)] if rows else []
+    return tuple(found)
+
+
+def totals(redis: Session) -> tuple[Total, ...]:
+    """The counters of each task name in the selected database."""
+
+    def within(measures: Mapping[str, int], name: str) -> tuple[int, ...]:
+        return tuple(accumulate(measures.get(f"{name}<={bound:g}", 0) for bound in BOUNDS))
+
+    return tuple(
+        Total(task, _counts(one), within(one, "waits"), within(one, "runs"))
+        for (task,), one in _measures(redis.pairs("HGETALL", PREFIX + "total"), 1)
+    )
+
+
+def failures(redis: Session) -> tuple[Failure, ...]:
+    """The latest failures in the selected database, the newest first."""
+    found = _documents(Failure, redis.pairs("HGETALL", PREFIX + "failures"))
+    return tuple(sorted(found, key=lambda one: one.time, reverse=True))
+
+
+def traceback_of(redis: Session, failure: Failure) -> str:
+    """The end of a failure's traceback; empty where it had none."""
+    name = f"{failure.task}\t{failure.release}\t{failure.exception}"
+    return str(redis.call("HGET", PREFIX + "failures:tracebacks", name) or "")
+
+
+def entries(redis: Session) -> tuple[EntryOutcome, ...]:
+    """The last outcome of each entry of the schedule in the selected database."""
+    failed = redis.pairs("HGETALL", PREFIX + "entries:failed")
+    found = _documents(EntryOutcome, redis.pairs("HGETALL", PREFIX + "entries"))
+    return tuple(replace(one, failures_in_a_row=int(failed.get(one.name, 0))) for one in found)
+
+
+def _measures(stored: Mapping[str, str], width: int) -> list[tuple[tuple[str, ...], dict[str, int]]]:
+    """[(the first `width` parts of fields, {their last part: number})], sorted."""
+    found: defaultdict[tuple[str, ...], dict[str, int]] = defaultdict(dict)
+    for name, number in stored.items():
+        *parts, measure = name.split("\t")
+        if len(parts) == width and number.isdigit():
+            found[tuple(parts)][measure] = int(number)
+    return sorted(found.items())
+
+
+def _counts(measures: Mapping[str, int]) -> Counts:
+    return Counts(
+        measures.get("succeeded", 0),
+        measures.get("retried", 0),
+        {name.removeprefix("failed:"): n for name, n in measures.items() if name.startswith("failed:")},
+        measures.get("waits", 0),
+        measures.get("waited", 0) / MICROSECONDS,
+        measures.get("runs", 0),
+        measures.get("ran", 0) / MICROSECONDS,
+    )
+
+
+def _documents(kind: type[Kind], stored: Mapping[str, str]) -> Iterator[Kind]:
+    """The values as dataclasses; keys that a later release of Rabbitry has added are ignored."""
+    known = {one.name for one in fields(typing.cast(typing.Any, kind))}
+    for name, text in sorted(stored.items()):
+        with suppress(ValueError, AttributeError):
+            data = {key: value for key, value in json.loads(text).items() if key in known}
+            yield typing.cast(Kind, build(kind, data, name))
