@@ -104,7 +104,7 @@ def watched(home: str) -> list[str]:
     settings = ("stack_settings.json", "stack_settings.py", "stack_django.py")
     lib = (
         *settings,
-        *(f"rabbitry_{name}.py" for name in ("limits", "loader", "patches", "prefetch", "probe")),
+        *(f"rabbitry_{name}.py" for name in ("call", "limits", "loader", "patches", "prefetch", "probe")),
     )
     return [f"{home}/venv", f"{home}/current", *(f"{home}/lib/{name}" for name in lib)]
 

@@ -50,6 +50,7 @@ __celery_beat_service:
 
 __celery_beat_own_code:
   - "{{ celery_beat_home }}/lib/rabbitry_beat.py"
+  - "{{ celery_beat_home }}/lib/rabbitry_entries.py"
   - "{{ celery_beat_home }}/lib/rabbitry_redbeat.py"
   - "{{ celery_beat_home }}/lib/rabbitry_schedule.py"
 

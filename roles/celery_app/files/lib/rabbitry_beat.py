@@ -13,6 +13,7 @@ from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
+import rabbitry_entries
 import rabbitry_redbeat
 import rabbitry_schedule
 from celery import Celery
@@ -66,15 +67,17 @@ def scheduler(app: Celery, **arguments: object) -> Scheduler:
 
         announced = False
         clock = Clock()
+        rabbitry_record = rabbitry_entries.Record()
         ticks = 0.0  # the next one is due then, by the monotonic clock
 
         def setup_schedule(self) -> None:
             super().setup_schedule()
             rabbitry_schedule.take_over(self)
 
-        def apply_async(self, *args: object, **kwargs: object) -> object:
-            with rabbitry_redbeat.holding(self) if shared else nullcontext():
-                sent = super().apply_async(*args, **kwargs)
+        def apply_async(self, entry: Any, *args: object, **kwargs: object) -> object:
+            lock = rabbitry_redbeat.holding(self) if shared else nullcontext()
+            with lock, self.rabbitry_record.sending(entry.name):
+                sent = super().apply_async(entry, *args, **kwargs)
             refresh()
             return sent
 
@@ -89,6 +92,7 @@ def scheduler(app: Celery, **arguments: object) -> Scheduler:
             if time.monotonic() >= self.ticks:
                 self.ticks = time.monotonic() + TICK
                 self.send_tick()
+            self.rabbitry_record.write(self)
             return min(delay, max(0.0, self.ticks - time.monotonic()))
 
         def send_tick(self) -> None:

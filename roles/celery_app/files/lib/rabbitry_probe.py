@@ -13,6 +13,7 @@ from typing import Any
 from urllib.parse import unquote
 
 import billiard
+import rabbitry_call  # noqa: F401 - it adds a command to workers, and receivers of signals
 import rabbitry_limits
 import rabbitry_patches
 from celery import Celery, Task, shared_task

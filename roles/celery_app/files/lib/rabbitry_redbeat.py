@@ -73,6 +73,13 @@ def entries(scheduler: Any) -> Iterator[Any]:
             yield scheduler.Entry.from_key(key, app=scheduler.app)
 
 
+def count(scheduler: Any) -> int:
+    """How many entries the schedule in Redis has."""
+    from redbeat.schedulers import get_redis
+
+    return int(get_redis(scheduler.app).zcard(scheduler.app.redbeat_conf.schedule_key))
+
+
 @contextmanager
 def holding(scheduler: Any) -> Iterator[None]:
     """Keep the lock while one message is sent; redis' LockNotOwnedError when another beat has it by now.

@@ -44,7 +44,7 @@ def test_worker_restarts_for_every_module_of_the_stack_that_is_not_only_for_beat
     (service,) = services({"name": "default", "queues": ["default"]})
     modules = {path.name for path in (ROOT / "roles/celery_app/files/lib").glob("*.py")}
     unwatched = {name for name in modules if f"/opt/rabbitry/lib/{name}" not in service["watch"]}
-    assert unwatched == {"rabbitry_beat.py", "rabbitry_redbeat.py", "rabbitry_schedule.py"}
+    assert unwatched == {f"rabbitry_{name}.py" for name in ("beat", "entries", "redbeat", "schedule")}
 
 
 def test_command_names_node_queues_limits_and_the_probe() -> None:

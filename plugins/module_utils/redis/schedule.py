@@ -1,0 +1,90 @@
+"""Reads the entries of beat's schedule, which beat writes to the application's database in Redis.
+
+The record is the same for the settings, django-celery-beat and redbeat; rabbitry_entries.py of the role
+celery_app writes it. Times are seconds since 1970.
+"""
+
+from __future__ import annotations
+
+import json
+import typing
+from dataclasses import dataclass
+
+from ..from_json import build
+from .client import Session
+
+KEY = "rabbitry:schedule"
+# Seconds. Beat writes the record every 10, and every 60 at least.
+STALE = 150.0
+# Seconds that beat may be late. django-celery-beat reads its whole table only every five minutes.
+GRACE, GRACE_OF_TABLE = 60.0, 360.0
+TABLE = "django_celery_beat"
+
+
+@dataclass(frozen=True)
+class Entry:
+    """An entry of the schedule, without its arguments."""
+
+    name: str
+    task: str
+    schedule: str
+    """In words: `every 5 min`, `cron 0 4 * * *`."""
+    timezone: str
+    enabled: bool
+    last_run: float | None
+    """When beat has sent it last; None for never."""
+    next_run: float | None
+    """When it is due, which is in the past until beat has sent it; None if it does not run again."""
+    error: str = ""
+    """Why beat could not send it the last time, or cannot tell when it is due."""
+
+
+@dataclass(frozen=True)
+class Schedule:
+    """What the active beat of an application has written last."""
+
+    written: float
+    origin: str
+    """Beat's process and host: `gen123@web1`."""
+    scheduler: str
+    """The package that keeps the entries: `celery`, `django_celery_beat` or `redbeat`."""
+    timezone: str
+    entries: tuple[Entry, ...]
+    left_out: int = 0
+    """How many entries there are beyond the first 1,000."""
+    fault: str = ""
+    """Why beat could not list the entries, such as a database that is down; there are none then."""
+
+    @classmethod
+    def from_data(cls, data: object) -> Schedule:
+        """The schedule from parsed JSON; ValueError names the key that does not fit."""
+        return typing.cast(Schedule, build(cls, data, "schedule"))
+
+    def is_stale(self, now: float) -> bool:
+        """Whether beat has stopped writing, so that it probably sends nothing either."""
+        return now - self.written > STALE
+
+    def overdue(self, entry: Entry, now: float) -> float:
+        """For how many seconds an entry has been due; 0 while beat may still send it in time.
+
+        Beat may have sent it since it wrote the record, so that time counts until the record is stale.
+        """
+        if entry.next_run is None:
+            return 0.0
+        known = now if self.is_stale(now) else self.written
+        grace = GRACE_OF_TABLE if self.scheduler == TABLE else GRACE
+        return max(0.0, now - entry.next_run) if known - entry.next_run > grace else 0.0
+
+
+def parsed(text: object) -> Schedule | None:
+    """The schedule in the value of KEY; None without one, and for that of another release of Rabbitry."""
+    try:
+        return Schedule.from_data(json.loads(text)) if isinstance(text, (str, bytes)) else None
+    except ValueError:
+        return None
+
+
+def read(redis: Session, database: int) -> Schedule | None:
+    """The schedule of the application with this database, which stays selected. Raises NotReady, Refused."""
+    redis.call("SELECT", str(database))
+    return parsed(redis.call("GET", KEY))

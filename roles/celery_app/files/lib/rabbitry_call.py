@@ -1,0 +1,283 @@
+"""The application's side of `./inv call` and `./inv schedule --run`: lists tasks, sends one, notes its end.
+
+A running worker answers, because it has imported the application already and nobody needs root to ask it.
+Where none does, this file is a program: its argument is the application's module, the last line of its input
+the request, and the last line of its output the answer. rabbitry/calls/ is the other side.
+"""
+
+import inspect
+import json
+import logging
+import os
+import re
+import sys
+import time
+import traceback
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from datetime import date
+from decimal import Decimal
+from threading import Thread, get_ident
+from typing import Any
+from uuid import UUID
+
+from celery import Celery, signals, states
+from celery.worker.control import control_command
+
+# The header with the name of the schedule's entry that a task was sent for.
+ENTRY = "rabbitry_entry"
+# The identifier of a called task ends so. Unlike a header, it stays when a task replaces itself.
+MARK = "00ca11ed"
+CALL, TICKET, ANSWER = "rabbitry:call:", "rabbitry:ticket:", "rabbitry:answer:"
+# Seconds for which Redis keeps the end of a called task, and an answer that nobody has taken.
+KEPT, ANSWER_KEPT = 24 * 3600, 60
+# Characters of a value or a traceback that are kept.
+LONGEST = 2**20
+SECRET = re.compile(r"pass|secret|token|credential|auth|key|://", re.IGNORECASE)
+TEXT = re.compile(r"(typing\.)?Optional\[str\]|str( \| None)?|None \| str")
+TABLE = "django_celery_beat"
+
+logger = logging.getLogger(__name__)
+
+
+class Refused(Exception):
+    """A request cannot be met; the text is for the user."""
+
+
+def client(app: Celery) -> Any:
+    """The application's database in the stack's Redis, whatever its result backend; None without one."""
+    # That module imports this one.
+    from rabbitry_probe import stack_backend
+
+    url = os.environ.get("RABBITRY_RESULT_BACKEND") or os.environ.get("CELERY_RESULT_BACKEND", "")
+    return stack_backend(app, url).client if url.startswith(("redis", "sentinel")) else None
+
+
+def one_line(error: BaseException) -> str:
+    return " ".join(f"{type(error).__name__}: {error}".split()).rstrip(":")[:1000]
+
+
+def _annotation(value: object) -> str:
+    return value if isinstance(value, str) else inspect.formatannotation(value)
+
+
+def _parameter(one: inspect.Parameter) -> dict[str, Any]:
+    annotation = "" if one.annotation is one.empty else _annotation(one.annotation)
+    default = "" if one.default is one.empty else "..."
+    if one.default is None or type(one.default) in (bool, int, float):
+        default = repr(one.default)
+    elif type(one.default) in (str, tuple, list, dict) and not SECRET.search(f"{one.name} {one.default}"):
+        default = text if len(text := repr(one.default)) <= 30 else default
+    return {
+        "name": one.name,
+        "kind": one.kind.name,
+        "annotation": annotation,
+        "default": default,
+        "is_text": bool(TEXT.fullmatch(annotation)) if annotation else type(one.default) is str,
+    }
+
+
+def parameters(task: Any) -> list[dict[str, Any]]:
+    """Those of a task's function, without defaults that may be secrets."""
+    options = {}
+    if sys.version_info >= (3, 14):
+        from annotationlib import Format
+
+        # Annotations may have names that only a type checker imports.
+        options["annotation_format"] = Format.STRING
+    try:
+        found = inspect.signature(task.run, **options)
+    except (TypeError, ValueError):
+        found = inspect.signature(lambda *args, **kwargs: None)
+    return [_parameter(one) for one in found.parameters.values()]
+
+
+def listing(app: Celery) -> dict[str, Any]:
+    tasks = [{"name": name, "parameters": parameters(task)} for name, task in sorted(app.tasks.items())]
+    return {"tasks": tasks, "queues": sorted({*app.amqp.queues, *app.amqp.queues.aliases})}
+
+
+@contextmanager
+def publishing(entry: str = "") -> Iterator[list[dict[str, str]]]:
+    """Yield a list that gets {"id", "queue"} of each task that this thread sends; they get `entry`'s name."""
+    sent: list[dict[str, str]] = []
+    thread = get_ident()
+
+    def note(body: Any, headers: dict[str, Any], routing_key: str, declare: Any, **_: object) -> None:
+        if get_ident() != thread:
+            return
+        if entry:
+            headers[ENTRY] = entry
+        queue = (
+            getattr(declare[0], "name", "") if declare else re.sub(r"^([01]\.){28}", "", routing_key or "")
+        )
+        # Celery's protocol 1 has no headers.
+        sent.append({"id": headers.get("id") or body["id"], "queue": queue})
+
+    signals.before_task_publish.connect(note, weak=False)
+    try:
+        yield sent
+    finally:
+        signals.before_task_publish.disconnect(note)
+
+
+def send_entry(app: Celery, name: str, scheduler: str, identifier: str) -> Any:
+    """Send an entry's task as beat does; when beat sends it next does not change."""
+    from celery.beat import Scheduler, SchedulingError
+
+    sender = Scheduler(app, lazy=True)
+    sender.update_from_dict(app.conf.beat_schedule or {})
+    sender.install_default_entries(sender.schedule)
+    entry = sender.schedule.get(name)
+    if scheduler == TABLE:
+        from django_celery_beat.schedulers import DatabaseScheduler
+
+        row = DatabaseScheduler.Model.objects.filter(name=name).first()
+        entry = row and DatabaseScheduler.Entry(row, app=app)
+    elif entry is None and scheduler == "redbeat":
+        from redbeat import RedBeatSchedulerEntry
+        from redbeat.schedulers import ensure_conf
+
+        entry = RedBeatSchedulerEntry.from_key(ensure_conf(app).key_prefix + name, app=app)
+    if entry is None:
+        raise Refused(f"only beat has the arguments of the entry `{name}`, or the entry is gone")
+    entry.options = {**entry.options, "task_id": identifier}
+    entry.options["headers"] = dict(entry.options.get("headers") or {})
+    try:
+        return sender.apply_async(entry, advance=False)
+    except SchedulingError as error:
+        raise error.__context__ or error from None
+
+
+def send(app: Celery, request: Mapping[str, Any]) -> dict[str, str]:
+    """Send a task or an entry; {"id", "queue"}. A task's own `apply_async` may choose another identifier."""
+    if app.conf.task_always_eager:
+        raise Refused("the application has `task_always_eager`, with which it sends no task to a worker")
+    with publishing(request["entry"]) as sent:
+        if request["entry"]:
+            result = send_entry(app, request["entry"], request["scheduler"], request["id"])
+        else:
+            options = {name: request[name] for name in ("queue", "countdown") if request[name]}
+            task = app.tasks[request["task"]]
+            result = task.apply_async(request["args"], request["kwargs"], task_id=request["id"], **options)
+    if not sent:
+        other = f", and names the task `{result.id}` instead" if hasattr(result, "id") else ""
+        raise Refused(f"`apply_async` of `{request['task']}` has sent nothing{other}")
+    return next((one for one in sent if one["id"] == request["id"]), sent[0])
+
+
+def answer(app: Celery, request: Mapping[str, Any]) -> dict[str, Any]:
+    """What `listing` returns for an empty request, or else `send`; or {"refused"} or {"error"}."""
+    try:
+        return send(app, request) if request else listing(app)
+    except Refused as error:
+        return {"refused": str(error)}
+    except Exception as error:
+        return {"error": one_line(error)}
+
+
+@control_command(visible=False)
+def rabbitry_answer(state: Any, ticket: str, request: str) -> None:
+    """All workers get the request, and the one that takes its ticket out of Redis answers there."""
+    # The application's routers, its database and Redis must not hold up the worker's loop.
+    Thread(target=_answer_once, args=(state.app, ticket, request), daemon=True).start()
+
+
+def _answer_once(app: Celery, ticket: str, request: str) -> None:
+    try:
+        redis = client(app)
+        if redis is not None and redis.delete(TICKET + ticket):
+            text = json.dumps(answer(app, json.loads(request)))
+            redis.pipeline().rpush(ANSWER + ticket, text).expire(ANSWER + ticket, ANSWER_KEPT).execute()
+    except Exception:
+        logger.exception("Rabbitry could not answer `call`")
+    finally:
+        # Django has a connection for each thread.
+        if database := sys.modules.get("django.db"):
+            database.connections.close_all()
+
+
+def _as_data(value: object) -> object:
+    if isinstance(value, date):
+        return value.isoformat()
+    return str(value) if isinstance(value, (Decimal, UUID)) else repr(value)
+
+
+def as_json(value: object) -> dict[str, Any]:
+    """{"value", "is_cut"}; what JSON cannot hold is a text."""
+    try:
+        text = json.dumps(value, default=_as_data, allow_nan=False)
+    except (TypeError, ValueError, RecursionError):
+        text = json.dumps(repr(value))
+    if len(text) > LONGEST:
+        return {"value": text[:LONGEST], "is_cut": True}
+    return {"value": json.loads(text)}
+
+
+def note(app: Celery, identifier: str, state: str, **facts: Any) -> None:
+    """Write a called task's state. A retry has its own field: the next try may end before it is noted."""
+    key = CALL + identifier
+    try:
+        redis = client(app)
+        if redis is not None and redis.exists(key):
+            text = json.dumps({"state": state, "time": time.time(), **facts})
+            redis.pipeline().hset(key, "retry" if state == states.RETRY else "end", text).expire(
+                key, KEPT
+            ).execute()
+    except Exception:
+        logger.exception("Rabbitry could not note the end of a called task")
+
+
+def is_called(identifier: object) -> bool:
+    return isinstance(identifier, str) and identifier.endswith(MARK)
+
+
+@signals.task_postrun.connect
+def ended(sender: Any, task_id: str, retval: object, state: str, **_: object) -> None:
+    if not is_called(task_id):
+        return
+    worker = sender.request.hostname or ""
+    if state == states.SUCCESS:
+        note(sender.app, task_id, state, worker=worker, **as_json(retval))
+    elif state == states.RETRY or getattr(retval, "requeue", False):
+        cause = getattr(retval, "exc", None) or retval
+        note(sender.app, task_id, states.RETRY, error=one_line(cause) if isinstance(cause, Exception) else "")
+    elif state == states.REJECTED and isinstance(retval, Exception):
+        note(sender.app, task_id, state, worker=worker, error=one_line(retval))
+    elif state == states.IGNORED and "Replaced by new task" not in str(retval):
+        note(sender.app, task_id, state, worker=worker)
+
+
+@signals.task_failure.connect
+def failed(sender: Any, task_id: str, exception: BaseException, einfo: Any, **_: object) -> None:
+    if is_called(task_id):
+        lines = str(einfo.traceback) if einfo else "".join(traceback.format_exception(exception))
+        facts = {"worker": sender.request.hostname or "", "traceback": lines[-LONGEST:]}
+        note(sender.app, task_id, states.FAILURE, error=one_line(exception), **facts)
+
+
+@signals.task_revoked.connect
+def revoked(sender: Any, request: Any, expired: bool, **_: object) -> None:
+    if is_called(request.id):
+        note(sender.app, request.id, states.REVOKED, error="it has expired" if expired else "")
+
+
+@signals.task_unknown.connect
+def unknown(sender: Any, name: str, id: str, **_: object) -> None:
+    if is_called(id):
+        note(sender.app, id, states.FAILURE, worker=sender.hostname, error=f"NotRegistered: {name!r}")
+
+
+def main(module: str) -> None:
+    from celery.app.utils import find_app
+
+    # sudo leaves its password before the request when it does not ask for one.
+    request = json.loads(sys.stdin.read().splitlines()[-1])
+    app = find_app(module)
+    app.loader.import_default_modules()
+    app.finalize()
+    print("\n" + ANSWER + json.dumps(answer(app, request)), flush=True)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1])

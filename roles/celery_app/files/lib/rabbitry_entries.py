@@ -1,0 +1,231 @@
+"""Beat writes the entries of its schedule to the stack's Redis, without their arguments.
+
+So nobody else has to import the application, or to know where its scheduler keeps them.
+plugins/module_utils/redis/schedule.py reads the record, and describes each key.
+"""
+
+import json
+import logging
+import re
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from datetime import datetime
+from itertools import islice
+from threading import Thread
+from typing import Any
+
+import rabbitry_redbeat
+from celery import schedules
+from celery.utils.nodenames import anon_nodename
+from celery.utils.time import maybe_make_aware
+from rabbitry_call import TABLE, client, one_line, publishing
+
+KEY = "rabbitry:schedule"
+MOST = 1000
+# Seconds between two records: usually, at least after a task was sent, and at most.
+USUAL, LEAST, LONGEST = 10.0, 1.0, 60.0
+# Beat pauses so many times as long as the last record took.
+PAUSES = 50
+UNITS = ((86400, "d"), (3600, "h"), (60, "min"))
+
+logger = logging.getLogger(__name__)
+
+
+@dataclass(frozen=True)
+class Planned:
+    """An entry of any scheduler. Its schedule counts from `since`, and holds from `begins` until `ends`."""
+
+    name: str
+    task: str
+    schedule: Any
+    since: datetime | None
+    has_run: bool
+    enabled: bool = True
+    once: bool = False
+    begins: datetime | None = None
+    ends: datetime | None = None
+
+
+def kind(scheduler: Any) -> str:
+    """The package that keeps a scheduler's entries: `django_celery_beat`, `redbeat`, or else `celery`."""
+    packages = {one.__module__.partition(".")[0] for one in type(scheduler).__mro__}
+    return next((name for name in (TABLE, "redbeat") if name in packages), "celery")
+
+
+def of_entry(entry: Any) -> Planned:
+    enabled = bool(getattr(entry, "enabled", True))
+    return Planned(
+        entry.name, entry.task, entry.schedule, entry.last_run_at, entry.total_run_count > 0, enabled
+    )
+
+
+def of_row(row: Any) -> Planned:
+    """A row of django-celery-beat's table. Its own class for entries may write to the table, even to read."""
+    begins = row.start_time
+    try:
+        schedule = row.schedule
+        if begins and row.crontab and not row.last_run_at and hasattr(row, "due_start_time"):
+            begins = row.due_start_time(schedule.tz)
+    except Exception as error:
+        schedule = error
+    # A row with a start that has never run is due at that start.
+    since = row.last_run_at or (None if begins else row.date_changed)
+    has_run = bool(row.last_run_at and row.total_run_count)
+    return Planned(
+        row.name, row.task, schedule, since, has_run, row.enabled, row.one_off, begins, row.expires
+    )
+
+
+def planned(scheduler: Any) -> tuple[list[Planned], int]:
+    """(at most MOST entries, how many there are). Two schedulers hold only those that are due soon."""
+    if kind(scheduler) == TABLE:
+        rows = scheduler.Model.objects.select_related("interval", "crontab", "solar", "clocked")
+        return [of_row(row) for row in rows.order_by("-enabled", "name")[:MOST]], rows.count()
+    if kind(scheduler) == "redbeat":
+        entries, count = rabbitry_redbeat.entries(scheduler), rabbitry_redbeat.count(scheduler)
+    else:
+        entries, count = iter(schedule := list(scheduler.schedule.values())), len(schedule)
+    return [of_entry(entry) for entry in islice(entries, MOST)], count
+
+
+def words(schedule: Any) -> str:
+    """`every 5 min`, `cron 0 4 * * *`, or what another kind of schedule says of itself."""
+    if type(schedule) is schedules.schedule:
+        seconds = schedule.seconds
+        size, unit = next((one for one in UNITS if seconds >= one[0] and not seconds % one[0]), (1, "s"))
+        return f"every {seconds / size:g} {unit}"
+    text = " ".join(repr(schedule).split())
+    if found := re.fullmatch(r"<crontab: (.*) \((m/h/d/dM/MY|m/h/dM/MY/d)\).*>", text):
+        # A field may be a list of numbers.
+        fields = re.sub(r"[\[\](){}]", "", found[1].replace(", ", ",")).split()
+        if found[2] == "m/h/d/dM/MY":
+            fields.append(fields.pop(2))
+        return " ".join(["cron", *fields])
+    if hasattr(schedule, "clocked_time"):
+        return "once"
+    return type(schedule).__name__ if " object at 0x" in text else text.strip("<>")[:80]
+
+
+def zone_name(zone: Any) -> str:
+    return str(getattr(zone, "key", None) or getattr(zone, "zone", None) or datetime.now(zone).tzname())
+
+
+def seconds(moment: datetime) -> float:
+    return float(maybe_make_aware(moment).timestamp())
+
+
+def next_run(one: Planned, sent: float, now: float) -> float | None:
+    """When an entry is due, also if that is past; None for never. This beat has sent it at `sent`, or 0."""
+    if not one.enabled or (one.once and (one.has_run or sent)):
+        return None
+    # django-celery-beat writes the last runs to its table only every three minutes.
+    since = max(sent, seconds(one.since) if one.since else 0.0)
+    if since or hasattr(one.schedule, "clocked_time"):
+        last = datetime.fromtimestamp(since or now, one.schedule.tz)
+        is_due, wait = one.schedule.is_due(last)
+        if wait is None and not is_due:
+            return None
+        due = now + (_since_due(one.schedule, last) if is_due else wait)
+    else:
+        due = 0.0 if one.begins else now
+    due = max(due, seconds(one.begins) if one.begins else 0.0)
+    return None if one.ends and max(due, now) >= seconds(one.ends) else float(round(due))
+
+
+def _since_due(schedule: Any, last: datetime) -> float:
+    """The seconds until a schedule became due: 0 or fewer."""
+    try:
+        return min(0.0, float(schedule.remaining_estimate(last).total_seconds()))
+    except (NotImplementedError, AttributeError):
+        return 0.0
+
+
+class Record:
+    """The record of one beat. Nothing that goes wrong with it keeps beat from sending tasks."""
+
+    def __init__(self) -> None:
+        # {entry: (when this beat has sent it last, why that failed or "")}
+        self.sent: dict[str, tuple[float, str]] = {}
+        # By the monotonic clock: when the next record is due, and when it is after a task was sent.
+        self.due = self.earliest = 0.0
+        self.writer: Thread | None = None
+        self.fault = ""
+
+    @contextmanager
+    def sending(self, name: str) -> Iterator[None]:
+        """Note that the block sends an entry's task, which gets the entry's name as a header."""
+        self.sent[name], self.due = (time.time(), ""), self.earliest
+        try:
+            with publishing(name):
+                yield
+        except Exception as error:
+            self.sent[name] = time.time(), one_line(error.__context__ or error)
+            raise
+
+    def entry(self, one: Planned, usual_zone: str) -> dict[str, Any]:
+        now = time.time()
+        sent, error = self.sent.get(one.name, (0.0, ""))
+        # The clock may have been put back.
+        sent = min(sent, now)
+        last = sent or (seconds(one.since) if one.has_run and one.since else None)
+        facts = {"name": str(one.name), "task": str(one.task), "enabled": one.enabled, "last_run": last}
+        try:
+            if isinstance(one.schedule, Exception):
+                raise one.schedule
+            when = {"schedule": words(one.schedule), "next_run": next_run(one, sent, now)}
+            return facts | when | {"timezone": zone_name(one.schedule.tz), "error": error}
+        except Exception as fault:
+            return facts | {
+                "schedule": "?",
+                "next_run": None,
+                "timezone": usual_zone,
+                "error": one_line(fault),
+            }
+
+    def document(self, scheduler: Any) -> dict[str, Any]:
+        zone, fault = zone_name(scheduler.app.timezone), ""
+        try:
+            entries, count = planned(scheduler)
+            self.sent = {one.name: self.sent[one.name] for one in entries if one.name in self.sent}
+        except Exception as error:
+            entries, count, fault = [], 0, one_line(error)
+        return {
+            "written": time.time(),
+            "origin": anon_nodename(),
+            "scheduler": kind(scheduler),
+            "timezone": zone,
+            "entries": [self.entry(one, zone) for one in sorted(entries, key=lambda one: str(one.name))],
+            "left_out": max(0, count - MOST),
+            "fault": fault,
+        }
+
+    def write(self, scheduler: Any) -> None:
+        """Write the record if it is due."""
+        began = time.monotonic()
+        if began < self.due or (self.writer and self.writer.is_alive()):
+            return
+        try:
+            text = json.dumps(self.document(scheduler))
+            # A Redis that does not answer must not hold up beat.
+            self.writer = Thread(target=self._store, args=(scheduler.app, text), daemon=True)
+            self.writer.start()
+        except Exception as error:
+            self._log(error)
+        pause = min(LONGEST, PAUSES * (time.monotonic() - began))
+        self.earliest, self.due = began + max(LEAST, pause), began + max(USUAL, pause)
+
+    def _store(self, app: Any, text: str) -> None:
+        try:
+            if (redis := client(app)) is not None:
+                redis.set(KEY, text)
+            self.fault = ""
+        except Exception as error:
+            self._log(error)
+
+    def _log(self, error: Exception) -> None:
+        """Log a fault once for as long as it lasts."""
+        before, self.fault = self.fault, one_line(error)
+        if self.fault != before:
+            logger.warning("Rabbitry could not record beat's schedule in Redis: %s", self.fault)
