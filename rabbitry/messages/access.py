@@ -18,15 +18,19 @@ from rabbitry.stack.model import Stack
 
 
 @contextlib.contextmanager
-def opened(environment: Environment, stack: Stack, app: str = "") -> Iterator[list[Clients]]:
+def opened(
+    environment: Environment, stack: Stack, app: str = "", *, with_serializers: bool = True
+) -> Iterator[list[Clients]]:
     """The clients of each application, or only of the application `app`, until the block ends.
 
-    An error that a service causes in the block becomes a StackError, which names the service.
+    An error that a service causes in the block becomes a StackError, which names the service. Only
+    `with_serializers`, which may take root, can the clients speak with workers that accept no JSON.
     """
     stacks = [stack.only(app)] if app else stack.per_app()
     known = secrets.read(environment)
+    serializers = app_serializer.opened(environment, stack) if with_serializers else contextlib.nullcontext()
     try:
-        with connect.addresses(environment, stack) as addresses, app_serializer.opened(environment, stack):
+        with connect.addresses(environment, stack) as addresses, serializers:
             yield [Clients(one, known, addresses) for one in stacks]
     except StackError:
         raise

@@ -16,7 +16,8 @@ class Found:
     """`state` is one of the words above, or the state in Celery's record of the task.
 
     `where` is a worker or a queue. `time` is in seconds since 1970: the start of a running task, the end of a
-    finished one, the beginning of one that is scheduled or delayed; 0 if unknown.
+    finished one, the beginning of one that is scheduled or delayed; 0 if unknown. Only a task that was looked
+    for by its identifier has its `value`, or its `error` and `traceback`.
     """
 
     app: str
@@ -26,6 +27,9 @@ class Found:
     where: str
     time: float = 0.0
     args: str = ""
+    value: object = None
+    error: str = ""
+    traceback: str = ""
 
 
 def means(wanted: str, identifier: str, task: str) -> bool:

@@ -7,10 +7,13 @@ import json
 import re
 from collections import Counter
 from collections.abc import Iterator
+from dataclasses import replace
 from itertools import islice
 from typing import Any
 
+from rabbitry.messages import called
 from rabbitry.messages.batches import Batches
+from rabbitry.messages.called import Outcome
 from rabbitry.messages.found import Found, destination
 from rabbitry.messages.search import Search
 from rabbitry.messages.task_message import seconds
@@ -41,8 +44,8 @@ def record(clients: Clients, identifier: str) -> dict[str, Any]:
 def finished(clients: Clients, search: Search) -> None:
     """Add the task whose record has the wanted identifier, or the newest with that text in their names."""
     app = clients.stack.app.name
-    if text := clients.records.get(prefix(clients) + search.wanted):
-        search.add(_found(app, _read(text) or {"task_id": search.wanted, "status": UNREADABLE}))
+    if found := _by_identifier(clients, search.wanted):
+        search.add(found)
         return
     states: Counter[str] = Counter()
 
@@ -56,6 +59,35 @@ def finished(clients: Clients, search: Search) -> None:
         search.add(_found(app, one))
     for state, number in (+states).items():
         search.unlisted[app, state, "Redis"] += number
+
+
+def _by_identifier(clients: Clients, identifier: str) -> Found | None:
+    """A task with its value or its error, from Celery's record and that of `call`."""
+    text, noted = clients.records.get(prefix(clients) + identifier), called.read(clients, identifier)
+    one = _read(text) or {"task_id": identifier, "status": UNREADABLE}
+    outcome = (noted and noted.end) or end(one)
+    if not text and not outcome:
+        return None
+    found = _found(clients.stack.app.name, one)
+    found = replace(found, task=found.task or (noted.task if noted else ""))
+    if outcome is None:
+        return replace(found, error=error(one))
+    found = replace(found, state=outcome.state, time=outcome.time, where=outcome.worker or found.where)
+    return replace(found, value=outcome.value, error=outcome.error, traceback=outcome.traceback)
+
+
+def end(found: dict[str, Any]) -> Outcome | None:
+    """The end of a task in its record; None if it has not ended."""
+    if found.get("status") not in ENDED:
+        return None
+    return Outcome(
+        state=found["status"],
+        time=seconds(found.get("date_done")),
+        worker=str(found.get("worker") or ""),
+        value=found.get("result") if found["status"] == "SUCCESS" else None,
+        error=error(found),
+        traceback=str(found.get("traceback") or ""),
+    )
 
 
 def _named(clients: Clients, search: Search) -> Iterator[dict[str, Any]]:

@@ -10,6 +10,7 @@ from typing import Any
 
 from rabbitry.errors import StackError
 from rabbitry.hosts import connect
+from rabbitry.messages import called
 from rabbitry.messages.dead_letters import DeadLetter, taken
 from rabbitry.messages.found import DEAD, DELAYED, DELAYS, WAITING, Found, destination, means
 from rabbitry.messages.held import Held, connected
@@ -68,6 +69,9 @@ def in_rabbitmq(
         for one in applications
         if among_dead_letters(one, search)
     }
+    # The look into quorum queues takes root, and a task that `call` has seen end waits in none.
+    if any((found := called.read(one, search.wanted)) and found.end for one in applications):
+        return
     if BROKER in stack.managed:
         why = "somebody else runs RabbitMQ, and only its own host can look into them"
         search.unsearched += [Unsearched(app.name, "quorum queues", why) for app in stack.apps]

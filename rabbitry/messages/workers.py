@@ -39,19 +39,32 @@ def revoke(clients: Clients, ids: Sequence[str], terminate: bool) -> int:
     return len(_ask(clients, "revoke", arguments=arguments))
 
 
+def consumed(clients: Clients) -> set[str]:
+    """The queues of the workers that answer."""
+    answers = _ask(clients, "active_queues").values()
+    return {queue["name"] for queues in answers if isinstance(queues, list) for queue in queues}
+
+
+def tell(clients: Clients, command: str, arguments: Mapping[str, Any]) -> None:
+    """Give all workers a command to which they do not reply."""
+    _broadcast(clients, command, arguments=arguments)
+
+
 def _ask(
     clients: Clients, question: str, limit: int | None = None, arguments: Mapping[str, Any] | None = None
 ) -> dict[str, Any]:
     """{node: its answer}."""
+    answers = _broadcast(clients, question, arguments=arguments, reply=True, timeout=ANSWER, limit=limit)
+    return {node: answer for one in answers or [] for node, answer in one.items()}
+
+
+def _broadcast(clients: Clients, command: str, **options: Any) -> Any:
     control = clients.celery.control
     # Celery would ask by a connection of its pool, with confirms. RabbitMQ refuses to confirm what is for all
     # workers while the node is down on which one had its queue.
     control.mailbox.producer_pool = None
     with clients.celery.connection_for_write(transport_options={"confirm_publish": False}) as connection:
-        answers = control.broadcast(
-            question, arguments=arguments, reply=True, timeout=ANSWER, limit=limit, connection=connection
-        )
-    return {node: answer for one in answers or [] for node, answer in one.items()}
+        return control.broadcast(command, connection=connection, **options)
 
 
 def _read(app: str, state: str, node: str, tasks: Any) -> Iterator[Found]:

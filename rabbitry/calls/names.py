@@ -1,0 +1,56 @@
+"""The names of tasks and of the schedule's entries as they were last seen, for which no host is asked."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Any, Literal
+
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
+
+from rabbitry.stack.environment import Environment
+
+Kind = Literal["tasks", "schedule"]
+# {application: {kind: names}} from `call` and `schedule`, which also see a working folder and a table.
+SEEN = "names.json"
+# The reports of the trial imports, from plugin_utils/stack/application_facts.py.
+REPORTS = "applications.json"
+
+
+def known(environment: Environment, kind: Kind) -> dict[str, list[str]]:
+    """{application: names}, of the release and as last seen."""
+    seen, reports = _read(environment.state / SEEN), _read(environment.state / REPORTS)
+    return {
+        app: sorted({*seen.get(app, {}).get(kind, ()), *reports.get(app, {}).get("report", {}).get(kind, ())})
+        for app in {**reports, **seen}
+    }
+
+
+def remember(environment: Environment, app: str, kind: Kind, names: Iterable[str]) -> None:
+    before = _read(environment.state / SEEN)
+    now = before | {app: before.get(app, {}) | {kind: sorted(names)}}
+    if now != before:
+        with contextlib.suppress(OSError):
+            files.write(environment.state / SEEN, json.dumps(now).encode(), 0o600)
+
+
+def nearest(name: str, names: Iterable[str]) -> str:
+    """The one that a user may have meant, who often leaves out a task's module; "" if none is near."""
+    import difflib
+
+    def likeness(one: str) -> float:
+        end = ".".join(one.split(".")[-name.count(".") - 1 :])
+        lasts = name.rpartition(".")[2].lower(), one.rpartition(".")[2].lower()
+        pairs = ((name.lower(), end.lower()), lasts)
+        return sum(difflib.SequenceMatcher(None, *pair).ratio() for pair in pairs) / 2
+
+    best = max(sorted(names), key=likeness, default="")
+    return best if best and likeness(best) >= 0.5 else ""
+
+
+def _read(path: Path) -> dict[str, Any]:
+    with contextlib.suppress(OSError, ValueError, TypeError):
+        return dict(json.loads(path.read_text(encoding="utf-8")))
+    return {}

@@ -1,0 +1,136 @@
+"""The verb `call`: sends one task as the application would and waits for its end, or lists the tasks."""
+
+from __future__ import annotations
+
+import shlex
+import sys
+from collections.abc import Sequence
+from dataclasses import asdict, replace
+
+from rabbitry import report
+from rabbitry.calls import arguments, ending, names
+from rabbitry.calls.application import Application, NotSent, Request
+from rabbitry.calls.arguments import Task
+from rabbitry.errors import StackError, listed
+from rabbitry.hosts.current import current
+from rabbitry.messages.access import opened
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
+
+
+def call(
+    environment: Environment,
+    task: str = "",
+    *,
+    app: str = "",
+    queue: str = "",
+    countdown: str = "",
+    timeout: str = "",
+    no_wait: bool = False,
+    as_json: bool = False,
+) -> int:
+    """Send a task; `task` has its name and arguments as a shell quotes them; more may follow after `--`.
+
+    --task: its name and arguments (2, "a text", '{"a": 1}', name=Ada), also without the option
+    --app: the application, if several have the task
+    --queue: send it to this queue instead of that of its route
+    --countdown: let it begin after so many seconds
+    --timeout: stop waiting after so many seconds, with exit code 3; else a minute after the longest task
+    --no-wait: print the task's identifier, and do not wait for its end
+    --json: print the end, or the list of tasks, as JSON
+    """
+    words = [*_words(task), *(sys.argv[sys.argv.index("--") + 1 :] if "--" in sys.argv else ())]
+    wish = ending.Wish(
+        waits=not no_wait,
+        countdown=ending.seconds("countdown", countdown, "call"),
+        timeout=ending.seconds("timeout", timeout, "call"),
+        as_json=as_json,
+    )
+    if not words and (queue or countdown or timeout or no_wait):
+        raise StackError("`call` does not say which task", "./inv call")
+    stack, app = current(environment), environment.app(app)
+    stack = stack.only(app) if app else _likely(environment, stack, words[0]) if words else stack
+    with opened(environment, stack) as clients:
+        applications = [Application(environment, one) for one in clients]
+        if not words:
+            return show_tasks(applications, as_json)
+        application, found = choose(applications, words[0])
+        given = arguments.of(found, words[1:], _input)
+        _check_queue(application, queue)
+        request = Request(task=found.name, queue=queue, countdown=wish.countdown, **asdict(given))
+        try:
+            sent = application.send(request)
+        except NotSent as error:
+            if ": TypeError: " not in error.message:
+                raise
+            raise StackError(error.message, _usage(found), [found.name + found.signature]) from error
+        return ending.finish(application, sent, wish)
+
+
+def _words(text: str) -> list[str]:
+    try:
+        return shlex.split(text)
+    except ValueError as error:
+        raise StackError(f"`--task` cannot be read: {error}", "./inv call --help") from error
+
+
+def _input() -> str:
+    return report.ask_secret("value: ") if sys.stdin.isatty() else sys.stdin.read()
+
+
+def _likely(environment: Environment, stack: Stack, name: str) -> Stack:
+    """The stack with the applications that are known to have a task; with all if none is."""
+    known = names.known(environment, "tasks")
+    having = tuple(one for one in stack.apps if name in known.get(one.name, ()))
+    return replace(stack, apps=having or stack.apps)
+
+
+def choose(applications: Sequence[Application], name: str) -> tuple[Application, Task]:
+    """The one application that has a task. StackError names the nearest task, or the applications."""
+    having = [(one, task) for one in applications for task in one.listing.tasks if task.name == name]
+    if len(having) > 1:
+        raise StackError(
+            f"the applications {listed(one.name for one, _ in having)} have a task `{name}`",
+            f"{_usage(having[0][1])} --app {having[0][0].name}",
+        )
+    if having:
+        return having[0]
+    own = {task.name: task for one in applications for task in one.listing.own}
+    near = names.nearest(name, own)
+    raise StackError(
+        f"there is no task `{name}` in {listed(one.name for one in applications)}"
+        + (near and f"; the nearest is `{near}`"),
+        _usage(own[near]) if near else "./inv call",
+    )
+
+
+def _usage(task: Task) -> str:
+    """The command for a task, with a word in capitals for each argument that it needs."""
+    needed = [one for one in task.parameters if not one.default and one.kind not in arguments.STARS]
+    words = [f"{one.name}=" * (one.kind == "KEYWORD_ONLY") + one.name.upper() for one in needed]
+    return f"./inv call {shlex.join([task.name, *words])}"
+
+
+def _check_queue(application: Application, queue: str) -> None:
+    """StackError for an unknown queue, which Celery would make, and in which the task would stay."""
+    app = application.clients.stack.app
+    known = sorted({*app.queues, *app.further_queues, *application.listing.queues})
+    if queue and queue not in known:
+        near = names.nearest(queue, known) or app.queues[0]
+        raise StackError(
+            f"the application `{app.name}` has no queue `{queue}`; known: {listed(known)}",
+            f"./inv call NAME --queue {shlex.quote(near)}",
+        )
+
+
+def show_tasks(applications: Sequence[Application], as_json: bool) -> int:
+    """List the applications' own tasks with their signatures."""
+    found = [(one.name, task) for one in applications for task in one.listing.own]
+    if as_json:
+        report.document(tasks=[{"app": app, "task": t.name, "signature": t.signature} for app, t in found])
+    elif found:
+        first = 0 if len(applications) > 1 else 1
+        report.table([(app, task.name + task.signature)[first:] for app, task in found])
+    else:
+        report.line(f"there is no task in {listed(one.name for one in applications)}")
+    return 0

@@ -1,0 +1,81 @@
+"""The record of a task that `call` has sent: its name, and what the worker has noted of its end.
+
+It is in the stack's Redis whatever the application does with results. rabbitry_call.py of the role celery_app
+has the same names, and writes the rest.
+"""
+
+from __future__ import annotations
+
+import json
+import uuid
+from dataclasses import dataclass, fields
+
+from rabbitry.probes.clients import Clients
+
+MARK, CALL = "00ca11ed", "rabbitry:call:"
+KEPT = 24 * 3600
+
+
+@dataclass(frozen=True, kw_only=True)
+class Outcome:
+    """What became of a task: one of Celery's states, since `time`, which is in seconds since 1970.
+
+    With `is_cut` the value is the beginning of its JSON, as a text.
+    """
+
+    state: str
+    time: float = 0.0
+    worker: str = ""
+    value: object = None
+    is_cut: bool = False
+    error: str = ""
+    traceback: str = ""
+
+
+@dataclass(frozen=True)
+class Called:
+    """A called task, with its end and its last retry as far as they have happened."""
+
+    task: str
+    end: Outcome | None = None
+    retry: Outcome | None = None
+
+
+def begin(clients: Clients, task: str, countdown: float) -> str:
+    """Make the record for a task that is about to be sent; returns the identifier that it must get."""
+    identifier = str(uuid.uuid4())[: -len(MARK)] + MARK
+    key = CALL + identifier
+    both = clients.records.pipeline()
+    both.hset(key, "task", task)
+    both.expire(key, KEPT + int(countdown))
+    both.execute()
+    return identifier
+
+
+def forget(clients: Clients, identifier: str) -> None:
+    clients.records.delete(CALL + identifier)
+
+
+def read(clients: Clients, identifier: str) -> Called | None:
+    """None for a task that `call` has not sent, or more than a day ago."""
+    if not identifier.endswith(MARK):
+        return None
+    task, end, retry = clients.records.hmget(CALL + identifier, ["task", "end", "retry"])
+    return Called(_text(task), _outcome(end), _outcome(retry)) if task else None
+
+
+def _text(data: bytes | str) -> str:
+    return data.decode(errors="replace") if isinstance(data, bytes) else data
+
+
+def _outcome(data: bytes | str | None) -> Outcome | None:
+    known = {field.name for field in fields(Outcome)}
+    return Outcome(**{key: one for key, one in json.loads(data).items() if key in known}) if data else None
+
+
+def shown(value: object) -> str:
+    """A task's value for a terminal or a pipe: a text as it is, anything else as JSON."""
+    if isinstance(value, str):
+        return value
+    line = json.dumps(value, ensure_ascii=False)
+    return line if len(line) <= 80 else json.dumps(value, ensure_ascii=False, indent=2)
