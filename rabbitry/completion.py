@@ -1,4 +1,4 @@
-"""Scripts that let shells complete verbs and options of `rabbitry` and `./inv`."""
+"""Scripts that let shells complete verbs, options and values of `rabbitry` and `./inv`."""
 
 from __future__ import annotations
 
@@ -8,12 +8,18 @@ from rabbitry.installation import IS_INSTALLED
 # The command's name in its help; Invoke removes it from the command line before it completes the rest.
 NAME = "rabbitry" if IS_INSTALLED else "./inv"
 # Each script asks the program on the command line for completions, or completes file names without any.
+# The name of an entry in the schedule may be any text, which a shell must not expand.
 SCRIPTS = {
-    "bash": """\
-_rabbitry() {
-    local found
+    "bash": r"""_rabbitry() {
+    local found one shown
     found=$("${COMP_WORDS[0]}" --complete -- NAME "${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null)
-    COMPREPLY=($(compgen -W "$found" -- "$2"))
+    COMPREPLY=()
+    while IFS= read -r one; do
+        printf -v shown %q "$one"
+        case ${COMP_WORDS[COMP_CWORD]} in [\"\']*) shown=${one//[\"\'\`\$\\!]/} ;; esac
+        [[ -n $one && $shown == "$2"* ]] && COMPREPLY+=("$shown")
+    done <<<"$found"
+    return 0
 }
 complete -o default -F _rabbitry rabbitry inv
 """,
@@ -21,7 +27,7 @@ complete -o default -F _rabbitry rabbitry inv
 (( $+functions[compdef] )) || { autoload -Uz compinit && compinit; }
 _rabbitry() {
     local -a found
-    found=(${(f)"$(${~words[1]} --complete -- NAME ${words[2,CURRENT]} 2>/dev/null)"})
+    found=(${(f)"$(${~words[1]} --complete -- NAME "${(@)words[2,CURRENT]}" 2>/dev/null)"})
     compadd -a found || _files
 }
 compdef _rabbitry rabbitry inv
@@ -30,7 +36,7 @@ compdef _rabbitry rabbitry inv
 function __rabbitry
     set -l line (commandline --tokenize --cut-at-cursor --current-process)
     set -l word (commandline --current-token --cut-at-cursor)
-    $line[1] --complete -- NAME $line[2..] $word 2>/dev/null
+    $line[1] --complete -- NAME $line[2..] "$word" 2>/dev/null
     or __fish_complete_path $word
 end
 complete --command rabbitry --no-files --arguments '(__rabbitry)'
