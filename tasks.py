@@ -15,7 +15,7 @@ from rabbitry.cli import Command, start
 from rabbitry.tasks import up, smoke, down, destroy
 
 # Your own project.
-from rabbitry.tasks import init, new, env, dev, deploy, rollback, run, restart
+from rabbitry.tasks import init, new, env, dev, deploy, rollback, run, call, schedule, restart
 
 # See what the stack does.
 from rabbitry.tasks import status, logs, tasks, dead_letters, watch, describe

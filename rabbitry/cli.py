@@ -51,7 +51,10 @@ WORDS = {
     "molecule": "role",
     "dead-letters": "id",
     "tasks": "name",
+    "call": "task",
 }
+# The arguments of a task that begin as options do: a negative number, a text with a blank, standard input.
+NO_OPTION = re.compile(r"-\.?\d|-[^=]*\s|-$")
 # What verbs that work on a stack have in common.
 CHOOSING = """
     --env: the environment, inventory/NAME.yml with its own passwords and state
@@ -193,6 +196,9 @@ def named(argv: Iterable[str], verbs: Collection | None = None) -> list[str]:
     valued = _valued(verbs[words[0]]) if verbs else set()
     changed, place, is_value = words[:1], 0, False
     for word in words[1:]:
+        if words[0] == "call" and not is_value and (NO_OPTION.match(word) or not word.startswith("-")):
+            # Each stays one word, whatever it has in it.
+            word = "'" + word.replace("'", "'\\''") + "'"
         if is_value or word.startswith("-"):
             is_value = not is_value and word in valued
             changed.append(word)
@@ -250,11 +256,24 @@ class Verbs(Program):
             raise self._unknown(error) from error
 
     def parse_core_args(self) -> None:
-        """Print the script for a shell, where one is asked for."""
+        """Print the script for a shell, or the values that it may complete, where they are asked for."""
         super().parse_core_args()
         if shell := self.args["print-completion-script"].value:
             report.line(completion.script(shell))
             raise Exit
+        if self.args.complete.value and (values := self._values()) is not None:
+            report.foreign("\n".join(values))
+            raise Exit
+
+    def _values(self) -> list[str] | None:
+        """What the last word after `--` and the program's name may be; None for a verb or an option."""
+        words = self.argv[self.argv.index("--") + 2 :] if "--" in self.argv else []
+        verbs = self.namespace
+        if verbs is None or len(words) < 2 or words[0] not in verbs.task_names:
+            return None
+        from rabbitry import completion_values
+
+        return completion_values.of(words, WORDS.get(words[0], ""), lambda: _valued(verbs[words[0]]))
 
     def _unknown(self, error: ParseError) -> Exception:
         verb = f"{error.context.name} " if error.context and error.context.name else ""

@@ -60,6 +60,15 @@ run = Command(
     "Run a command in the release in use, as the application: ./inv run [APP] -- python manage.py shell",
     DAILY,
 )
+call = Command(
+    "call",
+    """Send one task as the application would, and print its value: ./inv call shop.tasks.add 2 3
+
+    Without a name, list the tasks with their signatures.
+    """,
+    DAILY,
+)
+schedule = Command("schedule", "List beat's entries with their last and next runs, or run one now.", DAILY)
 deploy = Command("deploy", "Put new code in use without losing a task: ./inv deploy [APP]", DAILY)
 rollback = Command(
     "rollback", "Put the release before the current one in use again: ./inv rollback [APP]", DAILY
