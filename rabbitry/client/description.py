@@ -24,6 +24,8 @@ from rabbitry.stack.model import Stack
 PLAYBOOK_FILE = "playbooks/client.yml"
 # What the trial imports of `up` and `deploy` have found.
 REPORTS = "applications.json"
+# Seconds by which a time may change when it is written as that of a file.
+PRECISION = 0.001
 
 
 @dataclass(frozen=True)
@@ -100,12 +102,13 @@ def describe(environment: Environment, app: str) -> Description:
     """The description of an application, with its files in `lib`; the playbook runs only after a change."""
     directory = environment.state / "client" / app
     path, changed = directory / "description.json", inputs(environment)
-    if not path.exists() or path.stat().st_mtime < changed:
+    if not path.exists() or abs(path.stat().st_mtime - changed) > PRECISION:
         directory.parent.mkdir(mode=0o700, exist_ok=True)
-        path.unlink(missing_ok=True)
         play(environment, app, directory)
         if not path.exists():
             raise StackError(f"the inventory has no application `{app}` any more", "./inv up")
+        # The playbook does not write a file that is the same, and the inputs may have changed meanwhile.
+        os.utime(path, (changed, changed))
     data = json.loads(path.read_text(encoding="utf-8"))
     data["files"] = {one["path"]: one["content"] for one in data["files"]}
     data["services"] = [

@@ -8,7 +8,7 @@ import sys
 from collections.abc import Mapping
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements
+from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements, uv
 
 from rabbitry.errors import StackError
 
@@ -39,20 +39,33 @@ def project_folders(folder: Path) -> list[Path]:
     return above[: next((depth for depth, one in enumerate(above) if (one / ".git").exists()), 0) + 1]
 
 
+def _lists_in(folder: Path) -> list[Path]:
+    return [path for pattern in LISTS for path in folder.glob(pattern)]
+
+
 def package_lists(folder: Path, named: Path | None) -> list[Path]:
     """The files that may list the project's packages; `named` is the one that the inventory names."""
-    found = {path for one in project_folders(folder) for pattern in LISTS for path in one.glob(pattern)}
+    found = {path for one in project_folders(folder) for path in _lists_in(one)}
     return sorted(path for path in found | ({named} if named else set()) if path.is_file())
 
 
 def own_venv(folder: Path, shell: Mapping[str, str] = os.environ) -> Path | None:
     """The user's virtual environment: the project's, else the active one if that has Celery."""
     names = [*filter(None, [shell.get("UV_PROJECT_ENVIRONMENT")]), *VENVS]
-    for venv in (one / name for one in project_folders(folder) for name in names):
-        if (venv / "pyvenv.cfg").is_file() and (venv / "bin/python").exists():
+    # A repository above the folder may be the user's home.
+    tops = [one for one in project_folders(folder) if one == folder or _lists_in(one)]
+    for venv in (one / name for one in tops for name in names):
+        if (venv / "pyvenv.cfg").is_file() and _is_usable(venv):
             return venv
     for venv in (Path(shell[name]) for name in ("VIRTUAL_ENV", "CONDA_PREFIX") if shell.get(name)):
         # Rabbitry's own environment has Celery too.
-        if venv.resolve() != Path(sys.prefix).resolve() and "celery" in requirements.installed(venv):
+        is_ours = venv.resolve() == Path(sys.prefix).resolve()
+        if not is_ours and _is_usable(venv) and "celery" in requirements.installed(venv):
             return venv
     return None
+
+
+def _is_usable(venv: Path) -> bool:
+    """Whether its Python is still there, and new enough for Rabbitry's modules."""
+    minors = (re.fullmatch(r"python3\.(\d+)t?", one.name) for one in venv.glob("lib/python3.*"))
+    return (venv / "bin/python").exists() and any((3, int(one[1])) >= uv.OLDEST for one in minors if one)

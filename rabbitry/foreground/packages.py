@@ -83,12 +83,16 @@ class Packages:
         """The packages that the stack adds, where the user's environment lacks them."""
         return self.description.directory / "added"
 
-    def prepare(self) -> tuple[Path, list[Path]]:
-        """Install what has changed; returns (the environment, folders with further packages)."""
+    def prepare(self, *, follows: bool) -> tuple[Path, list[Path]]:
+        """Install what has changed; returns (the environment, folders with further packages).
+
+        Without `follows` the user's environment is left as it is, so that a failure is not repeated.
+        """
         try:
             if venv := own_venv(self.folder):
                 try:
-                    self._follow(venv)
+                    if follows:
+                        self._follow(venv)
                 except (StackError, HintedError) as error:
                     # The user's environment may well have all that the code needs.
                     self.log.failure(_shown(error), "warning")
@@ -146,7 +150,7 @@ class Packages:
         if (venv / COMPLETE).exists() and (venv / "bin/python").exists():
             (venv / COMPLETE).touch()
             return venv
-        self.log.say("building a virtual environment, since the project has none of its own")
+        self.log.say("building a virtual environment, since the project has none with Python 3.11 or newer")
         needed = self._read()
         # The release's Python may have been downloaded.
         homes = (pythons.choose(one, description.python, pythons.Wish(**needed.wish)) for one in self._homes)

@@ -50,7 +50,12 @@ def watch(folder: Path) -> Iterator[list[Path]]:
             force_polling=polls,
             ignore_permission_denied=True,
         ):
-            names = {str(Path(path).relative_to(real)) for _, path in changes}
+            paths = {Path(path) for _, path in changes}
+            # Of a package that was renamed or moved here, only the folder is told.
+            moved = (
+                Path(path, "__init__.py") for change, path in changes if change == watchfiles.Change.added
+            )
+            names = {str(path.relative_to(real)) for path in (*paths, *filter(Path.exists, moved))}
             yield [folder / name for name in sorted(names) if is_source(name)]
 
     try:

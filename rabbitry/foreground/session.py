@@ -37,6 +37,9 @@ class Session:
         self._terminal = Terminal(run / "debugger", log) if debug else None
         source = descriptions.describe(environment, self._app).source.removeprefix("existing:")
         self.folder = working_folder(descriptions.located(environment, source), stack.app.module, Path.cwd())
+        # What was last seen, and what was last installed.
+        self._stamp: Stamp = (0.0, {})
+        self._followed = self._stamp
         self._place = self._prepared()
         self._commands: Sequence[Command] = self._place.commands()
         log.expect([command.name for command in self._commands])
@@ -49,7 +52,8 @@ class Session:
         description = descriptions.describe(environment, self._app)
         self._packages = Packages(environment, self._app, description, self.folder, self._log)
         self._stamp = self._now()
-        venv, added = self._packages.prepare()
+        venv, added = self._packages.prepare(follows=self._stamp != self._followed)
+        self._followed = self._stamp
         return Workplace(
             stack=stack,
             description=description,
@@ -74,7 +78,7 @@ class Session:
             lists = {path: path.stat().st_mtime for path in self._packages.lists}
             return descriptions.inputs(self._environment), lists
         except FileNotFoundError:  # an editor is replacing it
-            return getattr(self, "_stamp", (0.0, {}))
+            return self._stamp
 
     def _make_databases(self) -> None:
         """Run the release commands if the database is an SQLite file that the folder lacks."""

@@ -26,7 +26,16 @@ def test_the_projects_environment_comes_before_the_active_one(tmp_path: Path) ->
     active, tools = venv(tmp_path / "active", "celery"), venv(tmp_path / ".venv", "invoke")
     assert folder.own_venv(project, {"VIRTUAL_ENV": str(tools)}) is None
     assert folder.own_venv(project, {"VIRTUAL_ENV": str(active)}) == active
-    assert venv(project.parent / ".venv") == folder.own_venv(project, {"VIRTUAL_ENV": str(active)})
+    above = venv(project.parent / ".venv", "celery")
+    assert folder.own_venv(project, {}) is None
+    (project.parent / "uv.lock").touch()
+    assert folder.own_venv(project, {"VIRTUAL_ENV": str(active)}) == above
+
+
+def test_an_environment_with_too_old_a_python_is_passed_over(tmp_path: Path) -> None:
+    lib = venv(tmp_path / ".venv", "celery") / "lib"
+    (lib / "python3.13").rename(lib / "python3.10")
+    assert folder.own_venv(tmp_path, {}) is None
 
 
 def test_for_a_source_from_git_the_clone_is_the_working_folder(tmp_path: Path) -> None:

@@ -1,0 +1,61 @@
+"""When `dev` refuses, what other verbs refuse meanwhile, and that no check calls the rest a fault."""
+
+from __future__ import annotations
+
+import json
+import os
+from pathlib import Path
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
+
+from rabbitry.commands.daily.dev import dev
+from rabbitry.commands.setup.up import up
+from rabbitry.errors import StackError
+from rabbitry.stack import dev_lock
+from rabbitry.stack.environment import Environment
+from tests.unit import stack_document
+from tests.unit.looks import BEAT, JUDGE, WORKER, broker, quick
+
+
+@pytest.fixture
+def environment(tmp_path: Path) -> Environment:
+    environment = Environment("local", tmp_path / "inventory/local.yml", tmp_path)
+    environment.prepare()
+    return environment
+
+
+def test_a_stack_on_other_hosts_is_refused_before_anything_runs(environment: Environment) -> None:
+    document = stack_document.document()
+    document["hosts"][0]["connection"] = "ssh"
+    environment.stack.write_text(json.dumps(document))
+    for command in (dev, lambda one: up(one, watch=True)):
+        with pytest.raises(StackError, match="runs on other hosts"):
+            command(environment)
+
+
+def test_the_lock_names_its_process_for_as_long_as_it_is_held(environment: Environment) -> None:
+    with dev_lock.held(environment, "my-shop"):
+        assert dev_lock.holder(environment, "my-shop") == os.getpid()
+        dev_lock.refuse(environment, "deploy", "blog")
+        with pytest.raises(StackError, match=r"`up` cannot run while `dev` .* `my-shop`"):
+            dev_lock.refuse(environment, "up")
+        with pytest.raises(StackError, match="already"), dev_lock.held(environment, "my-shop"):
+            pass
+    assert dev_lock.holder(environment, "my-shop") == 0
+    dev_lock.refuse(environment, "up")
+
+
+def slugs(state: str, **others: dict[str, str]) -> set[str]:
+    services = {name: {"state": state} for name in (WORKER, BEAT)} | others
+    evidence = Evidence.from_status(quick(services=services, answer=broker(5, 0)))
+    return {one.slug for one in JUDGE.findings([evidence])}
+
+
+def test_resting_services_and_their_waiting_tasks_are_no_fault() -> None:
+    assert slugs("stopped") >= {"celery/worker_down", "beat/down"}
+    assert slugs("resting") == set()
+
+
+def test_the_servers_are_judged_all_the_same() -> None:
+    assert slugs("resting", **{"redis-server": {"state": "failed"}}) == {"redis/server_down"}
