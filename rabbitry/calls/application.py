@@ -28,8 +28,8 @@ from rabbitry.stack.environment import Environment
 
 # The same as in rabbitry_call.py.
 COMMAND, TICKET, ANSWER = "rabbitry_answer", "rabbitry:ticket:", "rabbitry:answer:"
-# Seconds in which a worker takes a request, and for its answer or an import of the application.
-TAKING, DEADLINE = 5.0, 60.0
+# Seconds until a request is repeated, in which a worker takes it, and for its answer or an import.
+REPEATING, TAKING, DEADLINE = 1.0, 5.0, 60.0
 # The beginnings of the names of Celery's tasks and of the stack's.
 FOREIGN = ("celery.", "rabbitry.")
 
@@ -131,9 +131,14 @@ class Application:
         # During an alarm the broker reads nothing.
         self.clients.check_alarms()
         redis.set(TICKET + ticket, "", ex=int(DEADLINE))
+        deadline = time.monotonic() + TAKING
         try:
-            workers.tell(self.clients, COMMAND, {"ticket": ticket, "request": request})
-            answer = self._answer(ticket, TAKING)
+            # A worker that has just started did not hear the first one.
+            while True:
+                workers.tell(self.clients, COMMAND, {"ticket": ticket, "request": request})
+                answer = self._answer(ticket, REPEATING)
+                if answer is not None or time.monotonic() >= deadline or not redis.exists(TICKET + ticket):
+                    break
         finally:
             is_taken = not redis.delete(TICKET + ticket)
         if answer is None and is_taken and (answer := self._answer(ticket, DEADLINE)) is None:

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+import json
 import math
-import shlex
 import time
 from collections.abc import Callable
 from dataclasses import asdict, dataclass
@@ -62,7 +62,8 @@ def finish(application: Application, sent: Sent, wish: Wish) -> int:
             report.note(f"the task goes on: ./inv tasks {sent.id}")
             raise
     if wish.as_json:
-        report.document(**asdict(sent), **asdict(outcome))
+        # `report.document` would complete commands in the value.
+        report.foreign(json.dumps({"schema": 1, **asdict(sent), **asdict(outcome)}, indent=2))
     elif not wish.waits:
         report.foreign(sent.id)
     elif outcome.state == "SUCCESS":
@@ -110,7 +111,7 @@ def wait(
             return last, Fault(message, "./inv doctor")
         if now >= deadline and (wish.timeout or not application.is_in_development):
             message = f"`{sent.task}` has not ended within {now - began:.0f} s; it is not revoked"
-            return last, Fault(message, f"./inv tasks {shlex.quote(sent.id)}")
+            return last, Fault(message, f"./inv tasks {sent.id}")
         if now > began + 1:
             tell(f"Waiting for {sent.task} in queue {sent.queue}")
         time.sleep(pause)

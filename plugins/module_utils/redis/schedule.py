@@ -51,7 +51,7 @@ class Schedule:
     timezone: str
     entries: tuple[Entry, ...]
     left_out: int = 0
-    """How many entries there are beyond the first 1,000."""
+    """How many more there are: beat lists 1,000 at most."""
     fault: str = ""
     """Why beat could not list the entries, such as a database that is down; there are none then."""
 

@@ -56,7 +56,7 @@ def call(
             return show_tasks(applications, as_json)
         application, found = choose(applications, words[0])
         given = arguments.of(found, words[1:], _input)
-        _check_queue(application, queue)
+        _check_queue(application, found, queue)
         request = Request(task=found.name, queue=queue, countdown=wish.countdown, **asdict(given))
         try:
             sent = application.send(request)
@@ -111,7 +111,7 @@ def _usage(task: Task) -> str:
     return f"./inv call {shlex.join([task.name, *words])}"
 
 
-def _check_queue(application: Application, queue: str) -> None:
+def _check_queue(application: Application, task: Task, queue: str) -> None:
     """StackError for an unknown queue, which Celery would make, and in which the task would stay."""
     app = application.clients.stack.app
     known = sorted({*app.queues, *app.further_queues, *application.listing.queues})
@@ -119,7 +119,7 @@ def _check_queue(application: Application, queue: str) -> None:
         near = names.nearest(queue, known) or app.queues[0]
         raise StackError(
             f"the application `{app.name}` has no queue `{queue}`; known: {listed(known)}",
-            f"./inv call NAME --queue {shlex.quote(near)}",
+            f"{_usage(task)} --queue {shlex.quote(near)}",
         )
 
 

@@ -167,11 +167,22 @@ class TestCall:
     def test_a_worker_that_hears_too_late_sends_nothing(self, shop, lib, app, monkeypatch):
         heard = []
         monkeypatch.setattr(application, "TAKING", 0)
+        monkeypatch.setattr(application, "REPEATING", 0)
         monkeypatch.setattr(application.workers, "tell", lambda clients, command, words: heard.append(words))
         monkeypatch.setattr(shop, "_ask_host", lambda text: lib.call.answer(app, json.loads(text)))
         shop.send(Request(task="shop.divide", args=[1]))
         lib.call._answer_once(app, **heard[0])
         assert len(app.sent) == 1
+
+    def test_under_dev_its_worker_is_waited_for(self, shop, app, monkeypatch):
+        tell, missed = application.workers.tell, [1, 2, 3]
+        monkeypatch.setattr(application, "TAKING", 0)
+        monkeypatch.setattr(application, "REPEATING", 0.01)
+        monkeypatch.setattr(application.dev_lock, "holder", lambda environment, name: 4711)
+        monkeypatch.setattr(application.workers, "tell", lambda *all: missed.pop() if missed else tell(*all))
+        monkeypatch.delattr(Application, "_ask_host")
+        shop.send(Request(task="shop.divide", args=[1]))
+        assert (missed, len(app.sent)) == ([], 1)
 
     def test_other_tasks_leave_nothing(self, lib, app, redis):
         for identifier in ("any", f"not-called-{called.MARK}"):

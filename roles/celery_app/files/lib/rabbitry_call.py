@@ -23,6 +23,7 @@ from uuid import UUID
 
 from celery import Celery, signals, states
 from celery.worker.control import control_command
+from kombu.utils.encoding import safe_repr
 
 # The header with the name of the schedule's entry that a task was sent for.
 ENTRY = "rabbitry_entry"
@@ -193,14 +194,14 @@ def _answer_once(app: Celery, ticket: str, request: str) -> None:
         logger.exception("Rabbitry could not answer `call`")
     finally:
         # Django has a connection for each thread.
-        if database := sys.modules.get("django.db"):
+        if (database := sys.modules.get("django.db")) and sys.modules["django.conf"].settings.configured:
             database.connections.close_all()
 
 
 def _as_data(value: object) -> object:
     if isinstance(value, date):
         return value.isoformat()
-    return str(value) if isinstance(value, (Decimal, UUID)) else repr(value)
+    return str(value) if isinstance(value, (Decimal, UUID)) else safe_repr(value)
 
 
 def as_json(value: object) -> dict[str, Any]:
@@ -208,7 +209,7 @@ def as_json(value: object) -> dict[str, Any]:
     try:
         text = json.dumps(value, default=_as_data, allow_nan=False)
     except (TypeError, ValueError, RecursionError):
-        text = json.dumps(repr(value))
+        text = json.dumps(safe_repr(value))
     if len(text) > LONGEST:
         return {"value": text[:LONGEST], "is_cut": True}
     return {"value": json.loads(text)}

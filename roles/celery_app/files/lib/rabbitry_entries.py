@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
-from itertools import islice
+from itertools import islice, takewhile
 from threading import Thread
 from typing import Any
 
@@ -24,6 +24,8 @@ from rabbitry_call import TABLE, client, one_line, publishing
 
 KEY = "rabbitry:schedule"
 MOST = 1000
+# Seconds for reading them one by one from Redis, in which beat does not extend its lock.
+READING = rabbitry_redbeat.LOCK / 3
 # Seconds between two records: usually, at least after a task was sent, and at most.
 USUAL, LEAST, LONGEST = 10.0, 1.0, 60.0
 # Beat pauses so many times as long as the last record took.
@@ -87,7 +89,9 @@ def planned(scheduler: Any) -> tuple[list[Planned], int]:
         entries, count = rabbitry_redbeat.entries(scheduler), rabbitry_redbeat.count(scheduler)
     else:
         entries, count = iter(schedule := list(scheduler.schedule.values())), len(schedule)
-    return [of_entry(entry) for entry in islice(entries, MOST)], count
+    end = time.monotonic() + READING
+    in_time = takewhile(lambda _: time.monotonic() < end, islice(entries, MOST))
+    return [of_entry(entry) for entry in in_time], count
 
 
 def words(schedule: Any) -> str:
@@ -197,7 +201,7 @@ class Record:
             "scheduler": kind(scheduler),
             "timezone": zone,
             "entries": [self.entry(one, zone) for one in sorted(entries, key=lambda one: str(one.name))],
-            "left_out": max(0, count - MOST),
+            "left_out": max(0, count - len(entries)),
             "fault": fault,
         }
 
