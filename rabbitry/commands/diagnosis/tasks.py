@@ -12,7 +12,7 @@ from rabbitry import report
 from rabbitry.commands.diagnosis.status import age
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.current import current
-from rabbitry.messages import results, waiting, waiting_in_redis, workers
+from rabbitry.messages import called, results, waiting, waiting_in_redis, workers
 from rabbitry.messages.access import opened, telling
 from rabbitry.messages.dead_letters import DeadLetter, DeadLetters, Refused, taken
 from rabbitry.messages.found import DELAYED, DELAYS, RUNNING, SCHEDULED, Found
@@ -113,12 +113,22 @@ def find(
         first, now = 0 if several else 1, time.time()
         rows = [(one.app, one.id, one.task, one.state, one.where, when(one, now))[first:] for one in found]
         report.table(rows, HEAD[first:])
+        for one in found:
+            _show_end(one)
     elif wanted:
         report.line(f"no task `{wanted}` was found" + " in what was searched" * bool(search.unsearched))
     else:
         report.line("no worker has a task")
     _note_left_out(search, app, several, has_found=bool(found))
     return 1 if wanted and not found else 0
+
+
+def _show_end(found: Found) -> None:
+    """Print the value or the error of a task that was looked for by its identifier."""
+    if found.value is not None:
+        report.foreign(f"\nvalue: {called.shown(found.value)}")
+    elif found.traceback or found.error:
+        report.foreign(f"\n{found.traceback.rstrip() or found.error}")
 
 
 def _note_left_out(search: Search, app: str, several: bool, has_found: bool) -> None:
