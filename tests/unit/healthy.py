@@ -72,6 +72,7 @@ HEALTHY: dict[str, Any] = {
     ],
     "stack_watch": True,
     "stack_watch_notify": ["mailto:ops@example.org"],
+    "stack_dead_letter_limit": 100000,
     "stack_metrics": False,
     "stack_backup": {"at": "03:15", "days": 7, "key": "/root/backup.key"},
     "stack_shell_path_users": ["dev"],

@@ -169,6 +169,9 @@ stack_queue_type: "{{ {'5.7': 'quorum', '5.6': 'classic'}[stack_celery_set] | de
 # On how many of several brokers a quorum queue is; 0: on three, from five brokers on five.
 stack_quorum_group_size: 0
 stack_exchange: tasks
+# How many dead letters RabbitMQ keeps for each application; beyond that it deletes the oldest. A stack that was set up
+# without a limit keeps all until you write a number here.
+stack_dead_letter_limit: "{{ 100000 | rabbitry.stack.unasked }}"
 # The application's queues. Empty: all that it declares or sends tasks to, which `up` finds out.
 stack_queues: "{{ ['default', 'math'] if stack_app_source == '' else [] }}"
 # Who consumes them; a worker without `queues` takes all that no other one names.
@@ -204,6 +207,9 @@ stack_flower_url_prefix: ""
 # Whom the watcher tells, once, when something is wrong: `["mailto:ops@example.org", "https://example.org/hook"]`, also
 # `slack:` and `apprise:` before such an address. Secret ones belong into a vault, like the passwords in vault.example.yml.
 stack_watch_notify: []
+# Other thresholds for the alerts about tasks, the schedule, dead letters, hosts and backups; docs/watching.md has all keys:
+# `{wait_seconds: 900, ignore: [shop.import_*]}`.
+stack_alerts: {}
 # A dead man's switch: an address that each host calls every minute, and its /fail while something is wrong.
 stack_watch_ping: ""
 # Whether a worker that runs and takes nothing is restarted, at most three times an hour.

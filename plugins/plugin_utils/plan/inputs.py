@@ -73,6 +73,8 @@ class Decisions:
     stack_watch: bool
     stack_watch_port: int
     stack_metrics: bool
+    stack_alerts: Entry
+    stack_dead_letter_limit: int
     stack_backup: Entry = field(repr=False)
 
     stack_apps: Sequence[Entry] = field(repr=False)
