@@ -143,6 +143,9 @@ stack_app_exclude: []
 stack_app_keep_releases: 3
 # Seconds from its start in which a worker of a new release must consume its queues, or `./inv deploy` takes it back.
 stack_app_deploy_deadline: 60
+# Tasks of the application that `./inv deploy` and `./inv smoke` send and must see succeed: `[{name: shop.tasks.check_database}]`.
+# Further keys: args, kwargs, queue, and timeout, by default 30 seconds. Their arguments are no place for secrets.
+stack_app_smoke_tasks: []
 # A Django project: the module of its settings, shop.settings say. Its SECRET_KEY is generated like the passwords.
 stack_app_django_settings: ""
 # Commands that build each new release on each host while it can still be written: `[python manage.py compilemessages]`.
@@ -190,6 +193,11 @@ stack_acknowledge: ""
 # Where workers record each task, which slows very short ones. Without `flower`, Flower shows workers and queues but no tasks.
 # Without `log`, no line says that a task was received, has succeeded or is retried; unexpected failures and your own lines stay.
 stack_task_records: [flower, log]
+# Whether workers count in Redis how tasks end and how long they wait and run. `./inv deploy`, `./inv tasks --failed`, `./inv status`
+# and the alerts know of failed tasks only by this record.
+stack_task_outcomes: true
+# Whether failed tasks are kept in Redis with their arguments for eight days, so that `./inv tasks --failed --again` can send them.
+stack_keep_failed_arguments: false
 # Seconds that a worker that is stopped waits for its tasks, unless the application has a longer time limit. A number that you
 # write here is also the time limit of tasks without one of their own.
 stack_longest_task: "{{ 300 | rabbitry.stack.unasked }}"

@@ -119,6 +119,21 @@ RELEASE = {
         empty=True,
         example="django_celery_beat.schedulers:DatabaseScheduler",
     ),
+    "stack_app_smoke_tasks": list_of(
+        "tasks of the application that `deploy` and `smoke` must see succeed",
+        Option(
+            "a task",
+            type="dict",
+            options={
+                "name": Option("the task's name", required=True, example="shop.tasks.check_database"),
+                "args": Option("its arguments", type="list", empty=True, example="[2, 3]"),
+                "kwargs": Option("its keyword arguments", type="dict", example="{quick: true}"),
+                "queue": Option("its queue, in place of the routes' one", form="queue", example="default"),
+                "timeout": number("seconds in which it must have succeeded", 30, maximum=3600),
+            },
+            example="{name: shop.tasks.check_database}",
+        ),
+    ),
     "stack_app_results": Option(
         "where the application's results go", choices=("redis", "settings"), example="redis"
     ),

@@ -230,6 +230,10 @@ STACK = (
             "where workers record each task: `flower`, `log`, both or neither",
             Option("where workers record each task", choices=("flower", "log"), example="flower"),
         ),
+        "stack_task_outcomes": Option("whether workers count how tasks end", type="bool", example="true"),
+        "stack_keep_failed_arguments": Option(
+            "whether failed tasks are kept with their arguments", type="bool", example="true"
+        ),
         "stack_longest_task": number(
             "seconds that a task without a limit of its own may run; 0 is no limit",
             300,
