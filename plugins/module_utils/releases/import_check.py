@@ -25,7 +25,8 @@ from .failure import explain
 from .shell_environment import ENVIRONMENT as ENVIRONMENT
 from .shell_environment import VARIABLES
 
-DEADLINE = 60
+# A large Django project takes 20 seconds of processor time, and RabbitMQ may be starting beside it.
+DEADLINE = 180
 
 # Arguments: the environment file, the command.
 SHELL = VARIABLES + 'shift; exec "$@"'
@@ -71,8 +72,8 @@ def import_check(
 ) -> Imported:
     """Import the application as `user`; `pools` are its workers' pools, which may need their own packages.
 
-    Raises DeploymentError with the end of the traceback when the import fails or takes longer than 60
-    seconds; the secrets of the environment file are masked in it.
+    Raises DeploymentError with the end of the traceback when the import fails or takes longer than
+    DEADLINE seconds; the secrets of the environment file are masked in it.
     """
     try:
         program = (*pack.program(trial), module, *pools)
