@@ -7,7 +7,7 @@ import re
 from pathlib import Path
 from urllib.parse import quote
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
+from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import (
     ApiError,
     ManagementError,
@@ -60,6 +60,8 @@ def remove(environment: Environment, stack: Stack, project: Project, *, yes: boo
         report.line(f"removed; `./inv up` for it brings it back, `{again} --delete-data` deletes its data")
         return
     stack = Stack.load(environment.stack)
+    # The question for a password comes before anything is deleted.
+    connect.enter(connect.to_all(environment, stack))
     _delete_in_servers(environment, stack, project)
     (_delete_volumes if stack.runs_on == COMPOSE else _delete_directories)(environment, stack, name)
     _forget(environment, project)
@@ -108,8 +110,8 @@ def _delete_in_broker(clients: Clients, path: str) -> None:
 
 
 def _delete_directories(environment: Environment, stack: Stack, name: str) -> None:
-    paths = [f"{HERE.state}/{kind}-{name}" for kind in ("data", "beat", "flower")]
-    connect.to(environment, stack, stack.hosts[0]).output(["rm", "-rf", "--", *paths])
+    call = Call("maintenance.application_data", "delete", {"name": name})
+    connect.to(environment, stack, stack.hosts[0]).call(call)
 
 
 def _delete_volumes(environment: Environment, stack: Stack, name: str) -> None:

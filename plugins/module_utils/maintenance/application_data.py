@@ -10,7 +10,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from .. import files
+from .. import files, ledger, seal
+from ..errors import HintedError
 from ..layout import HERE
 
 # Not among the daily backups, of which old ones are deleted.
@@ -39,6 +40,26 @@ def keep(paths: Sequence[Path], env: str, check: bool, kept: Path = KEPT) -> lis
     for path in paths:
         shutil.move(path, folder / path.name, copy_function=_copy)
     return entries
+
+
+def delete(name: str, ledgers: str = str(ledger.ROOT)) -> None:
+    """Delete what a removed application has written, also from the ledgers. Raises HintedError."""
+    root = Path(ledgers)
+    paths = [root.parent / f"{kind}-{name}" for kind in ("data", "beat", "flower")]
+    try:
+        for path in paths:
+            if path.is_symlink():
+                path.unlink()
+            elif path.exists():
+                shutil.rmtree(path)
+    except OSError as error:
+        raise HintedError(f"`{error.filename}` cannot be deleted: {error.strerror}") from error
+    with seal.kept(root):
+        for each in ledger.load_all(root):
+            for entry in each.entries:
+                if any(Path(entry["name"]).is_relative_to(path) for path in paths):
+                    each.forget(entry["kind"], entry["name"])
+            each.save()
 
 
 def described(path: Path, to: str = "") -> dict[str, Any]:
