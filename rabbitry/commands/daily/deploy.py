@@ -15,7 +15,7 @@ from rabbitry.hosts.ask import host_states
 from rabbitry.probes.clients import import_meanwhile
 from rabbitry.probes.proof import prove
 from rabbitry.report import Progress
-from rabbitry.stack import changes
+from rabbitry.stack import changes, dev_lock
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
@@ -40,6 +40,7 @@ def deploy(environment: Environment, app: str = "", *, list: bool = False, as_js
     if list or as_json:
         releases.show(environment, stack, as_json)
         return
+    dev_lock.refuse(environment, "deploy", stack.app.name)
     import_meanwhile()
     run = new_run()
     with report.progress() as progress:

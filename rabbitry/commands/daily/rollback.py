@@ -10,6 +10,7 @@ from rabbitry.errors import StackError
 from rabbitry.hosts import releases
 from rabbitry.hosts.releases import targets
 from rabbitry.probes.proof import prove
+from rabbitry.stack import dev_lock
 from rabbitry.stack.environment import Environment
 
 # The exit code when the release is in use, and tasks were killed for it.
@@ -33,6 +34,7 @@ def rollback(
     if list or as_json:
         releases.show(environment, stack, as_json)
         return
+    dev_lock.refuse(environment, "rollback", stack.app.name)
     before = releases.histories(environment, stack)
     pairs, faults = targets(before, to)
     if faults:
