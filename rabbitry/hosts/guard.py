@@ -47,17 +47,18 @@ def check(environment: Environment, verb: str) -> None:
 
 
 def _refuse_projects_of_another_folder(environment: Environment) -> None:
-    """A second folder for this machine's environment knows no projects, and would remove them."""
-    found = machine.on_host()
-    if not found or not found.state or found.env != environment.name:
+    """Of two folders for this machine's environment, each would remove the applications of the other."""
+    other = machine.other_state(environment.name, environment.state)
+    names = [project.name for project in project_folder.installed(other)] if other else []
+    if not other or not (names or environment.project):
         return
-    if found.state.resolve() == environment.state.resolve():
+    if runs_on(environment) == COMPOSE or not is_local(environment):
         return
-    names = [project.name for project in project_folder.installed(found.state)]
-    if names and runs_on(environment) != COMPOSE and is_local(environment):
-        root = found.state.parents[1]
-        message = f"the stack `{found.env}` of this machine has the projects {listed(names)}"
-        raise StackError(f"{message}, which only `{root}` knows", f"cd {shlex.quote(str(root))}")
+    stack, root = f"the stack `{environment.name}` of this machine", other.parents[1]
+    if environment.project:
+        raise StackError(f"{stack} was set up from `{root}` meanwhile", "./inv init   # joins it there")
+    message = f"{stack} has the projects {listed(names)}, which only `{root}` knows"
+    raise StackError(message, f"cd {shlex.quote(str(root))}")
 
 
 def _names_another(answer: str, env: str) -> bool:

@@ -37,6 +37,14 @@ def on_host(ledgers: Path = ledger.ROOT) -> Found | None:
     return Found("", None) if ledgers.is_dir() else None
 
 
+def other_state(env: str, state: Path) -> Path | None:
+    """The state directory that has set up the host's stack `env`, if this user has one besides `state`."""
+    found = on_host()
+    if not found or found.env != env or not found.state or not os.access(found.state, os.W_OK):
+        return None
+    return found.state if found.state.resolve() != state.resolve() else None
+
+
 def in_containers(env: str) -> Found | None:
     """The stack of the environment `env` in containers of this machine."""
     values = engine.look()["values"].get(f"rabbitry-{env}")

@@ -88,9 +88,10 @@ def _add(folder: Path, project: Project | None, join: str) -> list[tuple[str, st
     """Add a folder to the machine's stack; without `project` it has its settings already. Raises OSError."""
     shown = os.path.relpath(folder / SETTINGS)
     link = read_link(folder)
-    if link and (known := project_folder.linked(link)):
-        return [("exists", shown), *membership.told(plain(link.env, link.root), known)]
-    environment = _stack_to_join(join)
+    known = project_folder.linked(link) if link and not machine.other_state(link.env, link.state) else None
+    environment = plain(link.env, link.root) if link and known else _stack_to_join(join)
+    if known and known.settings_file.exists():
+        return [("exists", os.path.relpath(known.settings_file)), *membership.told(environment, known)]
     decided = own_settings.decided(project, folder) if project else {}
     rows = [("wrote", shown), *told(project, shown)] if project else [("exists", shown)]
     if "stack_broker" in decided:

@@ -114,6 +114,8 @@ def test_a_second_init_changes_nothing_also_in_a_package_or_after_git_clean(here
     first = here.init(shop / "package")
     (shop / SETTINGS).write_text("stack_app_module: mine\n")
     assert here.init(shop) == first and (shop / SETTINGS).read_text() == "stack_app_module: mine\n"
+    (shop / SETTINGS).unlink()
+    assert here.init(shop) == first and "stack_app_module: tasks" in (shop / SETTINGS).read_text()
     shutil.rmtree(shop / ".rabbitry")
     assert here.init(shop) == first and len(recorded(first.state)) == 1
 
@@ -178,6 +180,16 @@ def test_the_stack_of_a_teams_folder_is_joined_there(here: Machine) -> None:
     team = here.team()
     assert here.init(here.project("shop")).root == team and not here.own.exists()
     assert here.at(team).project is None
+
+
+def test_a_project_replaces_no_stack_that_came_after_its_init(here: Machine, monkeypatch) -> None:
+    shop = here.project("shop")
+    early, team = here.init(shop), here.team()
+    monkeypatch.setattr(guard, "is_local", lambda environment: True)
+    with pytest.raises(StackError, match=f"was set up from `{team}` meanwhile"):
+        guard.check(early, "up")
+    guard.check(here.init(shop), "up")
+    assert here.at(shop).root == team
 
 
 def test_a_project_may_lie_in_a_teams_folder_which_stays_one(here: Machine) -> None:
