@@ -8,8 +8,10 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
+from http.client import HTTPException
 from itertools import islice
 from typing import Any
+from urllib.parse import quote
 
 from rabbitry.messages import called
 from rabbitry.messages.batches import Batches
@@ -69,11 +71,22 @@ def _by_identifier(clients: Clients, identifier: str) -> Found | None:
     if not text and not outcome:
         return None
     found = _found(clients.stack.app.name, one)
-    found = replace(found, task=found.task or (noted.task if noted else ""))
+    found = replace(found, task=found.task or (noted.task if noted else _name_in_flower(clients, identifier)))
     if outcome is None:
         return replace(found, error=error(one))
     found = replace(found, state=outcome.state, time=outcome.time, where=outcome.worker or found.where)
     return replace(found, value=outcome.value, error=outcome.error, traceback=outcome.traceback)
+
+
+def _name_in_flower(clients: Clients, identifier: str) -> str:
+    """The name of a task whose record has none; "" if Flower does not run, or has not heard of the task."""
+    if clients.stack.app.flower is None:
+        return ""
+    try:
+        answer = clients.flower(f"/api/task/info/{quote(identifier, safe='')}")
+        return str(answer.json().get("name") or "") if answer.status == 200 else ""
+    except (OSError, HTTPException, ValueError):
+        return ""
 
 
 def end(found: dict[str, Any]) -> Outcome | None:

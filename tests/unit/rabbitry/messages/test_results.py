@@ -12,6 +12,7 @@ import pytest
 from rabbitry.messages import results
 from rabbitry.messages.batches import Batches
 from rabbitry.messages.search import Search
+from rabbitry.probes.http import Response
 from tests.unit.fake_redis import Store
 from tests.unit.stack_document import stack
 
@@ -24,8 +25,14 @@ def kept(*records: dict[str, Any]) -> Store:
     return Store({results.PREFIX + one["task_id"]: json.dumps(one).encode() for one in records})
 
 
+def flower(path: str) -> Response:
+    if path != "/api/task/info/one":
+        raise ConnectionRefusedError
+    return Response(200, b'{"name": "shop.add"}')
+
+
 def clients(store: Store | None = None) -> Any:
-    return SimpleNamespace(stack=stack(), records=store)
+    return SimpleNamespace(stack=stack(), records=store, flower=flower)
 
 
 def searched(store: Store, wanted: str) -> Search:
@@ -37,6 +44,16 @@ def searched(store: Store, wanted: str) -> Search:
 @pytest.mark.parametrize(("wanted", "found"), [("one", ["one"]), ("mail", ["two"]), ("nobody", [])])
 def test_it_is_found(wanted: str, found: list[str]) -> None:
     assert [one.id for one in searched(kept(PLAIN, EXTENDED), wanted).found()] == found
+
+
+def test_by_its_identifier_it_has_a_name_and_a_value_or_an_error() -> None:
+    store = kept(PLAIN, EXTENDED, {**FAILED, "task_id": "bad"})
+    found = [searched(store, wanted).found()[0] for wanted in ("one", "two", "bad")]
+    assert [(one.task, one.value, one.error) for one in found] == [
+        ("shop.add", 3, ""),
+        ("shop.mail", 3, ""),
+        ("", None, "ValueError: no, way"),
+    ]
 
 
 def test_of_many_the_newest_are_kept_and_the_others_counted() -> None:
