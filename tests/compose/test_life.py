@@ -10,6 +10,7 @@ import json
 import pytest
 
 from rabbitry.probes.tasks import ProbeTasks
+from tests.support import calling
 from tests.support.contained import UP, Contained
 from tests.support.docker import docker
 from tests.support.repository import ROOT
@@ -57,6 +58,10 @@ def test_run_starts_a_command_of_the_application(stack: Contained) -> None:
     program = "import os, sample, sys; print(sys.stdin.read(), os.getcwd()); sys.exit(7)"
     said = stack.inv("run", "--", "python", "-c", program, stdin="piped", check=False)
     assert (said.rc, said.out) == (7, "piped /opt/rabbitry/current\n"), said
+
+
+def test_a_task_is_called_and_the_schedule_is_known(stack: Contained) -> None:
+    calling.check_sample(stack.inv)
 
 
 def test_no_password_is_where_the_engine_shows_it(stack: Contained) -> None:

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.support import ssh
+from tests.support import calling, ssh
 from tests.support.snapshot import Snapshot, ports_of
 
 SERVICES = ("rabbitmq-server", "redis-server", "stack-worker-default", "stack-beat", "stack-flower")
@@ -122,6 +122,9 @@ class TestOneHostBySudoWithAPassword:
         assert "promises kept" in said.out
         running = site.controller.run("cat /proc/[0-9]*/cmdline | tr '\\0' ' '", check=False).out
         assert "rabbitry: the tunnel" not in running
+
+    def test_call_and_schedule_need_no_password(self, site: ssh.Site) -> None:
+        calling.check_sample(lambda *words: site.inv(*words, "--env", "vps", seconds=QUICK))
 
     def test_status_and_logs_ask_for_it(self, site: ssh.Site) -> None:
         told = site.typed("status", "--env", "vps", answers=[ssh.PASSWORD]).out

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 import yaml
 
-from tests.support import application
+from tests.support import application, calling
 from tests.support.checkout import CLONE, Checkout
 from tests.support.service import HostService
 from tests.support.wait import wait_until
@@ -49,6 +49,22 @@ def test_every_promise_that_makes_sense_is_kept(alone: Checkout) -> None:
     names = {one["name"] for one in promises}
     assert "a plain task overtakes a backlog of countdown tasks" in names
     assert not [name for name in names if "exchange" in name or "management" in name]
+
+
+def test_a_task_is_called_and_the_schedule_is_known(alone: Checkout) -> None:
+    calling.check_sample(alone.inv)
+    worker = HostService(alone.host, "stack-worker-default")
+    worker.stop()
+    said = alone.inv("call", "sample.tasks.add", "1", "2", "--countdown", "1", check=False)
+    worker.start()
+    assert said.rc == 3 and "stays in queue default" in said.err
+
+
+def test_a_task_that_is_called_by_the_application_has_name_and_value(alone: Checkout) -> None:
+    identifier = application.python(alone.host, application.CLIENT + SEND, "0.5", "0")
+    assert application.result(alone.host, identifier) == 0.5
+    wait_until(lambda: "sample.tasks.slow" in alone.inv("tasks", identifier).out, 60, "Flower has its name")
+    assert "value: 0.5" in alone.inv("tasks", identifier).out
 
 
 def test_a_killed_child_gives_its_task_back_and_a_stopped_worker_what_it_holds(alone: Checkout) -> None:
