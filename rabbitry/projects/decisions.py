@@ -79,6 +79,12 @@ def told(project: Project, path: str) -> Iterator[tuple[str, str]]:
         yield "note", "no web server was found; if the project has one, name it in stack_programs"
     if project.web and project.web.is_for_development:
         yield "note", "the project has only a web server for development; add gunicorn to its packages"
+    if project.steps.node:
+        yield (
+            "note",
+            f"{project.steps.node} builds with Node; pages that need its files fail until "
+            "stack_app_build_commands does the same (docs/releases.md)",
+        )
     if project.database and not any(database.ADDRESS in one.value for one in project.environment):
         yield (
             "note",

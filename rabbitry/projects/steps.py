@@ -20,6 +20,7 @@ MIGRATIONS = re.compile(
 )
 # Commands of Django that write files beside the code.
 BUILDS = re.compile(r"compile|build|collect|compress|tailwind|sass|webpack")
+NODE = ("npm", "yarn", "pnpm", "bun", "npx")
 # What the stack does itself, or has no use for.
 NEEDLESS = re.compile(r"\b(migrate|collectstatic|check|clear_cache)\b|wait|pre_?start\.py|test")
 # What is never run unasked: it deletes or overwrites data, makes accounts, or changes the project's code.
@@ -41,16 +42,21 @@ class Step:
 
 @dataclass
 class Steps:
-    """The commands for stack_app_release_commands and stack_app_build_commands, and those left out."""
+    """The commands for stack_app_release_commands and stack_app_build_commands, and those left out.
+
+    `node` is the file whose image is built with Node, which the stack does not repeat by itself.
+    """
 
     release: list[Step] = field(default_factory=list)
     build: list[Step] = field(default_factory=list)
     left_out: list[Step] = field(default_factory=list)
+    node: PurePosixPath | None = None
 
 
 def find(site: Site, processes: Sequence[Process], scripts: Mapping[str, str]) -> Steps:
     """The steps of the processes that run together; `scripts` are the project's own programs."""
-    steps = Steps()
+    with_node = (one.file for process in processes for one in process.build if one.program in NODE)
+    steps = Steps(node=next(with_node, None))
     for process in processes:
         for command, is_at_build in _finite(process):
             words = _words(site, command, scripts)

@@ -281,3 +281,10 @@ def test_commands_and_file_names_stay_text_too(tmp_path):
     given = {**SITE, "Procfile.a\nstack_broker: redis": "web: gunicorn mill.wsgi --name '{{ 6 * 7 }}'\n"}
     assert evaluated(tmp_path, given, "stack_programs")[0]["command"].endswith("--name '{{ 6 * 7 }}'")
     assert "\nstack_broker" not in (tmp_path / "inventory.yml").read_text()
+
+
+def test_a_build_with_node_in_another_stage_is_named(tmp_path):
+    assets = "FROM node:24 AS assets\nRUN yarn install && yarn build\n"
+    image = f"{assets}{IMAGE}COPY --from=assets /public /public\nCMD {WORKER}\n"
+    assert "Dockerfile builds with Node" in " ".join(said(tmp_path, {**JOBS, "Dockerfile": image}, "note"))
+    assert "Node" not in " ".join(said(tmp_path, {**JOBS, **DEPLOYMENTS["Dockerfile"]}, "note"))
