@@ -13,7 +13,7 @@ from ..plugin_utils.preflight import between_hosts
 class ActionModule(ActionBase):
     """Arguments: `hosts` that `preflight` has checked in this run, and `rebuilds` (brokers are built anew).
 
-    Fails with a list of all `faults`.
+    Fails with a list of all `faults`; `notes` name hosts that share a dead man's switch.
     """
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
@@ -36,4 +36,6 @@ class ActionModule(ActionBase):
         }
         ahead = {name: tuple(one["ahead"]) for name, one in facts.items()}
         faults = [*between_hosts.judge_clocks(ahead), *between_hosts.judge_releases(releases)]
-        return {**result, **(refusal(faults) if faults else {}), "changed": False}
+        switches = {name: str(given["hostvars"][name].get("stack_watch_ping") or "") for name in facts}
+        notes = between_hosts.shared_switches(switches)
+        return {**result, **(refusal(faults) if faults else {}), "notes": notes, "changed": False}

@@ -32,4 +32,9 @@ faults:
   type: list
   elements: dict
   returned: failed
+notes:
+  description: A warning for hosts that share a dead man's switch, with C(message) and C(hint).
+  type: list
+  elements: dict
+  returned: always
 """

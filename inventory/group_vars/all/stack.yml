@@ -218,7 +218,8 @@ stack_watch_notify: []
 # Other thresholds for the alerts about tasks, the schedule, dead letters, hosts and backups; docs/watching.md has all keys:
 # `{wait_seconds: 900, ignore: [shop.import_*]}`.
 stack_alerts: {}
-# A dead man's switch: an address that each host calls every minute, and its /fail while something is wrong.
+# A dead man's switch: an address that a host calls every minute, and its /fail while something is wrong. Each host needs its
+# own: "https://hc-ping.com/KEY/{{ inventory_hostname }}?create=1".
 stack_watch_ping: ""
 # Whether a worker that runs and takes nothing is restarted, at most three times an hour.
 stack_watch_restart: false

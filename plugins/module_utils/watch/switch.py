@@ -5,6 +5,7 @@ from __future__ import annotations
 import http.client
 import threading
 from collections.abc import Callable
+from urllib.parse import urlsplit
 
 from . import targets
 
@@ -12,13 +13,16 @@ PERIOD = 60.0
 
 
 class Switch:
-    """Calls `address` while nothing is wrong, and `address`/fail with the sentence while something is.
+    """Calls `address` while nothing is wrong, and its path's /fail with the sentence while something is.
 
     It is called from the looks, so that its silence tells also of a watcher that does not look any more.
     """
 
     def __init__(self, address: str, call: Callable[[str, bytes], None] = targets.call) -> None:
-        self._address = address.rstrip("/")
+        parts = urlsplit(address)
+        path = parts.path.rstrip("/")
+        self._address = parts._replace(path=path).geturl()
+        self._failing = parts._replace(path=f"{path}/fail").geturl()
         self._call = call
         self._last: tuple[float, str] = (0.0, "")
         self._calling = threading.Lock()
@@ -36,7 +40,7 @@ class Switch:
         if not self._calling.acquire(blocking=False):
             return
         try:
-            self._call(f"{self._address}/fail" if wrong else self._address, wrong.encode())
+            self._call(self._failing if wrong else self._address, wrong.encode())
         except (OSError, ValueError, http.client.HTTPException):
             pass  # its silence is what it tells
         finally:

@@ -14,6 +14,7 @@ import tempfile
 import urllib.error
 import urllib.request
 from collections.abc import Callable, Mapping
+from email import policy, utils
 from email.message import EmailMessage
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
@@ -25,6 +26,8 @@ from .message import Message
 DEADLINE = 10.0
 # Apprise sends to its service itself, in a program that has to start first.
 APPRISE = ("/usr/bin/apprise", "/opt/homebrew/bin/apprise", "/usr/local/bin/apprise")
+# A mail server's answers during a login.
+GO_ON, LOGGED_IN = 334, 235
 THIS_HOST = ("127.0.0.1", "::1", "localhost")
 # The text of such an error would have a part of the address, which may be a password.
 UNUSABLE = "its address cannot be used: write special characters of a login as in a URL, `/` as `%2F`"
@@ -42,7 +45,8 @@ def send(target: str, message: Message) -> None:
     except KeyError:
         raise NotSent(f"`{kind}:` is not known") from None
     except urllib.error.HTTPError as error:
-        raise NotSent(f"it answers {error.code}") from None
+        moved = ", a redirect: write the address that it leads to" if error.code // 100 == 3 else ""
+        raise NotSent(f"it answers {error.code}{moved}") from None
     except (OSError, ValueError, http.client.HTTPException) as error:
         if isinstance(error, (ValueError, http.client.InvalidURL)) and not isinstance(error, OSError):
             raise NotSent(UNUSABLE) from None
@@ -60,6 +64,13 @@ def shown(target: str) -> str:
     return f"{kind}:{'//' * kind.startswith('http')}{where}"
 
 
+class _NoRedirect(urllib.request.HTTPRedirectHandler):
+    """urllib follows a redirect of a POST by a GET without the body, so the message would be lost."""
+
+    def redirect_request(self, *_: object, **__: object) -> None:
+        """Leave the redirect an error."""
+
+
 def call(url: str, body: bytes = b"", kind: str = "text/plain; charset=utf-8") -> None:
     """Ask a web address, by POST when there is a body. Raises OSError, also for an error's status."""
     headers = {"User-Agent": "rabbitry-watch", **({"Content-Type": kind} if body else {})}
@@ -68,8 +79,9 @@ def call(url: str, body: bytes = b"", kind: str = "text/plain; charset=utf-8") -
     request = urllib.request.Request(url.replace(parts.netloc, place, 1), data=body or None, headers=headers)
     if login:
         pair = f"{unquote(parts.username or '')}:{unquote(parts.password or '')}"
-        request.add_unredirected_header("Authorization", f"Basic {base64.b64encode(pair.encode()).decode()}")
-    urllib.request.urlopen(request, timeout=DEADLINE).close()
+        request.add_unredirected_header("Authorization", f"Basic {_base64(pair)}")
+    opener = urllib.request.build_opener(_NoRedirect) if body else urllib.request.build_opener()
+    opener.open(request, timeout=DEADLINE).close()
 
 
 def _json(url: str, document: Mapping[str, object]) -> None:
@@ -89,11 +101,10 @@ def _mail(target: str, message: Message) -> None:
     scheme, _, rest = (via if "://" in via else unquote(via)).partition("://")
     login, _, place = rest.rpartition("@")
     server = urlsplit(f"//{place}")
-    mail = EmailMessage()
-    mail["To"] = unquote(address)
-    mail["From"] = unquote(options.get("from", "")) or f"rabbitry@{message.document['host']}"
-    mail["Subject"] = message.subject
-    mail.set_content(message.text)
+    user = unquote(login.partition(":")[0])
+    # Providers take mail only from the address that has logged in.
+    sender = user if "@" in user else f"rabbitry@{message.document['host']}"
+    mail = _written(message, unquote(options.get("from", "")) or sender, unquote(address))
     host, is_safe = server.hostname or "", scheme.lower() == "smtps"
     with (
         smtplib.SMTP_SSL(host, server.port or 465, timeout=DEADLINE, context=ssl.create_default_context())
@@ -116,15 +127,45 @@ def _mail(target: str, message: Message) -> None:
         session.send_message(mail)
 
 
+def _written(message: Message, sender: str, to: str) -> EmailMessage:
+    """The mail, in ASCII and with the headers without which large providers refuse it."""
+    mail = EmailMessage(policy.default.clone(cte_type="7bit"))
+    mail["To"], mail["From"], mail["Subject"] = to, sender, message.subject
+    mail["Date"] = utils.formatdate(localtime=True)
+    mail["Message-ID"] = utils.make_msgid(domain=utils.parseaddr(sender)[1].rpartition("@")[2])
+    mail["Auto-Submitted"] = "auto-generated"
+    mail.set_content(message.text)
+    return mail
+
+
 def _log_in(session: smtplib.SMTP, login: str) -> None:
     """Log in as `user:password`, both quoted as in a URL; or quoted twice, as release 1.0.0 needed them."""
     user, password = map(unquote, login.partition(":")[::2])
     try:
-        session.login(user, password)
+        _authenticate(session, user, password)
     except smtplib.SMTPAuthenticationError:
         if (unquote(user), unquote(password)) == (user, password):
             raise
-        session.login(unquote(user), unquote(password))
+        _authenticate(session, unquote(user), unquote(password))
+
+
+def _authenticate(session: smtplib.SMTP, user: str, password: str) -> None:
+    """smtplib's own login takes ASCII only, while the mechanisms PLAIN and LOGIN take UTF-8."""
+    if f"{user}{password}".isascii():
+        session.login(user, password)
+        return
+    if "PLAIN" in session.esmtp_features.get("auth", "").upper().split():
+        lines = [f"AUTH PLAIN {_base64(chr(0).join(('', user, password)))}"]
+    else:
+        lines = ["AUTH LOGIN", _base64(user), _base64(password)]
+    for line in lines:
+        code, answer = session.docmd(line)
+        if code not in (GO_ON, LOGGED_IN):
+            raise smtplib.SMTPAuthenticationError(code, answer)
+
+
+def _base64(text: str) -> str:
+    return base64.b64encode(text.encode()).decode()
 
 
 def _apprise(url: str, message: Message) -> None:

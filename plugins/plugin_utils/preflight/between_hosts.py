@@ -91,6 +91,22 @@ def judge_brokers(brokers: Sequence[str], host: str) -> list[str]:
     ]
 
 
+def shared_switches(addresses: Mapping[str, str]) -> list[dict[str, str]]:
+    """A warning for each dead man's switch that several hosts call; `addresses` are {host: address}."""
+    callers: dict[str, list[str]] = {}
+    for host, address in sorted(addresses.items()):
+        callers.setdefault(address, []).append(host)
+    return [
+        {
+            "message": f"{', '.join(hosts)} have the same `stack_watch_ping`: while one of them calls it, "
+            "the death of the others is not noticed",
+            "hint": 'write `stack_watch_ping: "https://hc-ping.com/KEY/{{ inventory_hostname }}?create=1"`',
+        }
+        for address, hosts in callers.items()
+        if address and len(hosts) > 1
+    ]
+
+
 def judge_clocks(offsets: Mapping[str, tuple[float, float]]) -> Iterator[Fault]:
     """A fault for each host whose clock differs from that of most hosts.
 

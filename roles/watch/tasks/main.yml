@@ -5,5 +5,6 @@
     rolespec_validate: false
   vars:
     service_owner: watch
+    service_packages: "{{ {'names': ['apprise']} if __watch_installs_apprise else {} }}"
     service_definitions: ["{{ __watch_service }}"]
     service_place: "{{ __watch_files }}"

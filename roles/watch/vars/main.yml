@@ -10,6 +10,9 @@ __watch_state: "{{ __watch_layout.state }}/watch"
 
 __watch_settings_file: "{{ __watch_layout.configuration }}/watch.json"
 
+# Any host may have to send an alert. Other systems than these have no package that is sure to be there.
+__watch_installs_apprise: "{{ watch_notify | select('match', 'apprise:') | list | length > 0 and ansible_facts.os_family | default('') == 'Debian' }}"
+
 # Passwords and the addresses of messages: only the watcher reads them.
 __watch_settings:
   stack: "{{ lookup('ansible.builtin.file', watch_stack_file) | from_json }}"

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import base64
+import email
+import email.policy
 import http.server
 import json
 import socket
@@ -47,7 +49,8 @@ class Request(http.server.BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         self.server.got.append((self.path, self.rfile.read(int(self.headers.get("Content-Length", 0)))))
         self.server.login = self.headers.get("Authorization")
-        self.send_response(self.server.status)
+        self.send_response(200 if self.path == "/moved" else self.server.status)
+        self.send_header("Location", "/moved")
         self.end_headers()
 
     do_GET = do_POST
@@ -56,13 +59,17 @@ class Request(http.server.BaseHTTPRequestHandler):
 
 
 class Mail(socketserver.ThreadingTCPServer):
-    """Keeps mails and the passwords that it was given; takes only `password`, and offers no TLS."""
+    """Keeps mails and the passwords that it was given; takes only `password`, and offers no TLS.
+
+    Like Gmail it refuses a mail without `Date` or `Message-ID`, and it does not offer 8BITMIME.
+    """
 
     def __init__(self) -> None:
         super().__init__(("127.0.0.1", 0), MailSession)
         self.got: list[str] = []
         self.heard: list[str] = []
         self.password = ""
+        self.mechanism = b"PLAIN"
 
     def target(self, login: str = "") -> str:
         return f"mailto:ops@example.org?via=smtp://{login}127.0.0.1:{self.server_address[1]}"
@@ -75,14 +82,27 @@ class MailSession(socketserver.StreamRequestHandler):
         self.wfile.write(b"220 here\r\n")
         while words := self.rfile.readline().split():
             verb = words[0].upper()
-            answer = {b"EHLO": b"250-here\r\n250 AUTH PLAIN", b"QUIT": b"221 bye"}.get(verb, b"250 fine")
+            offer = b"250-here\r\n250 AUTH " + self.server.mechanism
+            answer = {b"EHLO": offer, b"QUIT": b"221 bye"}.get(verb, b"250 fine")
             if verb == b"AUTH":
-                self.server.heard.append(base64.b64decode(words[2]).decode().split("\0")[2])
+                self.server.heard.append(self.password(words[1:]))
                 answer = b"235 fine" if self.server.heard[-1] == self.server.password else b"535 no"
             if verb == b"DATA":
                 self.wfile.write(b"354 go on\r\n")
-                self.server.got.append(b"".join(iter(self.rfile.readline, b".\r\n")).decode())
+                data = b"".join(iter(self.rfile.readline, b".\r\n"))
+                headers = email.message_from_bytes(data)
+                if data.isascii() and headers["Date"] and headers["Message-ID"]:
+                    self.server.got.append(data.decode())
+                else:
+                    answer = b"550 5.7.1 not RFC 5322 compliant"
             self.wfile.write(answer + b"\r\n")
+
+    def password(self, words: list[bytes]) -> str:
+        mechanism, *given = words
+        while mechanism == b"LOGIN" and len(given) < 2:
+            self.wfile.write(b"334 UGFzc3dvcmQ6\r\n")
+            given.append(self.rfile.readline())
+        return base64.b64decode(given[-1]).decode().split("\0")[-1]
 
 
 @pytest.fixture
@@ -143,6 +163,31 @@ def test_a_mail_password_arrives_as_it_is_meant(
     mail.password = password
     targets.send(mail.target(f"me@example.org:{written}@") + "&from=me@example.org", news)
     assert len(mail.got) == 1
+
+
+@pytest.mark.parametrize("mechanism", [b"PLAIN", b"LOGIN"])
+def test_a_password_may_have_any_letter(mail: Mail, news: Message, mechanism: bytes) -> None:
+    mail.password, mail.mechanism = "größe€", mechanism
+    with pytest.raises(targets.NotSent, match="535"):
+        targets.send(mail.target("me:grüße@"), news)
+    targets.send(mail.target(f"me:{quote(mail.password)}@"), news)
+    assert len(mail.got) == 1
+
+
+def test_mail_comes_from_the_address_that_logs_in_and_keeps_any_text(mail: Mail) -> None:
+    mail.password, text = "secret", f"`größe.prüfen` fails: {'x' * 2000}"
+    targets.send(mail.target("me@example.org:secret@"), Message("größe", text, {"host": "web1"}))
+    got = email.message_from_string(mail.got[0], policy=email.policy.default)
+    assert (got["From"], got["Subject"], got.get_content().strip()) == ("me@example.org", "größe", text)
+    assert got["Message-ID"].endswith("@example.org>")
+
+
+@pytest.mark.parametrize("status", [301, 302, 303, 307, 308])
+def test_a_redirect_is_no_delivery(web: Web, news: Message, status: int) -> None:
+    web.status = status
+    with pytest.raises(targets.NotSent, match=f"{status}, a redirect"):
+        targets.send(f"{web.url}/hook", news)
+    assert [path for path, _ in web.got] == ["/hook"]
 
 
 def test_a_server_that_is_quoted_as_a_whole_is_reached(mail: Mail, news: Message) -> None:
@@ -265,3 +310,8 @@ def test_the_switch_is_called_each_minute_and_at_once_when_something_is_wrong() 
         if moment not in (115, 190):
             wait_until(lambda before=before: len(calls) > before, 5, f"a call at {moment}", every=0.01)
     assert calls == [("id", ""), ("id", ""), ("id/fail", "`w` hangs"), ("id", "")]
+
+
+def test_the_switch_of_one_host_keeps_its_query(web: Web) -> None:
+    Switch(f"{web.url}/key/web1?create=1").report("`w` hangs", 100)
+    wait_until(lambda: web.got == [("/key/web1/fail?create=1", b"`w` hangs")], 5, "the failure is called")
