@@ -10,7 +10,7 @@ import json
 import pytest
 
 from rabbitry.probes.tasks import ProbeTasks
-from tests.support import calling
+from tests.support import application
 from tests.support.contained import UP, Contained
 from tests.support.docker import docker
 from tests.support.repository import ROOT
@@ -61,7 +61,7 @@ def test_run_starts_a_command_of_the_application(stack: Contained) -> None:
 
 
 def test_a_task_is_called_and_the_schedule_is_known(stack: Contained) -> None:
-    calling.check_sample(stack.inv)
+    application.check_call_and_schedule(stack.inv)
 
 
 def test_no_password_is_where_the_engine_shows_it(stack: Contained) -> None:

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.support import calling, ssh
+from tests.support import application, ssh
 from tests.support.snapshot import Snapshot, ports_of
 
 SERVICES = ("rabbitmq-server", "redis-server", "stack-worker-default", "stack-beat", "stack-flower")
@@ -124,7 +124,7 @@ class TestOneHostBySudoWithAPassword:
         assert "rabbitry: the tunnel" not in running
 
     def test_call_and_schedule_need_no_password(self, site: ssh.Site) -> None:
-        calling.check_sample(lambda *words: site.inv(*words, "--env", "vps", seconds=QUICK))
+        application.check_call_and_schedule(lambda *words: site.inv(*words, "--env", "vps", seconds=QUICK))
 
     def test_status_and_logs_ask_for_it(self, site: ssh.Site) -> None:
         told = site.typed("status", "--env", "vps", answers=[ssh.PASSWORD]).out

@@ -9,6 +9,7 @@ from typing import Any
 
 from tests.support.hosts import Host
 from tests.support.remote import Remote
+from tests.support.wait import wait_until
 
 Machine = Host | Remote
 
@@ -77,3 +78,17 @@ def send(machine: Machine, task: str, *arguments: object, app: str = "") -> str:
 def result(machine: Machine, identifier: str, seconds: float = 20, app: str = "") -> Any:
     """Wait for a task's result."""
     return python(machine, CLIENT + GET, identifier, str(seconds), seconds=seconds + 20, app=app)
+
+
+def check_call_and_schedule(inv):
+    """Both work for the sample; `inv(verb, *words)` runs a verb, and has no password for sudo."""
+
+    def answer(verb, *words):
+        return json.loads(inv(verb, "--json", *words).out)
+
+    end = answer("call", "sample.maths.tasks.multiply", "2", "y=-3")
+    assert (end["value"], end["queue"]) == (-6, "math")
+    entries = wait_until(lambda: answer("schedule")["entries"], 60, "beat has written its schedule")
+    assert {one["name"]: one["schedule"] for one in entries}["add-every-morning"] == "cron 30 7 * * *"
+    # Its task has `ignore_result`.
+    assert answer("schedule", "--run", "greet-every-thirty-seconds")["state"] == "SUCCESS"

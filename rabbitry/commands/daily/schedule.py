@@ -9,6 +9,7 @@ from dataclasses import asdict, dataclass
 from datetime import UTC, datetime, tzinfo
 from zoneinfo import ZoneInfo
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record import EntryOutcome, entries
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import schedule as record
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.schedule import Entry, Schedule
@@ -16,7 +17,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.redis.schedule impo
 from rabbitry import report
 from rabbitry.calls import ending, names
 from rabbitry.calls.application import Application, Request
-from rabbitry.commands.diagnosis.status import age
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.hosts.current import current
 from rabbitry.messages import redis_session

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 import yaml
 
-from tests.support import application, calling
+from tests.support import application
 from tests.support.checkout import CLONE, Checkout
 from tests.support.service import HostService
 from tests.support.wait import wait_until
@@ -52,7 +52,7 @@ def test_every_promise_that_makes_sense_is_kept(alone: Checkout) -> None:
 
 
 def test_a_task_is_called_and_the_schedule_is_known(alone: Checkout) -> None:
-    calling.check_sample(alone.inv)
+    application.check_call_and_schedule(alone.inv)
     worker = HostService(alone.host, "stack-worker-default")
     worker.stop()
     said = alone.inv("call", "sample.tasks.add", "1", "2", "--countdown", "1", check=False)
