@@ -6,6 +6,7 @@ import json
 import os
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -215,6 +216,10 @@ def program(
 ) -> compose_files.Program:
     """A worker, beat or Flower of an application. It gets no files, and so no passwords, of others."""
     service = description.Service.from_vars(definition)
+    # The record of outcomes names a release by this.
+    service = replace(
+        service, environment={**service.environment, "RABBITRY_IMAGE": image.rpartition("-")[2]}
+    )
     port = app["ports"].get(service.name)
     return compose_files.Program(
         service=service,

@@ -15,7 +15,7 @@ from dataclasses import dataclass, fields, replace
 from itertools import accumulate
 
 from ..from_json import build
-from ..redis.client import Session
+from ..redis.client import Reply
 from .counts import Bucket, Counts, Row
 
 PREFIX = "rabbitry:outcomes:"
@@ -25,8 +25,18 @@ KEPT = {MINUTE: 61, HOUR: 25, DAY: 8}
 # Upper bounds in seconds of the histograms of waiting and run time.
 BOUNDS = (0.01, 0.1, 0.5, 1.0, 5.0, 15.0, 60.0, 300.0, 1800.0)
 MICROSECONDS = 1e6
+# The exceptions that have ended a task, and those after which it was tried again.
+FAILURES, RETRIES = "failures", "retries"
 
 Kind = typing.TypeVar("Kind")
+
+
+class Reader(typing.Protocol):
+    """What is used of a `Session` of redis/client.py."""
+
+    def call(self, *words: str) -> Reply: ...
+
+    def pairs(self, *words: str) -> dict[str, str]: ...
 
 
 @dataclass(frozen=True)
@@ -38,6 +48,8 @@ class Total:
     waits_within: tuple[int, ...]
     """For each of BOUNDS, how many runs waited at most so long."""
     runs_within: tuple[int, ...]
+    last: int = 0
+    """When a run has last ended."""
 
 
 @dataclass(frozen=True)
@@ -94,7 +106,7 @@ class Outcomes:
 
 
 def read(
-    redis: Session,
+    redis: Reader,
     database: int,
     now: float,
     *,
@@ -117,7 +129,7 @@ def read(
     )
 
 
-def buckets(redis: Session, seconds: int, now: float, count: int) -> tuple[Bucket, ...]:
+def buckets(redis: Reader, seconds: int, now: float, count: int) -> tuple[Bucket, ...]:
     """The latest `count` buckets of this length in the selected database, without the empty ones."""
     last = int(now) // seconds * seconds
     found = []
@@ -128,31 +140,31 @@ def buckets(redis: Session, seconds: int, now: float, count: int) -> tuple[Bucke
     return tuple(found)
 
 
-def totals(redis: Session) -> tuple[Total, ...]:
+def totals(redis: Reader) -> tuple[Total, ...]:
     """The counters of each task name in the selected database."""
 
     def within(measures: Mapping[str, int], name: str) -> tuple[int, ...]:
         return tuple(accumulate(measures.get(f"{name}<={bound:g}", 0) for bound in BOUNDS))
 
     return tuple(
-        Total(task, _counts(one), within(one, "waits"), within(one, "runs"))
+        Total(task, _counts(one), within(one, "waits"), within(one, "runs"), one.get("last", 0))
         for (task,), one in _measures(redis.pairs("HGETALL", PREFIX + "total"), 1)
     )
 
 
-def failures(redis: Session) -> tuple[Failure, ...]:
+def failures(redis: Reader, kind: str = FAILURES) -> tuple[Failure, ...]:
     """The latest failures in the selected database, the newest first."""
-    found = _documents(Failure, redis.pairs("HGETALL", PREFIX + "failures"))
+    found = _documents(Failure, redis.pairs("HGETALL", PREFIX + kind))
     return tuple(sorted(found, key=lambda one: one.time, reverse=True))
 
 
-def traceback_of(redis: Session, failure: Failure) -> str:
+def traceback_of(redis: Reader, failure: Failure, kind: str = FAILURES) -> str:
     """The end of a failure's traceback; empty where it had none."""
     name = f"{failure.task}\t{failure.release}\t{failure.exception}"
-    return str(redis.call("HGET", PREFIX + "failures:tracebacks", name) or "")
+    return str(redis.call("HGET", f"{PREFIX}{kind}:tracebacks", name) or "")
 
 
-def entries(redis: Session) -> tuple[EntryOutcome, ...]:
+def entries(redis: Reader) -> tuple[EntryOutcome, ...]:
     """The last outcome of each entry of the schedule in the selected database."""
     failed = redis.pairs("HGETALL", PREFIX + "entries:failed")
     found = _documents(EntryOutcome, redis.pairs("HGETALL", PREFIX + "entries"))

@@ -17,10 +17,10 @@ SOURCES = {"source", "install", "requirements", "python", "release_commands"}
 SOURCES |= {"groups", "extras", "writable", "build_commands", "collectstatic"}
 SOURCES |= {f"celery_app_{name}" for name in (SOURCES - {"requirements"}) | {"requirements_file"}}
 # Options of the deployment itself, which change nothing on the host.
-DEPLOY_OPTIONS = {"keep_releases", "deploy_deadline"}
+DEPLOY_OPTIONS = {"keep_releases", "deploy_deadline", "smoke_tasks"}
 DEPLOY_OPTIONS |= {
     f"celery_app_{name}"
-    for name in ("keep_releases", "deploy_deadline", "release_seconds", "pair", "run", "later")
+    for name in (*DEPLOY_OPTIONS, "despite_failures", "release_seconds", "pair", "run", "later")
 }
 # Variables whose change does not need `up`.
 WITHOUT_UP = SOURCES | DEPLOY_OPTIONS | {"index", "python_mirror", "celery_app_python_mirror"}

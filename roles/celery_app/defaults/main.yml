@@ -23,6 +23,8 @@ celery_app_settings: "{{ ['default'] | rabbitry.stack.celery_settings(celery_set
 celery_app_own_queues: false
 celery_app_defaults: {}
 celery_app_task_log: true
+celery_app_task_outcomes: true
+celery_app_keep_failed_arguments: false
 celery_app_consumed: "{{ celery_app_settings.queues }}"
 celery_app_facts: {}
 celery_app_pools: [prefork]
@@ -35,6 +37,8 @@ celery_app_writable: []
 celery_app_exclude: []
 celery_app_keep_releases: 3
 celery_app_deploy_deadline: 60
+celery_app_smoke_tasks: []
+celery_app_despite_failures: false
 celery_app_pair: {}
 celery_app_later: []
 celery_app_run: ""

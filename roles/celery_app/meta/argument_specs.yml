@@ -116,6 +116,14 @@ argument_specs:
         description: Whether workers log that a task was received, has succeeded or is retried. They always log unexpected exceptions.
         type: bool
         default: true
+      celery_app_task_outcomes:
+        description: Whether workers count in Redis how tasks end and how long they wait and run, and keep the latest exceptions.
+        type: bool
+        default: true
+      celery_app_keep_failed_arguments:
+        description: Whether workers also keep the messages of failed tasks there, with their arguments, to be sent again.
+        type: bool
+        default: false
       celery_app_consumed:
         description: Queues that workers consume; when the application sends tasks to another one, a note says so. Empty for no notes.
         type: list
@@ -175,6 +183,15 @@ argument_specs:
         description: Seconds from its start in which a worker of a new release must consume its queues.
         type: int
         default: 60
+      celery_app_smoke_tasks:
+        description: Tasks that must succeed in a new release, each `{name, args, kwargs, queue, timeout}`; only `name` is required.
+        type: list
+        elements: dict
+        default: []
+      celery_app_despite_failures:
+        description: Whether a deployment keeps a release whose tasks fail.
+        type: bool
+        default: false
       celery_app_pair:
         description: A release on the host and its environment, `{release, venv}` by their digests, to be put in use; empty for what the source gives.
         type: dict

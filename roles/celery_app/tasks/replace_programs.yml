@@ -14,4 +14,7 @@
     user: "{{ celery_app_user }}"
     environment_file: "{{ __celery_app_environment_file }}"
     deadline: "{{ celery_app_deploy_deadline }}"
+    outcomes: "{{ celery_app_task_outcomes }}"
+    smoke_tasks: "{{ celery_app_smoke_tasks if __celery_app_has_last_workers else [] }}"
+    despite_failures: "{{ celery_app_despite_failures }}"
     keep: "{{ celery_app_keep_releases }}"

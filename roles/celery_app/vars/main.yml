@@ -32,6 +32,8 @@ __celery_app_switch: "{{ __celery_app_at_once }}"
 __celery_app_at_once: "{{ __celery_app_own or 'rabbitry_in_turn' not in group_names }}"
 __celery_app_again: false
 __celery_app_part: workers
+# Until the last host's turn, an old worker could take a task that is to prove the new release.
+__celery_app_has_last_workers: "{{ inventory_hostname == ansible_play_hosts_all | last }}"
 __celery_app_by: "{{ celery_app_pair | ternary('rollback', 'deploy') }}"
 __celery_app_pair: "{{ celery_app_pair or __celery_app_made }}"
 __celery_app_made: {release: "{{ __celery_app_release.digest }}", venv: "{{ __celery_app_release.venv }}"}
@@ -59,6 +61,8 @@ __celery_app_loader: "{{ celery_app_settings | rabbitry.stack.celery_loader_vari
 __celery_app_environment:
   RABBITRY_OWN_QUEUES: "{{ 'yes' if celery_app_own_queues else '' }}"
   RABBITRY_TASK_LOG: "{{ 'yes' if celery_app_task_log | bool else 'no' }}"
+  RABBITRY_TASK_OUTCOMES: "{{ 'yes' if celery_app_task_outcomes | bool else 'no' }}"
+  RABBITRY_KEEP_FAILED_ARGUMENTS: "{{ 'yes' if celery_app_keep_failed_arguments | bool else 'no' }}"
   # Releases are read-only; this is the application's own directory, on each host another.
   RABBITRY_DATA: "{{ __celery_app_data }}"
   # What root runs by hand leaves nothing behind among our files; releases come with their bytecode.
@@ -148,6 +152,18 @@ __celery_app_own_files:
     mode: "0644"
   - path: "{{ celery_app_home }}/lib/rabbitry_call.py"
     content: "{{ lookup('ansible.builtin.file', 'lib/rabbitry_call.py', rstrip=false) }}"
+    mode: "0644"
+  - path: "{{ celery_app_home }}/lib/rabbitry_masking.py"
+    content: "{{ lookup('ansible.builtin.file', 'lib/rabbitry_masking.py', rstrip=false) }}"
+    mode: "0644"
+  - path: "{{ celery_app_home }}/lib/rabbitry_tally.py"
+    content: "{{ lookup('ansible.builtin.file', 'lib/rabbitry_tally.py', rstrip=false) }}"
+    mode: "0644"
+  - path: "{{ celery_app_home }}/lib/rabbitry_record.py"
+    content: "{{ lookup('ansible.builtin.file', 'lib/rabbitry_record.py', rstrip=false) }}"
+    mode: "0644"
+  - path: "{{ celery_app_home }}/lib/rabbitry_outcomes.py"
+    content: "{{ lookup('ansible.builtin.file', 'lib/rabbitry_outcomes.py', rstrip=false) }}"
     mode: "0644"
   - path: "{{ celery_app_home }}/lib/rabbitry_probe.py"
     content: "{{ lookup('ansible.builtin.file', 'lib/rabbitry_probe.py', rstrip=false) }}"

@@ -7,6 +7,7 @@ It reads only environment variables, which plugin_utils/stack/loader_variables.p
 import json
 import logging
 import os
+import time
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from importlib import import_module
@@ -17,6 +18,7 @@ import rabbitry_patches
 from celery.app.defaults import NAMESPACES, flatten
 from celery.app.utils import Settings
 from celery.loaders.app import AppLoader
+from celery.signals import before_task_publish
 from kombu import Exchange, Queue
 
 OFFERED = "stack_settings"
@@ -24,6 +26,8 @@ OFFERED = "stack_settings"
 CLASSIC = {"x-max-priority", "x-queue-mode"}
 TYPE = "x-queue-type"
 SENTINELS = "result_backend_transport_options.sentinel_kwargs"
+# The header with the time at which a task was sent, in seconds since 1970.
+SENT = "rabbitry_sent"
 
 
 class Loader(AppLoader):
@@ -37,6 +41,8 @@ class Loader(AppLoader):
         self.gives_queues = True
         # An application has its loader before its first connection.
         rabbitry_patches.patch_client()
+        if records_outcomes():
+            before_task_publish.connect(stamp, weak=False)
 
     def config_from_object(self, obj: Any, silent: bool = False) -> bool:
         found: bool = super().config_from_object(obj, silent)
@@ -116,6 +122,16 @@ def old_name(setting: str) -> str:
     """What Celery 3 called a setting; applications may still use these names."""
     option = dict(flatten(NAMESPACES)).get(setting)
     return min(option.old if option and option.old else [setting]).upper()
+
+
+def records_outcomes() -> bool:
+    return os.environ.get("RABBITRY_TASK_OUTCOMES") != "no"
+
+
+def stamp(headers: dict[str, Any] | None = None, **_: object) -> None:
+    """Say when a task is sent, so that a worker knows how long it has waited."""
+    if headers is not None:
+        headers[SENT] = time.time()
 
 
 def follows_celery() -> bool:

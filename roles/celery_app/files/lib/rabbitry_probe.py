@@ -15,6 +15,7 @@ from urllib.parse import unquote
 import billiard
 import rabbitry_call  # noqa: F401 - it adds a command to workers, and receivers of signals
 import rabbitry_limits
+import rabbitry_outcomes  # noqa: F401 - it connects its receivers
 import rabbitry_patches
 from celery import Celery, Task, shared_task
 from celery.app.backends import by_url

@@ -1,0 +1,347 @@
+"""Notes how each task ends, by Celery's signals, and hands that to the worker's main process.
+
+A task never waits for this: a child of the pool writes one line to a socket that does not block, and needs no
+thread. In the main process one thread sums the lines up (rabbitry_tally.py) and writes the sums to Redis
+(rabbitry_record.py). So what a child has noted outlives a child that is killed.
+"""
+
+import json
+import logging
+import os
+import re
+import selectors
+import socket
+import sys
+import tempfile
+import time
+import traceback
+from collections import deque
+from contextlib import suppress
+from datetime import datetime
+from pathlib import Path
+from threading import Event, Thread
+from typing import Any
+
+import rabbitry_call
+import rabbitry_record
+from celery import Celery, signals, states
+from celery.exceptions import Reject
+from rabbitry_loader import SENT, records_outcomes
+from rabbitry_tally import OTHER, Held, Tally
+
+PROBES = "rabbitry.probe."
+# The variable that tells children, forked or spawned, where the main process listens.
+ADDRESS = "RABBITRY_OUTCOMES_SOCKET"
+# Seconds between two reads of the socket, between two writes to Redis, and for the last write at a stop.
+READING, WRITING, STOPPING = 0.1, 1.0, 2.0
+# With many task names writes become rarer, so that they take at most this share of the time.
+WRITING_SHARE, RAREST = 0.005, 10.0
+# What waits while the main process is busy or Redis hangs: bytes in a child, events in the main process.
+MOST_UNSENT, MOST_EVENTS = 2**20, 100_000
+LONGEST_MESSAGE, LONGEST_TRACEBACK = 2000, 12_000
+# The files of Python's library, and of the packages that run a task.
+MACHINERY = re.compile(
+    rf"<|{re.escape(str(Path(os.__file__).parent))}/(?!\w+-packages/)"
+    r"|.*-packages/(celery|billiard|gevent|eventlet|sentry_sdk)/"
+)
+
+logger = logging.getLogger(__name__)
+encode = json.JSONEncoder(check_circular=False, default=str).encode
+
+
+class Collector:
+    """The thread in a worker's main process."""
+
+    def __init__(self, app: Celery, worker: str) -> None:
+        self.app, self.pid, queues = app, os.getpid(), app.amqp.queues.values()
+        self.tally = Tally(worker, {one.exchange.name: one.exchange.type for one in queues if one.exchange})
+        self.events: deque[Any] = deque(maxlen=MOST_EVENTS)
+        self.has_failed = False
+        self.stopping = Event()
+        self.thread = Thread(target=self.run, name="rabbitry-outcomes", daemon=True)
+        self.listener: socket.socket | None = None
+        self.scratch = ""
+
+    def listen(self) -> None:
+        """Open the socket beside the ready file, which is in memory and the worker's own."""
+        ready = os.environ.get("RABBITRY_READY_FILE")
+        self.scratch = "" if ready else tempfile.mkdtemp(prefix="rabbitry-")
+        path = Path(f"{ready}.outcomes" if ready else f"{self.scratch}/outcomes")
+        path.unlink(missing_ok=True)
+        listener = socket.socket(socket.AF_UNIX)
+        listener.bind(str(path))
+        path.chmod(0o600)
+        listener.listen(socket.SOMAXCONN)
+        listener.setblocking(False)
+        self.listener, os.environ[ADDRESS] = listener, str(path)
+
+    def run(self) -> None:
+        selector, due = selectors.DefaultSelector(), 0.0
+        if self.listener:
+            selector.register(self.listener, selectors.EVENT_READ)
+        while not self.stopping.is_set():
+            # An idle worker wakes once a second, and a busy one reads many lines at once.
+            if selector.select(WRITING) or self.events:
+                self.read(selector)
+                self.stopping.wait(READING)
+            if time.monotonic() >= due:
+                began = time.thread_time()
+                self.write()
+                pause = (time.thread_time() - began) / WRITING_SHARE
+                due = time.monotonic() + min(RAREST, max(WRITING, pause))
+        self.read(selector)
+        self.write()
+
+    def read(self, selector: selectors.BaseSelector) -> None:
+        with suppress(OSError):
+            while self.listener:
+                child = self.listener.accept()[0]
+                child.setblocking(False)
+                selector.register(child, selectors.EVENT_READ, bytearray())
+        for key, _ in selector.select(0):
+            if key.data is not None and not self.read_child(key.fileobj, key.data):
+                selector.unregister(key.fileobj)
+                key.fileobj.close()
+        while self.events:
+            try:
+                self.tally.add(*self.events.popleft())
+            except Exception as error:
+                self.warn(error)
+
+    def read_child(self, child: Any, unread: bytearray) -> bool:
+        """Take a child's whole lines; returns whether the child is still there."""
+        is_open = False
+        try:
+            while data := child.recv(MOST_UNSENT):
+                unread += data
+        except OSError as error:
+            is_open = isinstance(error, BlockingIOError)
+        *lines, unread[:] = unread.split(b"\n")
+        for line in lines:
+            with suppress(ValueError):
+                self.events.append(json.loads(line.decode()))
+        return is_open
+
+    def write(self) -> None:
+        """What Redis does not take stays in the tally."""
+        if not self.tally.has_news():
+            return
+        try:
+            if (client := rabbitry_call.client(self.app)) is None:
+                self.tally.clear()
+            else:
+                rabbitry_record.write(client, self.tally)
+            self.has_failed = False
+        except Exception as error:
+            self.warn(error)
+
+    def warn(self, error: Exception) -> None:
+        if not self.has_failed:
+            logger.warning(
+                "Rabbitry cannot record the outcomes of tasks: %s: %s", type(error).__name__, error
+            )
+        self.has_failed = True
+
+    def stop(self) -> None:
+        self.stopping.set()
+        if self.listener:
+            # This wakes the thread.
+            with suppress(OSError), socket.socket(socket.AF_UNIX) as waking:
+                waking.setblocking(False)
+                waking.connect(os.environ[ADDRESS])
+        if self.thread.is_alive():
+            self.thread.join(STOPPING)
+        with suppress(OSError, KeyError):
+            Path(os.environ[ADDRESS]).unlink()
+            if self.scratch:
+                Path(self.scratch).rmdir()
+
+
+class Line:
+    """A child's connection to the main process. What the socket does not take goes with the next event."""
+
+    def __init__(self) -> None:
+        self.socket: socket.socket | None = None
+        self.unsent = bytearray()
+
+    def send(self, event: tuple[Any, ...]) -> None:
+        if len(self.unsent) < MOST_UNSENT:
+            self.unsent += f"{encode(event)}\n".encode()
+        with suppress(OSError):
+            self.socket = self.socket or self.connect()
+            del self.unsent[: self.socket.send(self.unsent, getattr(socket, "MSG_NOSIGNAL", 0))]
+
+    @staticmethod
+    def connect() -> socket.socket:
+        connection = socket.socket(socket.AF_UNIX)
+        try:
+            connection.setblocking(False)
+            # macOS has 8 KB by default.
+            connection.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, MOST_UNSENT)
+            connection.connect(os.environ[ADDRESS])
+        except OSError:
+            connection.close()
+            raise
+        return connection
+
+
+collector: Collector | None = None
+line = Line()
+# {(task, exception): when its traceback was last noted}.
+described: dict[tuple[str, str], float] = {}
+# The tasks whose end the pool has reported. Celery 5.7 reports a hard time limit twice.
+ended_by_pool: deque[str] = deque(maxlen=100)
+
+
+def post(*event: Any) -> None:
+    """Hand on the arguments of `Tally.add`."""
+    if collector and collector.pid == os.getpid():
+        collector.events.append(event)
+    elif ADDRESS in os.environ:
+        line.send(event)
+
+
+def cause_of(task: str, error: BaseException) -> dict[str, str]:
+    """An exception's name and text; once a second for each task and exception also its traceback."""
+    name, now = type(error).__name__, time.monotonic()
+    try:
+        cause = {"exception": name, "message": str(error)[:LONGEST_MESSAGE]}
+    except Exception:
+        cause = {"exception": name, "message": ""}
+    if now - described.get((task, name), -WRITING) < WRITING:
+        return cause
+    if len(described) > 1000:
+        described.clear()
+    described[task, name] = now
+    lines = "".join(one[:LONGEST_MESSAGE] for one in traceback.format_exception(error))
+    return {**cause, **place_of(error), "traceback": lines[-LONGEST_TRACEBACK:]}
+
+
+def place_of(error: BaseException) -> dict[str, str]:
+    """The innermost line of the application's own code; of an installed application the task's line."""
+    frames = [one for one in traceback.extract_tb(error.__traceback__) if not MACHINERY.match(one.filename)]
+    if not frames:
+        return {}
+    frame = next((one for one in reversed(frames) if "-packages/" not in one.filename), frames[0])
+    roots = [f"{root}/" for one in map(Path, sys.path) for root in (one.absolute(), one.resolve())]
+    file = min((frame.filename.removeprefix(root) for root in roots), key=len)
+    return {"place": f"{file}:{frame.lineno} in {frame.name}", "code": frame.line or ""}
+
+
+def waiting_time(request: Any) -> float | None:
+    """Seconds since the task was sent, or since its countdown has ended; None if the sender did not say."""
+    sent = getattr(request, SENT, None)
+    if not isinstance(sent, float):
+        return None
+    if request.eta:
+        with suppress(ValueError, OverflowError):
+            sent = max(sent, datetime.fromisoformat(str(request.eta)).timestamp())
+    return max(0.0, time.time() - sent)
+
+
+def begin(sender: Any, **_: object) -> None:
+    request = sender.request
+    if not request.is_eager and not sender.name.startswith(PROBES):
+        request.rabbitry_began = time.perf_counter(), waiting_time(request)
+
+
+def end(sender: Any, task_id: str, retval: Any, state: str | None, **_: object) -> None:
+    request = sender.request
+    if not hasattr(request, "rabbitry_began"):
+        return
+    (began, waited), cause = request.rabbitry_began, None
+    ran = time.perf_counter() - began
+    if state == states.FAILURE:
+        cause = getattr(request, "rabbitry_cause", None) or cause_of(sender.name, retval)
+    elif state == states.RETRY:
+        reason = getattr(retval, "exc", None)
+        cause = cause_of(sender.name, reason) if isinstance(reason, BaseException) else None
+    elif state == states.REJECTED:
+        state, cause = states.RETRY if retval.requeue else states.FAILURE, cause_of(sender.name, retval)
+    elif state is None:
+        # The pool reports what has interrupted the task, but before Celery 5.7 not the time limit of gevent.
+        if type(error := sys.exc_info()[1]).__module__.startswith("gevent") and task_id not in ended_by_pool:
+            ended_by_pool.append(task_id)
+            cause = {**cause_of(sender.name, error), "exception": "TimeLimitExceeded"}
+            post(sender.name, task_id, request.retries, states.FAILURE, waited, ran, cause)
+        return
+    post(sender.name, task_id, request.retries, state, waited, ran, cause)
+
+
+def fail(sender: Any, task_id: str, exception: BaseException, **_: object) -> None:
+    """Celery sends this in the task's process, and in the main one for a lost child or a hard time limit."""
+    request = sender.request
+    if request.is_eager or isinstance(exception, Reject) or sender.name.startswith(PROBES):
+        return
+    if request.id == task_id and hasattr(request, "rabbitry_began"):
+        # When the task ends, Celery has taken the traceback apart.
+        request.rabbitry_cause = cause_of(sender.name, exception)
+    elif task_id not in ended_by_pool:
+        ended_by_pool.append(task_id)
+        post(sender.name, task_id, None, states.FAILURE, None, None, cause_of(sender.name, exception))
+
+
+def receive(request: Any, **_: object) -> None:
+    if ended_by_pool and request.id in ended_by_pool:
+        ended_by_pool.remove(request.id)
+    if collector and not request.task.name.startswith(PROBES):
+        retries = request.request_dict.get("retries") or 0
+        hold(collector, request.task.name, request.id, retries, request.message)
+
+
+def hold(collector: Collector, task: str, identifier: str, retries: int, message: Any) -> None:
+    """Remember the message of a task until it ends, if its outcome needs that."""
+    entry = (message.headers or {}).get(rabbitry_call.ENTRY)
+    if entry or collector.tally.keeps_arguments:
+        collector.tally.hold(identifier, Held(task, retries, str(entry or ""), message))
+
+
+def refuse(name: str, id: str, message: Any, **_: object) -> None:
+    """A task that this worker's release does not have."""
+    if collector:
+        name = collector.tally.unknown(str(name))
+        hold(collector, name, id, 0, message)
+        text = "the release has no task of this name" if name != OTHER else "the release has no such tasks"
+        cause = {"exception": "NotRegistered", "message": text, "traceback": ""}
+        post(name, id, None, states.FAILURE, None, None, cause)
+
+
+def revoke(sender: Any, request: Any, expired: bool, **_: object) -> None:
+    if collector and not sender.name.startswith(PROBES):
+        # A task that has expired in its queue is never received.
+        if entry := (request.headers or {}).get(rabbitry_call.ENTRY):
+            collector.tally.hold(request.id, Held(sender.name, 0, str(entry)))
+        cause = {"exception": "Expired", "message": "no worker began it in time"} if expired else None
+        post(sender.name, request.id, None, states.REVOKED, None, None, cause)
+
+
+def prepare(sender: str, instance: Any, **_: object) -> None:
+    global collector
+    collector = Collector(instance.app, sender)
+    try:
+        collector.listen()
+    except OSError as error:
+        collector.warn(error)
+
+
+def start(**_: object) -> None:
+    """The pool's first children were forked without a thread."""
+    if collector and not collector.thread.is_alive():
+        collector.thread.start()
+
+
+def stop(**_: object) -> None:
+    if collector and collector.pid == os.getpid():
+        collector.stop()
+
+
+if records_outcomes():
+    signals.celeryd_after_setup.connect(prepare, weak=False)
+    signals.worker_ready.connect(start, weak=False)
+    signals.worker_shutdown.connect(stop, weak=False)
+    signals.task_received.connect(receive, weak=False)
+    signals.task_prerun.connect(begin, weak=False)
+    signals.task_postrun.connect(end, weak=False)
+    signals.task_failure.connect(fail, weak=False)
+    signals.task_revoked.connect(revoke, weak=False)
+    signals.task_unknown.connect(refuse, weak=False)

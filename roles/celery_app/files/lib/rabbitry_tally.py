@@ -1,0 +1,219 @@
+"""Sums up the outcomes of one worker's tasks between two writes to Redis, within fixed limits."""
+
+import base64
+import os
+import re
+import sys
+import time
+from bisect import bisect_left
+from collections import Counter, defaultdict
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+from urllib.parse import unquote
+
+from celery import states
+from kombu.utils import json
+from rabbitry_masking import URL, masked
+
+# The same as in module_utils/outcomes/record.py.
+BOUNDS = (0.01, 0.1, 0.5, 1.0, 5.0, 15.0, 60.0, 300.0, 1800.0)
+WAITS, RUNS = ([*(f"{name}<={bound:g}" for bound in BOUNDS), f"{name}>"] for name in ("waits", "runs"))
+MICROSECONDS = 1e6
+# The name for tasks, and for a task's exceptions, beyond these limits.
+OTHER = "(other)"
+MOST_TASKS, MOST_UNKNOWN, MOST_EXCEPTIONS = 500, 20, 10
+# What waits for Redis: minutes of counts, and samples, entries or messages.
+MOST_MINUTES, MOST_WAITING = 60, 1000
+MOST_HELD = 20_000
+LONGEST_NAME, LONGEST_MESSAGE, LONGEST_TRACEBACK = 200, 500, 8000
+# Bytes of a failed task's message that are kept.
+LARGEST = 2**16
+# RabbitMQ has these among its dead letters: a second copy could be sent a second time.
+DEAD = ("NotRegistered", "Reject")
+SECRET_NAME = re.compile(r"pass|secret|token|credential|auth|key|dsn", re.IGNORECASE)
+# Shorter values of such variables are switches and numbers.
+SHORTEST_SECRET = 8
+# No text for people, and the search for secrets would take long.
+ENDLESS = re.compile(r"(?<!\S)\S{300,}")
+
+
+@dataclass(frozen=True)
+class Held:
+    """A task that a worker has received, with the name of the schedule's entry that it was sent for."""
+
+    task: str
+    retries: int
+    entry: str
+    message: Any = None
+
+
+def release() -> tuple[str, str]:
+    """The digests of the release and of its environment; empty for code that is no release."""
+    if image := os.environ.get("RABBITRY_IMAGE"):
+        return image, ""
+    home = Path(__file__).parent.parent
+    code, venv = (home / "current").resolve(), Path(sys.prefix).resolve()
+    if str(home / "current") not in sys.path or code.parent.name != "releases":
+        return "", ""
+    return code.name, venv.name if venv.parent.name == "venvs" else ""
+
+
+def secrets() -> set[str]:
+    """The passwords in the addresses of the environment, and its variables that are named like secrets."""
+    found = set()
+    for name, value in os.environ.items():
+        for address in value.split(";") if "://" in value else ():
+            found |= {unquote(match["password"]) for match in URL.finditer(address)}
+        if SECRET_NAME.search(name) and len(value) >= SHORTEST_SECRET and not name.startswith("RABBITRY_"):
+            found.add(value)
+    return found
+
+
+def plain(name: str) -> str:
+    """A name as part of a field in Redis."""
+    return "".join(one if one.isprintable() else "?" for one in name[:LONGEST_NAME])
+
+
+class Tally:
+    """Only `hold` and `unknown` are called by other threads than the collector's."""
+
+    def __init__(self, worker: str, exchange_types: dict[str, str]) -> None:
+        self.exchange_types = exchange_types
+        self.worker, (self.release, self.venv), self.secrets = worker, release(), secrets()
+        self.keeps_arguments = os.environ.get("RABBITRY_KEEP_FAILED_ARGUMENTS") == "yes"
+        self.names: dict[str, str] = {}
+        self.unknown_names: set[str] = set()
+        self.exceptions: defaultdict[str, set[str]] = defaultdict(set)
+        self.held: dict[str, Held] = {}
+        self.clear()
+
+    def clear(self) -> None:
+        """Forget what was written."""
+        # {start of a minute: {task: {measure: number}}}, and {task: when it has last ended}.
+        self.minutes: dict[int, defaultdict[str, Counter[str]]] = {}
+        self.last: dict[str, float] = {}
+        # {(state, task, exception): the latest one with a traceback}.
+        self.samples: dict[tuple[str, str, str], dict[str, Any]] = {}
+        # {entry: its last outcome}, and {entry: (whether it has succeeded, its failures after that)}.
+        self.entries: dict[str, dict[str, Any]] = {}
+        self.in_a_row: dict[str, tuple[bool, int]] = {}
+        # {(task, exception, identifier): (time, message as JSON)}.
+        self.messages: dict[tuple[str, str, str], tuple[float, str]] = {}
+
+    def has_news(self) -> bool:
+        return bool(self.minutes or self.entries)
+
+    def hold(self, identifier: str, held: Held) -> None:
+        # A lost connection takes tasks away without a signal.
+        if len(self.held) >= MOST_HELD:
+            self.held = dict(list(self.held.items())[MOST_HELD // 2 :])
+        self.held[identifier] = held
+
+    def unknown(self, name: str) -> str:
+        """The name to count an unregistered task by: senders can make up any number of names."""
+        if len(self.unknown_names) < MOST_UNKNOWN:
+            self.unknown_names.add(name)
+        return name if name in self.unknown_names else OTHER
+
+    def add(
+        self,
+        task: str,
+        identifier: str,
+        retries: int | None,
+        state: str,
+        waited: float | None,
+        ran: float | None,
+        cause: dict[str, str] | None,
+    ) -> None:
+        """Count a run of a task that has ended in this state; None is what is not known."""
+        now, name = time.time(), self.names.get(task) or self.new_name(task)
+        if state != states.REVOKED:
+            self.count(name, now, state, waited, ran, cause)
+        if cause and "traceback" in cause and len(self.samples) < MOST_WAITING:
+            self.samples[state, name, self.exception(name, cause)] = {**cause, "time": now, "id": identifier}
+        held = self.held.get(identifier)
+        # A retry or a replacement has the same identifier, and may have been received already.
+        if held and held.task == task and retries in (None, held.retries):
+            self.held.pop(identifier, None)
+            if held.entry:
+                self.end_entry(plain(held.entry), identifier, now, state, cause)
+            if self.keeps_arguments and state == states.FAILURE and cause:
+                self.keep((name, self.exception(name, cause), plain(str(identifier))), now, held)
+
+    def new_name(self, task: str) -> str:
+        return self.names.setdefault(task, plain(task)) if len(self.names) < MOST_TASKS else OTHER
+
+    def exception(self, task: str, cause: dict[str, str]) -> str:
+        known, name = self.exceptions[task], plain(cause["exception"])
+        if len(known) < MOST_EXCEPTIONS:
+            known.add(name)
+        return name if name in known else OTHER
+
+    def count(
+        self, task: str, now: float, state: str, waited: float | None, ran: float | None, cause: Any
+    ) -> None:
+        minute = int(now) // 60 * 60
+        if minute not in self.minutes:
+            self.minutes = dict(list(self.minutes.items())[-MOST_MINUTES:]) | {minute: defaultdict(Counter)}
+        measures, self.last[task] = self.minutes[minute][task], now
+        if state == states.FAILURE:
+            measures[f"failed:{self.exception(task, cause)}"] += 1
+        elif state == states.RETRY:
+            measures["retried"] += 1
+        else:
+            # Also `Ignore`, with which a task ends that has replaced itself.
+            measures["succeeded"] += 1
+        if waited is not None:
+            measures[WAITS[bisect_left(BOUNDS, waited)]] += 1
+            measures["waited"] += int(waited * MICROSECONDS)
+        if ran is not None:
+            measures[RUNS[bisect_left(BOUNDS, ran)]] += 1
+            measures["ran"] += int(ran * MICROSECONDS)
+
+    def end_entry(self, entry: str, identifier: str, now: float, state: str, cause: Any) -> None:
+        if entry not in self.entries and len(self.entries) >= MOST_WAITING:
+            return
+        state = states.SUCCESS if state == states.IGNORED else state
+        error = self.masked(f"{cause['exception']}: {cause['message']}".removesuffix(": ")) if cause else ""
+        outcome = {"name": entry, "state": state, "time": now, "id": str(identifier)}
+        self.entries[entry] = {**outcome, "error": " ".join(error.split())[:LONGEST_MESSAGE]}
+        has_succeeded, failures = self.in_a_row.get(entry, (False, 0))
+        has_failed = bool(cause) and state != states.RETRY
+        self.in_a_row[entry] = (
+            (True, 0) if state == states.SUCCESS else (has_succeeded, failures + has_failed)
+        )
+
+    def keep(self, key: tuple[str, str, str], now: float, held: Held) -> None:
+        """Keep a failed task's message as it came, whatever its serializer is."""
+        message = held.message
+        if key[1] in DEAD and os.environ.get("CELERY_BROKER_URL", "").startswith("amqp"):
+            return
+        body = message.body.encode() if isinstance(message.body, str) else bytes(message.body)
+        if len(body) > LARGEST or len(self.messages) >= MOST_WAITING:
+            return
+        properties = {name: message.properties.get(name) for name in ("priority", "reply_to")}
+        document = {
+            "body": base64.b64encode(body).decode(),
+            "content_type": message.content_type,
+            "content_encoding": message.content_encoding,
+            "headers": dict(message.headers or {}),
+            "properties": {name: value for name, value in properties.items() if value is not None},
+            "exchange": message.delivery_info.get("exchange") or "",
+            "exchange_type": self.exchange_types.get(message.delivery_info.get("exchange"), "direct"),
+            "routing_key": message.delivery_info.get("routing_key") or "",
+        }
+        self.messages[key] = now, json.dumps(document)
+
+    def masked(self, text: str) -> str:
+        return str(masked(ENDLESS.sub("…", text), self.secrets))
+
+    def shown(self, task: str, exception: str, sample: dict[str, Any]) -> tuple[dict[str, Any], str]:
+        """(a sample as it is stored, its traceback), without secrets."""
+        texts = {
+            name: " ".join(self.masked(sample.get(name, "")).split())[:LONGEST_MESSAGE]
+            for name in ("message", "place", "code")
+        }
+        facts = {"task": task, "exception": exception, "release": self.release, "worker": self.worker}
+        lines = self.masked(sample["traceback"])[-LONGEST_TRACEBACK:]
+        return {**facts, **texts, "time": sample["time"], "id": str(sample["id"])}, lines

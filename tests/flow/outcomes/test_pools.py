@@ -1,0 +1,75 @@
+"""Every pool of every series of Celery records how its tasks end, and neither arguments nor secrets."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import by_task, rows_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record import Outcomes
+
+from tests.support.checkout import CLONE, Checkout
+
+pytestmark = [pytest.mark.hosts, pytest.mark.long]
+
+VERSIONS = ("5.3.6", "5.4.0", "5.5.3", "5.6.3", "5.7.0")
+POOLS = ("prefork", "spawn", "threads", "solo", "gevent", "eventlet")
+
+
+@pytest.fixture(scope="module")
+def host():
+    with Checkout.fresh("outcomes-pools", boot="noinit") as checkout:
+        checkout.host.run("apt-get update -q && apt-get install -qy redis-server python3-venv", seconds=300)
+        yield checkout.host
+
+
+@pytest.fixture(scope="module", params=VERSIONS)
+def python(request, host):
+    venv = f"/srv/{request.param}"
+    install = f"{venv}/bin/pip install -q 'celery[redis]=={request.param}' gevent eventlet"
+    host.run(f"python3 -m venv {venv} && {install}", seconds=300)
+    return f"{venv}/bin/python"
+
+
+@pytest.mark.parametrize("pool", POOLS)
+def test_each_ending_is_counted_once(host, python, pool):
+    words = [
+        f"{CLONE}/tests/flow/outcomes/driver.py",
+        f"{CLONE}/plugins",
+        f"{CLONE}/roles/celery_app/files/lib",
+    ]
+    check(json.loads(host.run([python, *words, pool], seconds=300).out), pool)
+
+
+def check(printed, pool):
+    found = Outcomes.from_data(printed["record"])
+    counts = by_task(rows_of(found.days))
+    lost = {"endings.endless": "TimeLimitExceeded"} if pool in ("prefork", "spawn", "gevent") else {}
+    lost |= {"endings.dies": "WorkerLostError"} if pool in ("prefork", "spawn") else {}
+    assert {task: (one.succeeded, one.retried, one.exceptions) for task, one in counts.items()} == {
+        "endings.add": (22, 0, {}),
+        "endings.later": (1, 0, {}),
+        "endings.flaky": (1, 2, {}),
+        "endings.misspelt": (0, 0, {"KeyError": 3}),
+        "endings.rejects": (0, 0, {"Reject": 1}),
+        "gone": (0, 0, {"NotRegistered": 1}),
+        **{task: (0, 0, {exception: 1}) for task, exception in lost.items()},
+    }
+    assert by_task(rows_of(found.minutes)).keys() == by_task(rows_of(found.hours)).keys() == counts.keys()
+    assert {one.task: one.counts.ended for one in found.totals} == {k: v.ended for k, v in counts.items()}
+    assert (counts["endings.add"].waits, counts["endings.add"].runs) == (21, 22)
+    assert counts["endings.later"].waits == 1 and counts["endings.later"].waited < 5, "a countdown is no wait"
+
+    failure = next(one for one in found.failures if one.task == "endings.misspelt")
+    assert failure.message == "'no login at postgresql://shop:***@db1/shop with ***'"
+    assert failure.place.startswith("endings.py:") and failure.place.endswith(" in look_up")
+    assert "return look_up()" in printed["text"]
+    assert not any(word in printed["text"] for word in ("an-argument", "database-password", "a-long-value"))
+    assert printed["lasting"] == []
+    assert {one.name: (one.state, one.failures_in_a_row) for one in found.entries} == {
+        "expired": ("REVOKED", 1),
+        "nightly": ("FAILURE", 3),
+        "flaky": ("SUCCESS", 0),
+        "gone": ("FAILURE", 1),
+        **dict.fromkeys(lost, ("FAILURE", 1)),
+    }
