@@ -2,7 +2,27 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
+from typing import Any
+
+
+@dataclass(frozen=True)
+class SmokeTask:
+    """A task of the application that must succeed within `timeout` seconds; its routes choose the queue."""
+
+    name: str
+    args: tuple[object, ...] = ()
+    kwargs: Mapping[str, object] | None = None
+    queue: str = ""
+    timeout: int = 30
+
+    @classmethod
+    def of(cls, entry: Mapping[str, Any]) -> SmokeTask:
+        """The task of an entry of the inventory, where a key without a value is absent."""
+        arguments, kwargs = tuple(entry.get("args") or ()), dict(entry.get("kwargs") or {})
+        timeout = int(entry.get("timeout") or cls.timeout)
+        return cls(str(entry["name"]), arguments, kwargs, str(entry.get("queue") or ""), timeout)
 
 
 @dataclass(frozen=True)

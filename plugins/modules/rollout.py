@@ -18,6 +18,8 @@ description:
   - When a new process does not work within O(deadline), the module switches both links back, restarts the
     services with the former release, and fails with the reason and the last lines of the failed service's
     log.
+  - With O(by=deploy) the same happens when the tasks of a new worker fail clearly more often than under the
+    former release, or when one of O(smoke_tasks) does not succeed. Where no tasks flow, nothing is awaited.
   - With O(by=up) nothing is rolled back, since the next V(up) continues from there. Without O(release) the
     links are not changed, and only those services are restarted whose files have changed since their start.
   - Each switch is recorded in C(<home>/history.json). If the host has a seal, see M(rabbitry.stack.seal), it
@@ -76,6 +78,21 @@ options:
     description: Seconds after its start within which a new process must work.
     type: int
     default: 60
+  outcomes:
+    description: Whether the workers record the outcomes of tasks, so that releases can be compared.
+    type: bool
+    default: true
+  smoke_tasks:
+    description:
+      - Tasks that must succeed after the last worker's restart.
+      - Each has a C(name), and may have C(args), C(kwargs), C(queue) and a C(timeout) in seconds.
+    type: list
+    elements: dict
+    default: []
+  despite_failures:
+    description: Keep the release whatever becomes of its tasks.
+    type: bool
+    default: false
   keep:
     description: Number of releases to keep, including the one in use.
     type: int
@@ -98,18 +115,20 @@ release: {description: The release that is in use., type: str, returned: success
 venv: {description: The environment of that release., type: str, returned: success}
 replaced: {description: Services that were restarted., type: list, elements: str, returned: success}
 faults: {description: Killed workers with their tasks., type: list, elements: dict, returned: always}
-notes: {description: Temporary workers that did not work., type: list, elements: dict, returned: success}
+notes: {description: Warnings for the user., type: list, elements: dict, returned: success}
 """
 
 from pathlib import Path
 from typing import Any
 
 from ..module_utils.errors import HintedError
+from ..module_utils.model_settings import SmokeTask
 from ..module_utils.module import ansible_module
 from ..module_utils.releases.error import DeploymentError
 from ..module_utils.releases.handover import Handover
 from ..module_utils.releases.history import Release
 from ..module_utils.releases.rollout import UP, Rolling, Rollout
+from ..module_utils.releases.trial import Trial
 from ..module_utils.releases.worker_check import Application, Remote
 from ..module_utils.services import supervisor
 
@@ -126,6 +145,9 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "user": {"type": "str", "default": ""},
     "environment_file": {"type": "str", "default": ""},
     "deadline": {"type": "int", "default": 60},
+    "outcomes": {"type": "bool", "default": True},
+    "smoke_tasks": {"type": "list", "elements": "dict", "default": []},
+    "despite_failures": {"type": "bool", "default": False},
     "keep": {"type": "int", "default": 3},
 }
 
@@ -167,7 +189,9 @@ def execute(
     )
     rolling = Rolling(handover, params["deadline"])
     options = {name: params[name] for name in ("owner", "by", "run", "keep")}
-    rollout = Rollout(home, application, rolling, **options)
+    trial = Trial(handover.remote, params["outcomes"], [*map(SmokeTask.of, params["smoke_tasks"])])
+    is_on_trial = params["by"] == "deploy" and not params["despite_failures"]
+    rollout = Rollout(home, application, rolling, trial=trial if is_on_trial else None, **options)
     changed = rollout.predict(release, params["part"]) if predict else rollout.put(release, params["part"])
     killed = [one.fault() for one in handover.killed]
     return {
@@ -175,7 +199,7 @@ def execute(
         "release": release.release,
         "venv": release.venv,
         "replaced": rollout.replaced,
-        "notes": rolling.notes + (killed if params["by"] == UP else []),
+        "notes": rolling.notes + trial.notes + (killed if params["by"] == UP else []),
         "faults": killed,
     }
 

@@ -12,8 +12,10 @@ import os
 import signal
 import sys
 import time
+import uuid
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from importlib import import_module
 from typing import Any
 
 INTERNAL = ("celery.", "rabbitry.")
@@ -133,6 +135,35 @@ class Workers:
             passive = connection.transport.driver_type == "amqp"
             return sum(channel.queue_declare(queue, passive=passive).message_count for queue in queues)
 
+    def begun(self, name: str) -> list[str] | None:
+        """The names of the tasks that a worker has begun since its start; None if it does not answer."""
+        stats = self._ask(name, "stats")
+        return None if stats is None else [*(stats.get("total") or {})]
+
+    def redis(self, *words: str) -> Any:
+        """The answer of the application's database in the stack's Redis: a text, a hash or None."""
+        client = import_module("rabbitry_call").client(self.app)
+        answer = None if client is None else client.execute_command(*words)
+        if isinstance(answer, dict):
+            return {_text(name): _text(value) for name, value in answer.items()}
+        return None if answer is None else _text(answer)
+
+    def run(self, task: Mapping[str, Any]) -> dict[str, Any]:
+        """Send a `SmokeTask` as `./inv call` does; its end as rabbitry_call.py notes it, {} without one."""
+        call = import_module("rabbitry_call")
+        if task["name"] not in self.app.tasks:
+            return {"state": "FAILURE", "error": "the release has no task of this name"}
+        client, identifier = call.client(self.app), str(uuid.uuid4())[: -len(call.MARK)] + call.MARK
+        key, deadline = call.CALL + identifier, time.monotonic() + task["timeout"]
+        client.pipeline().hset(key, "task", task["name"]).expire(key, call.KEPT).execute()
+        request = {"task": task["name"], "args": task["args"], "kwargs": task["kwargs"] or {}}
+        call.send(
+            self.app, {**request, "id": identifier, "queue": task["queue"], "countdown": 0, "entry": ""}
+        )
+        while not (end := client.hget(key, "end")) and time.monotonic() < deadline:
+            time.sleep(0.05)
+        return {**json.loads(end), "value": None} if end else {}
+
     def finish_alone(self) -> None:
         """End each worker that no longer consumes once it is idle, and then the temporary ones.
 
@@ -149,6 +180,10 @@ class Workers:
             while not self._ask(name, "active_queues"):
                 time.sleep(1)
             self.app.control.shutdown(destination=[self._node(temporary)])
+
+
+def _text(value: object) -> str:
+    return value.decode(errors="replace") if isinstance(value, bytes) else str(value)
 
 
 def main(module: str) -> None:

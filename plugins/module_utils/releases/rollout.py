@@ -25,6 +25,7 @@ from .handover import Handover, temporary_of
 from .history import History, Release
 from .import_check import import_check
 from .side_by_side import VersionedDirectory
+from .trial import TasksFail, Trial
 from .worker_check import Application, is_program, is_worker
 
 POLL = 0.05
@@ -53,6 +54,8 @@ class Rolling:
         self.records = handover.records
         self.deadline = deadline
         self.notes: list[dict[str, str]] = []
+        # With one, `restart` raises TasksFail when the tasks of a temporary worker fail.
+        self.trial: Trial | None = None
 
     def state(self, service: Service) -> State:
         return self.supervisor.states([service])[service.name]
@@ -100,12 +103,15 @@ class Rolling:
     def _cover(self, service: Service) -> None:
         """Start a temporary worker. Its failure proves nothing: two workers may need the same port."""
         marks = {"": self.supervisor.log_position(temporary_of(service))}
-        if failed := self._prove(self.handover.start_temporary(service), marks):
+        temporary = self.handover.start_temporary(service)
+        if failed := self._prove(temporary, marks):
             if failed.mute:
                 self.end(failed.service)
             self.handover.remove_temporary(service, works=not failed.mute)
             message = f"new tasks waited while `{service.name}` finished its own: {failed.fault.message}"
             self.notes.append({"message": message, "hint": "add a second worker for its queues"})
+        elif self.trial:
+            self.trial.watch(temporary)
 
     def confirm(self, service: Service) -> Failed | None:
         """Check a process that has not been checked since its start, as after an interrupted run."""
@@ -167,6 +173,8 @@ class Rollout:
     run: str = ""
     keep: int = 3
     ledgers: Path = ROOT
+    trial: Trial | None = None
+    """What judges the tasks of a new release; without it only its workers are checked."""
     replaced: list[str] = field(default_factory=list)
 
     def services(self, part: str = ALL) -> list[Service]:
@@ -213,7 +221,13 @@ class Rollout:
                 self._try(pair)
             with seal.kept(self.ledgers):
                 self._switch_to(pair, History(self.home))
-        if failed := self._replace(self.services(part)):
+        trial = self.trial if before != pair and part != OTHERS else None
+        services = self.services(part)
+        if (
+            failed := self._replace_on_trial(services, trial, before, pair)
+            if trial
+            else self._replace(services)
+        ):
             self._roll_back(pair, failed, sealed)
         ledger = Ledger(self.owner, self.ledgers)
         history.prune(self.home, self.keep, ledger)
@@ -238,6 +252,25 @@ class Rollout:
             history.put(deployments, pair, ledger, self.by, self.run)
         ledger.save()
 
+    def _replace_on_trial(
+        self, services: Sequence[Service], trial: Trial, old: Release, new: Release
+    ) -> Failed | None:
+        """As `_replace`, and the tasks of each new worker must not fail more often than the old ones."""
+        trial.begin(old, new, [one.pair for one in History(self.home).uses if one.failed])
+        self.rolling.trial = trial
+        try:
+            if not (failed := self._replace(services)) and services:
+                trial.run_smoke_tasks(services[0])
+            return failed
+        except TasksFail as error:
+            service = next(
+                one for one in services if error.fault.service in (one.name, temporary_of(one).name)
+            )
+            self.rolling.handover.remove_temporary(service)
+            return Failed(service, error.fault, mute=False)
+        finally:
+            self.rolling.trial = None
+
     def _replace(self, services: Sequence[Service]) -> Failed | None:
         """Restart the services that run other files, until the first failure.
 
@@ -249,6 +282,9 @@ class Rollout:
         together = [service for service in due if not (is_worker(service) or is_program(service))]
         started: dict[str, BeforeStart] = {}
         for service in services:
+            trial = self.rolling.trial if service in due and is_worker(service) else None
+            if trial:
+                trial.expect(service)
             if service in due:
                 self.replaced.append(service.name)
                 if service not in together:
@@ -261,6 +297,8 @@ class Rollout:
             if failed:
                 return failed
             self.rolling.handover.remove_temporary(service)
+            if trial:
+                trial.watch(service)
         return None
 
     def _roll_back(self, pair: Release, failed: Failed, sealed: Mapping[str, str]) -> None:
@@ -289,6 +327,8 @@ class Rollout:
         self._seal(sealed)
         old = f"release `{previous.release}`" if is_other_release else f"environment `{previous.venv}`"
         message = f"{new} was taken back and {old} runs again: {fault.message}"
+        if self.trial and (harm := self.trial.harm()):
+            message += f"; {harm}"
         raise DeploymentError(message, fault.hint, fault.log)
 
     def _seal(self, sealed: Mapping[str, str]) -> None:

@@ -8,11 +8,12 @@ import subprocess
 import tempfile
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
 from ..in_application import worker
+from ..model_settings import SmokeTask
 from ..packing import pack
 from ..services.description import Service
 from .import_check import ENVIRONMENT, SHELL, account
@@ -123,6 +124,26 @@ class Remote:
         # The pool `solo` answers only between two tasks.
         is_busy = found and found.text == "does not answer" and option_value(service, "-P") == "solo"
         return None if is_busy else found
+
+    def begun(self, service: Service) -> set[str] | None:
+        """The names of the tasks that a worker has begun since its start; None if it does not answer."""
+        with suppress(Unanswered, TimeoutError):
+            answer = self._call("begun", option_value(service, "-n"))
+            return None if answer is None else set(answer)
+        return None
+
+    def call(self, *words: str) -> str | None:
+        """Ask the application's database in Redis for a text. Raises Unanswered, TimeoutError."""
+        answer = self._call("redis", *words)
+        return None if answer is None else str(answer)
+
+    def pairs(self, *words: str) -> dict[str, str]:
+        """Ask it for a hash."""
+        return dict(self._call("redis", *words) or {})
+
+    def run(self, task: SmokeTask) -> dict[str, Any]:
+        """Send a task; its {"state", "error", "traceback"}, {} if it has not ended. Raises as `call`."""
+        return dict(self._call("run", asdict(task), seconds=task.timeout))
 
     def end(self) -> None:
         """End the process, if there is one."""

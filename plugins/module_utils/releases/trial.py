@@ -1,0 +1,166 @@
+"""Watches the tasks of a new release for a short time, and compares their outcomes with the old release's."""
+
+from __future__ import annotations
+
+import socket
+import time
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import contextmanager
+
+from ..masking import masked
+from ..model_settings import SmokeTask
+from ..outcomes import record
+from ..outcomes.compare import Past, Worse
+from ..outcomes.counts import Bucket, Counts, Row, by_task, rows_of
+from ..services.description import Service
+from ..services.readiness import Fault
+from .history import Release
+from .worker_check import Remote, Unanswered
+
+# Seconds: a task flows if a run has ended within the first. The others are the longest wait for enough runs
+# of such tasks, and for a task that looks worse.
+FLOWING, WATCH, WATCH_IN_DOUBT = 15.0, 10.0, 30.0
+ENOUGH = 20
+POLL = 0.25
+LINES = 15
+# Celery's `chord_unlock` is retried by design, and the stack's own tasks are not recorded.
+FOREIGN = ("celery.", "rabbitry.")
+HINT = "./inv tasks --failed   # `./inv deploy --despite-failures` keeps such a release"
+
+
+class TasksFail(Exception):
+    """The new release must be taken back."""
+
+    def __init__(self, fault: Fault) -> None:
+        super().__init__(fault.message)
+        self.fault = fault
+
+
+class Trial:
+    """`compares` is whether the workers keep a record. One that cannot be read is one of the `notes`."""
+
+    def __init__(self, remote: Remote, compares: bool = True, smoke_tasks: Sequence[SmokeTask] = ()) -> None:
+        self.remote, self.compares, self.smoke_tasks = remote, compares, smoke_tasks
+        self.notes: list[dict[str, str]] = []
+        self.old = self.new = Release("", "")
+        self.earlier: list[Row] = []
+        self.past = Past({})
+        self.elsewhere: dict[str, Counts] = {}
+        self.expected: set[str] = set()
+
+    def begin(self, old: Release, new: Release, refused: Collection[Release] = ()) -> None:
+        """Read the past, before a worker of the new pair starts. `refused` pairs were taken back."""
+        self.old, self.new = old, new
+        with self._reading():
+            if not self.compares:
+                return
+            self.earlier = self._rows()
+            others = [row for row in self.earlier if Release(row.release, row.venv) not in (new, *refused)]
+            minutes = record.buckets(self.remote, record.MINUTE, time.time(), record.KEPT[record.MINUTE])
+            lately = [_of(old, _since(minutes, seconds)) for seconds in (120, record.HOUR)]
+            # A rare task may not have run under the old release yet.
+            self.past = Past(by_task(others) | _of(old, self.earlier), lately)
+            # What the hosts before this one have seen need not be awaited again.
+            self.elsewhere = {} if new in refused else _of(new, _since(minutes, 600))
+
+    def expect(self, service: Service) -> None:
+        """Note which tasks flow through a worker that is about to be replaced."""
+        with self._reading():
+            totals = record.totals(self.remote) if self.compares else ()
+            self.expected = {one.task for one in totals if one.last > time.time() - FLOWING}
+            if self.expected and (begun := self.remote.begun(service)) is not None:
+                self.expected &= begun
+
+    def watch(self, service: Service) -> None:
+        """Return when a new worker's tasks have done as well as before, at once without any; or TasksFail."""
+        with self._reading():
+            if not self.compares:
+                return
+            flowing = self.expected | (self.remote.begun(service) or set())
+            awaited = [task for task in flowing if not task.startswith(FOREIGN)]
+            began = time.monotonic()
+            while True:
+                rows = self._rows()
+                now = self._added(self.new, rows)
+                # Old workers that fail at the same time show a cause outside of the release.
+                past = Past(self.past.usual, [*self.past.lately, self._added(self.old, rows)])
+                if worse := past.regressions(now):
+                    fault = self._fault(service, worse)
+                    self.remote.cancel(service)
+                    raise TasksFail(fault)
+                seen = (now.get(task, Counts()) + self.elsewhere.get(task, Counts()) for task in awaited)
+                is_known = all(one.ended >= ENOUGH for one in seen)
+                patience = WATCH_IN_DOUBT if past.has_doubts(now) else 0 if is_known else WATCH
+                if time.monotonic() - began >= patience:
+                    return
+                time.sleep(POLL)
+
+    def run_smoke_tasks(self, service: Service) -> None:
+        """Send the inventory's tasks one after another; TasksFail for the first that does not succeed."""
+        for task in self.smoke_tasks:
+            try:
+                end = masked(self.remote.run(task), ())
+            except (Unanswered, TimeoutError) as error:
+                end = {"state": "FAILURE", "error": masked(f"it could not be sent: {error}", ())}
+            if end.get("state") == "SUCCESS":
+                continue
+            what = f"failed: {end.get('error') or end['state']}" if end else f"took over {task.timeout} s"
+            lines = end.get("traceback", "").splitlines()[-LINES:]
+            raise TasksFail(Fault(service.name, f"the smoke task `{task.name}` {what}", HINT, lines))
+
+    def harm(self) -> str:
+        """How many tasks have failed under the new pair, once its workers have ended; "" for none."""
+        with self._reading():
+            if self.compares and self.new.release:
+                counts = sum(self._added(self.new, self._rows()).values(), Counts())
+                if counts.failed:
+                    return f"{counts.failed:,} of {counts.ended:,} tasks failed under it in all"
+        return ""
+
+    def _rows(self) -> list[Row]:
+        days = record.buckets(self.remote, record.DAY, time.time(), record.KEPT[record.DAY])
+        return [row for row in rows_of(days) if not row.task.startswith(FOREIGN)]
+
+    def _added(self, pair: Release, rows: Sequence[Row]) -> dict[str, Counts]:
+        """What was counted for a pair since `begin`: it may have been in use before."""
+        earlier = _of(pair, self.earlier)
+        return {task: counts - earlier.get(task, Counts()) for task, counts in _of(pair, rows).items()}
+
+    def _fault(self, service: Service, worse: Sequence[Worse]) -> Fault:
+        task, before, now = worse[0].task, worse[0].before, worse[0].now
+        kind = record.FAILURES if now.failed >= now.retried else record.RETRIES
+        if kind == record.FAILURES:
+            message = f"`{task}` failed in {now.failed:,} of {now.ended:,} runs"
+            message += f" (before: {before.failed:,} of {before.ended:,})" if before.ended else " (it is new)"
+        else:
+            message = f"`{task}` was retried {now.retried:,} times and never succeeded"
+        found = [one for one in record.failures(self.remote, kind) if one.task == task]
+        found = [one for one in found if one.release == self.new.release]
+        lines = []
+        if failure := max(found, key=lambda one: now.exceptions.get(one.exception, 0), default=None):
+            message += f" with {failure.summary}" + (failure.place and f", at {failure.place}")
+            lines = record.traceback_of(self.remote, failure, kind).splitlines()[-LINES:]
+        if others := [f"`{one.task}`" for one in worse[1:]]:
+            message += f"; also worse: {', '.join(others[:5])}" + " and more" * (len(others) > 5)
+        return Fault(service.name, message, HINT, lines)
+
+    @contextmanager
+    def _reading(self) -> Iterator[None]:
+        """Without the record a release is not judged by it."""
+        try:
+            yield
+        except (Unanswered, TimeoutError) as error:
+            self.compares = False
+            why = masked(str(error) or "no answer", ())
+            message = (
+                f"the outcomes of the new release's tasks were not read on {socket.gethostname()}: {why}"
+            )
+            self.notes.append({"message": message, "hint": "./inv tasks --failed"})
+
+
+def _since(buckets: Sequence[Bucket], seconds: float) -> list[Row]:
+    return rows_of(buckets, since=time.time() - seconds)
+
+
+def _of(pair: Release, rows: Sequence[Row]) -> dict[str, Counts]:
+    return by_task(row for row in rows if Release(row.release, row.venv) == pair)

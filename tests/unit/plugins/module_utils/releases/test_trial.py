@@ -1,0 +1,168 @@
+"""A deployment watches the tasks of each new worker, and takes back a release whose tasks fail."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter, defaultdict
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import SmokeTask
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import trial
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import History, Release
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Trial
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.worker_check import Task, Unanswered
+
+from tests.unit.rollout_machine import A, B, C, Machine
+
+START = 1_800_000_000.0
+FAILURE = {
+    "task": "shop.work",
+    "exception": "NameError",
+    "release": "b",
+    "message": "name 'x' is not defined",
+}
+FAILURE |= {"place": "shop.py:7 in work", "code": "x", "time": START, "id": "7c1e", "worker": "one@web1"}
+
+
+class Stream:
+    """Stands for the clock and for Redis: in each pause of a trial, the new pair ends `each` tasks."""
+
+    def __init__(self, machine, monkeypatch):
+        self.machine, self.now, self.each = machine, START, lambda: {}
+        self.hashes, self.tasks, self.ends = defaultdict(Counter), {"shop.work"}, {}
+        self.cancel = machine.cancel
+        clock = SimpleNamespace(time=lambda: self.now, monotonic=lambda: self.now, sleep=self.pause)
+        monkeypatch.setattr(trial, "time", clock)
+
+    def count(self, pair, ago=0, task="shop.work", **measures):
+        moment = int(self.now - ago)
+        self.hashes["total"][f"{task}\tlast"] = moment
+        for seconds in (60, 86400):
+            for measure, number in measures.items():
+                field = (
+                    f"{task}\t{pair.release}\t{pair.venv}\t{measure.replace('failed', 'failed:NameError')}"
+                )
+                self.hashes[f"{seconds}:{moment // seconds * seconds}"][field] += number
+
+    def pause(self, seconds):
+        self.now += seconds
+        if measures := self.each():
+            self.count(Release.linked(self.machine.home), **measures)
+
+    def pairs(self, _, key):
+        key = key.removeprefix("rabbitry:outcomes:")
+        stored = {"": json.dumps(FAILURE)} if key in ("failures", "retries") else self.hashes[key]
+        return {name: str(value) for name, value in stored.items()}
+
+    def call(self, *_):
+        return "Traceback\nNameError"
+
+    def begun(self, service):
+        """Only an old worker has begun tasks at the time of the question."""
+        return set() if service.name.partition(".")[0] in self.machine.starts() else self.tasks
+
+    def run(self, task):
+        self.machine.hand.calls.append(f"start {task.name}")
+        return self.ends.get(task.name, {})
+
+    def deploy(self, pair=B, run="1", smoke_tasks=()):
+        rollout = self.machine.rollout(run)
+        self.trial = rollout.trial = Trial(self, smoke_tasks=smoke_tasks)
+        rollout.put(pair, "workers")
+
+    def refusal(self, *arguments, **options):
+        with pytest.raises(DeploymentError) as caught:
+            self.deploy(*arguments, **options)
+        assert Release.linked(self.machine.home) == A
+        return caught.value
+
+
+@pytest.fixture
+def stream(tmp_path, monkeypatch):
+    return Stream(Machine.prepared(tmp_path, monkeypatch), monkeypatch)
+
+
+def test_a_release_whose_tasks_fail_is_taken_back_after_the_first_worker(stream):
+    stream.count(A, succeeded=980, failed=20)
+    stream.each = lambda: {"failed": 3}
+    error = stream.refusal()
+    assert str(error) == (
+        "release `b` was taken back and release `a` runs again: `shop.work` failed in 6 of 6 runs (before: 20"
+        " of 1,000) with NameError: name 'x' is not defined, at shop.py:7 in work; 6 of 6 tasks failed "
+        "under it in all"
+    )
+    assert error.log == ["Traceback", "NameError"] and "--despite-failures" in error.hint
+    assert stream.machine.starts() == ["one", "one"]
+    assert History(stream.machine.home).refused.keys() == {B}
+
+
+def test_a_good_release_is_watched_once_and_only_until_enough_tasks_have_run(stream):
+    stream.count(A, succeeded=980, failed=20)
+    stream.each = lambda: {"succeeded": 5}
+    stream.deploy()
+    assert stream.now - START == 1 and stream.machine.starts() == ["one", "two"]
+
+
+@pytest.mark.parametrize(("ago", "tasks"), [(20, {"shop.work"}), (0, {"rabbitry.probe.add"})])
+def test_nothing_is_awaited_where_no_task_flows_through_the_worker(stream, ago, tasks):
+    stream.count(A, ago, succeeded=1000)
+    stream.tasks = tasks
+    stream.deploy()
+    assert stream.now == START
+
+
+def test_a_slow_stream_is_watched_longer_after_a_first_failure(stream):
+    stream.count(A, succeeded=1000)
+    stream.each = lambda: {"failed": 1} if (stream.now - START) % 6 == 0 else {}
+    stream.refusal()
+    assert stream.now - START == 24
+
+
+def test_the_failures_of_an_earlier_try_do_not_count_against_the_same_release(stream):
+    stream.count(B, 300, failed=500)
+    stream.count(A, succeeded=1000)
+    stream.each = lambda: {"succeeded": 5}
+    stream.deploy()
+    assert Release.linked(stream.machine.home) == B
+
+
+def test_a_release_that_was_taken_back_does_not_make_failures_usual(stream):
+    stream.each, stream.tasks = lambda: {"failed": 5}, {"shop.work"}
+    stream.count(A, succeeded=0)
+    assert "(it is new)" in str(stream.refusal())
+    stream.machine.hand.calls.clear()
+    assert "(it is new)" in str(stream.refusal(C, "2"))
+
+
+def test_a_temporary_worker_is_judged_before_the_old_one_has_ended_its_long_task(stream):
+    stream.count(A, succeeded=1000)
+    stream.machine.holds["one"] = [[Task("7c1e", "shop.export", 1.0)], []]
+    stream.each = lambda: {"failed": 3}
+    stream.refusal()
+    steps = stream.machine.steps()
+    assert steps[0] == "start one.temporary" and steps.index("stop one.temporary") < steps.index("drain one")
+
+
+def test_a_record_that_cannot_be_read_is_a_note(stream):
+    def refuse(*_):
+        raise Unanswered("ConnectionError: redis://:secret@db1 refuses")
+
+    stream.pairs = refuse
+    stream.deploy()
+    (note,) = stream.trial.notes
+    assert note["message"].endswith("redis://:***@db1 refuses") and Release.linked(stream.machine.home) == B
+
+
+@pytest.mark.parametrize(
+    ("end", "said"),
+    [({"state": "FAILURE", "error": "OSError: no"}, "failed: OSError: no"), ({}, "took over 5 s")],
+)
+def test_smoke_tasks_must_succeed_after_the_last_worker(stream, end, said):
+    stream.ends = {"first": {"state": "SUCCESS"}, "second": end}
+    error = stream.refusal(
+        smoke_tasks=[SmokeTask("first"), SmokeTask("second", timeout=5), SmokeTask("third")]
+    )
+    assert str(error).endswith(f"the smoke task `second` {said}")
+    assert stream.machine.starts() == ["one", "two", "first", "second", "one", "two"]
