@@ -7,7 +7,8 @@ import json
 import os
 import statistics
 import sys
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
@@ -27,6 +28,39 @@ RECORDS = {"both": ["flower", "log"], "flower": ["flower"], "log": ["log"], "non
 # Plain Celery uses this application's environment and vhost: the Flower of others would turn its events on.
 APP_OF_PLAIN = "none"
 DEADLINE = 300
+
+
+@dataclass(frozen=True)
+class Contest:
+    """{application: (its column's head, its keys in `stack_apps`)}, and the contender that is the measure."""
+
+    apps: Mapping[str, tuple[str, Mapping[str, object]]]
+    measure: str
+    legend: str
+
+    @property
+    def contenders(self) -> list[str]:
+        return [self.measure, *self.others]
+
+    @property
+    def others(self) -> list[str]:
+        return [name for name in self.apps if name != self.measure]
+
+    @classmethod
+    def with_plain(cls, broker: str) -> Contest:
+        durable = {"acknowledge": "late", **({"queue_type": "quorum"} if broker == "rabbitmq" else {})}
+        apps = {
+            name: (f"[{', '.join(one)}]", {"task_records": one, **durable}) for name, one in RECORDS.items()
+        }
+        return cls(apps, "plain", "the stack with these stack_task_records")
+
+    @classmethod
+    def of_outcomes(cls) -> Contest:
+        """The record weighs most on the fastest workers: no log, no events, early acknowledgement."""
+        fast = {"task_records": [], "flower": False}
+        apps = {APP_OF_PLAIN: ("", {**fast, "task_outcomes": False}), "outcomes": ("outcomes", fast)}
+        return cls(apps, APP_OF_PLAIN, "the same workers with the record of stack_task_outcomes")
+
 
 SOURCE = "/srv/bench"
 TASKS = """\
@@ -68,7 +102,7 @@ def command(contender: str, program: str, *words: str) -> list[str]:
     return ["sh", "-c", start, "sh", "env", *own, f"/opt/rabbitry/apps/{app}/venv/bin/{program}", *words]
 
 
-def set_up(checkout: Checkout, broker: str) -> None:
+def set_up(checkout: Checkout, broker: str, contest: Contest) -> None:
     """Give each contender a worker of each pool, as a service that logs to the journal."""
     host = checkout.host
     host.run(["mkdir", "-p", SOURCE])
@@ -76,12 +110,11 @@ def set_up(checkout: Checkout, broker: str) -> None:
     host.write(f"{SOURCE}/plain.py", PLAIN)
     workers = [{"name": pool, "queues": [pool], "pool": pool, "concurrency": n} for pool, n in POOLS.items()]
     alike = {"source": SOURCE, "module": "tasks", "queues": list(POOLS), "workers": workers, "beat": False}
-    alike |= {"acknowledge": "late", **({"queue_type": "quorum"} if broker == "rabbitmq" else {})}
-    apps = [{"name": name, "task_records": records, **alike} for name, records in RECORDS.items()]
+    apps = [{"name": name, **alike, **keys} for name, (_, keys) in contest.apps.items()]
     decisions = {"stack_broker": broker, "stack_apps": apps, "stack_watch": False}
     host.write(f"{CLONE}/inventory/group_vars/local.yml", yaml.safe_dump(decisions))
     checkout.inv("up", seconds=DEADLINE)
-    for pool, at_once in POOLS.items():
+    for pool, at_once in POOLS.items() if contest.measure == "plain" else ():
         unit, name = f"stack-worker-plain-{pool}", f"plain-{pool}"
         words = ["-A", "tasks", "worker", "-l", "INFO", "-n", name, "-Q", name, "-P", pool, f"-c{at_once}"]
         service = ["systemd-run", f"--unit={unit}", f"--uid={application.account(APP_OF_PLAIN)}"]
@@ -93,10 +126,10 @@ def is_ready(host: Host, unit: str) -> bool:
     return " ready." in host.run(["journalctl", "-u", unit]).out
 
 
-def one_round(host: Host, pool: str, count: int) -> list[dict[str, float]]:
+def one_round(host: Host, contest: Contest, pool: str, count: int) -> list[dict[str, float]]:
     """Messages published, and tasks run, a second by each contender."""
     contenders = {}
-    for name in ("plain", *RECORDS):
+    for name in contest.contenders:
         queue = f"plain-{pool}" if name == "plain" else pool
         worker = HostService(host, f"stack-worker-{name}-{pool}")
         publisher = command(name, "python", "-c", PUBLISHER, queue, str(count))
@@ -106,29 +139,29 @@ def one_round(host: Host, pool: str, count: int) -> list[dict[str, float]]:
     return json.loads(host.run(program, stdin=asked, seconds=DEADLINE).out)
 
 
-def measure(host: Host, repeat: int, count: int) -> Rates:
+def measure(host: Host, contest: Contest, repeat: int, count: int) -> Rates:
     """Let each contender take `count` tasks through each pool, `repeat` times."""
-    rates: Rates = {row: {name: [] for name in ("plain", *RECORDS)} for row in (*POOLS, "publisher")}
+    rates: Rates = {row: {name: [] for name in contest.contenders} for row in (*POOLS, "publisher")}
     for number in range(repeat):
         for pool in POOLS:
-            for row, found in zip(("publisher", pool), one_round(host, pool, count), strict=True):
+            for row, found in zip(("publisher", pool), one_round(host, contest, pool, count), strict=True):
                 for name, rate in found.items():
                     rates[row][name].append(rate)
         print(f"round {number + 1} of {repeat}: done", file=sys.stderr, flush=True)
     return rates
 
 
-def table(rates: Rates) -> str:
+def table(rates: Rates, contest: Contest) -> str:
     """Return the figures side by side, for people. A ratio is the median of the rounds' own ratios."""
-    heads = (f"[{', '.join(records)}]" for records in RECORDS.values())
-    lines = [f"{'':<10} {'plain':>6}  " + "".join(f"{head:<20}" for head in heads)]
+    heads = (contest.apps[name][0] for name in contest.others)
+    lines = [f"{'':<10} {contest.measure:>6}  " + "".join(f"{head:<20}" for head in heads)]
     for row, found in rates.items():
         cells = []
-        for name in RECORDS:
-            ratios = [ours / theirs for ours, theirs in zip(found[name], found["plain"], strict=True)]
+        for name in contest.others:
+            ratios = [ours / theirs for ours, theirs in zip(found[name], found[contest.measure], strict=True)]
             cells.append(f"{statistics.median(ratios):.2f} ({min(ratios):.2f}-{max(ratios):.2f})    ")
-        lines.append(f"{row:<10} {statistics.median(found['plain']):>6.0f}  " + "".join(cells))
-    legend = "plain: tasks a second; others: the stack with these stack_task_records, as a ratio to plain"
+        lines.append(f"{row:<10} {statistics.median(found[contest.measure]):>6.0f}  " + "".join(cells))
+    legend = f"{contest.measure}: tasks a second; others: {contest.legend}, as a ratio to {contest.measure}"
     return "\n".join([*map(str.rstrip, lines), legend])
 
 
@@ -138,18 +171,20 @@ def main(arguments: Sequence[str]) -> int:
     parser.add_argument("--broker", choices=("rabbitmq", "redis"), default="rabbitmq")
     parser.add_argument("--repeat", type=int, default=3)
     parser.add_argument("--tasks", type=int, default=2500)
+    parser.add_argument("--outcomes", action="store_true", help="only what the record of outcomes costs")
     options = parser.parse_args(arguments)
+    contest = Contest.of_outcomes() if options.outcomes else Contest.with_plain(options.broker)
     if reason := why_not_built():
         print(f"error: {reason}", file=sys.stderr)
         return 1
     try:
         with Checkout.fresh("bench", options.suite) as checkout:
-            set_up(checkout, options.broker)
-            rates = measure(checkout.host, options.repeat, options.tasks)
+            set_up(checkout, options.broker, contest)
+            rates = measure(checkout.host, contest, options.repeat, options.tasks)
     except CommandFailed as failure:
         print(f"error: a measured command failed\n\n{failure}", file=sys.stderr)
         return 1
-    print(table(rates))
+    print(table(rates, contest))
     print(f"by {options.broker} on {options.suite}, {os.cpu_count()} cores, load {os.getloadavg()[0]:.1f}")
     return 0
 
