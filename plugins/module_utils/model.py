@@ -11,7 +11,7 @@ from typing import Self
 from urllib.parse import quote
 
 from .from_json import build
-from .model_settings import PLAIN, Change, Client
+from .model_settings import PLAIN, Change, Client, SmokeTask
 
 
 @dataclass(frozen=True)
@@ -163,6 +163,9 @@ class App:
     defaults: str = "stack"
     client: Client = PLAIN
     changes: tuple[Change, ...] = ()
+    task_outcomes: bool = True
+    keep_failed_arguments: bool = False
+    smoke_tasks: tuple[SmokeTask, ...] = ()
 
     @property
     def path(self) -> str:

@@ -58,6 +58,9 @@ DECISIONS = {
     "exchange": "stack_exchange",
     "prefetch": "stack_prefetch",
     "task_records": "stack_task_records",
+    "task_outcomes": "stack_task_outcomes",
+    "keep_failed_arguments": "stack_keep_failed_arguments",
+    "smoke_tasks": "stack_app_smoke_tasks",
     "longest_task": "stack_longest_task",
     "longest_countdown": "stack_longest_countdown",
     "beat": "stack_beat_enabled",
@@ -69,7 +72,7 @@ DECISIONS = {
 SHARED = (
     *("celery_set", "queue_type", "exchange", "prefetch", "longest_task", "beat", "flower"),
     *("longest_countdown", "python", "index", "keep_releases", "deploy_deadline", "task_records"),
-    *("python_mirror", "defaults", "acknowledge"),
+    *("python_mirror", "defaults", "acknowledge", "task_outcomes", "keep_failed_arguments"),
 )
 # Django warns of shorter keys.
 SECRET_KEY = "length=50 chars=ascii_letters,digits"
@@ -148,6 +151,7 @@ def _named(
         "queues": [],
         "workers": [{"name": "default", "concurrency": 0}],
         "programs": [],
+        "smoke_tasks": [],
         "flower_port": int(port) + number if port is not None else None,
         "flower_url_prefix": "",
         **{key: one.get(key) for key in SHARED},

@@ -149,6 +149,9 @@ def _services(app: App, report: Report) -> Iterator[Change]:
     yield Change("stop timeout", None, app["longest_task"] + STOPPING, why, "stack_longest_task")
     included = list(report.settings.get("include") or ())
     yield Change("include", included, [*included, "rabbitry_probe"], "the tasks that prove a worker", "")
+    if app.get("task_outcomes") is not False:
+        why = "workers measure how long tasks wait"
+        yield Change("header of each task", None, "rabbitry_sent", why, "stack_task_outcomes")
     yield Change("queue that is consumed too", None, TICK_QUEUE, "its messages show that beat works", "")
     if (state := report.says("worker_state_db")) and not str(state).startswith("/"):
         yield Change("worker_state_db", state, f"$RABBITRY_DATA/{state}", "a release is read-only", "")

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import asdict
 from typing import Any
 
 from ...module_utils.groups import STACK_GROUPS
+from ...module_utils.model_settings import SmokeTask
 from .apps import app_service, apps_consumer_timeout
 from .brokers import BROKERS, RABBITMQ
 from .celery_programs import processes
@@ -160,6 +162,9 @@ def _app(
         "defaults": app["defaults"],
         "client": app["client"],
         "changes": app["changes"],
+        "task_outcomes": app.get("task_outcomes") is not False,
+        "keep_failed_arguments": bool(app.get("keep_failed_arguments")),
+        "smoke_tasks": [asdict(SmokeTask.of(one)) for one in app.get("smoke_tasks") or ()],
         "workers": [
             {
                 "name": worker["name"],
