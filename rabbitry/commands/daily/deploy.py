@@ -26,7 +26,14 @@ UNFINISHED = Fault(
 )
 
 
-def deploy(environment: Environment, app: str = "", *, list: bool = False, as_json: bool = False) -> None:
+def deploy(
+    environment: Environment,
+    app: str = "",
+    *,
+    list: bool = False,
+    as_json: bool = False,
+    despite_failures: bool = False,
+) -> None:
     """Build a release, check it, put it in use and run tasks on it.
 
     StackError when the release does not work; every host then has its former release again. The exit
@@ -35,6 +42,7 @@ def deploy(environment: Environment, app: str = "", *, list: bool = False, as_js
     --app: the application, of several; it can also stand without the option
     --list: only show which releases were in use, and when
     --json: print them as JSON
+    --despite-failures: keep the release even if its tasks fail, and send no smoke tasks
     """
     stack = releases.choose(environment, app)
     if list or as_json:
@@ -46,6 +54,7 @@ def deploy(environment: Environment, app: str = "", *, list: bool = False, as_js
     with report.progress() as progress:
         try:
             extra = {"rabbitry_app": stack.app.name, "rabbitry_run": run}
+            extra |= {"rabbitry_despite_failures": "yes"} if despite_failures else {}
             notes = ansible.run("deploy", environment, extra=extra, listen=progress.hear).notes
             # The release may have brought other queues or another serializer.
             stack = Stack.load(environment.stack).only(stack.app.name)
