@@ -23,7 +23,8 @@ x-service: &service
 
 x-broker: &broker
   <<: *service
-  image: rabbitmq:4.2.9-management
+  # The default is the image of a stack whose .env names none yet.
+  image: ${RABBITRY_RABBITMQ_IMAGE:-rabbitmq:4.2.9-management}
   user: rabbitmq
   # Erlang takes the cookie from a file that nobody but its account may read.
   command: [/usr/local/lib/rabbitry/rabbitmq-start, rabbitmq-server]
@@ -73,7 +74,7 @@ services:
 
   redis-server:
     <<: *service
-    image: redis:8.0.6
+    image: redis:8.2.10
     user: redis
     command: [redis-server, /etc/redis/redis.conf]
     ports:

@@ -9,14 +9,14 @@ jobs:
     timeout-minutes: 60
     steps:
       # The whole history: a test sets up the code of a released commit first.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0
       # The images of the test hosts are made from Debian's packages, so their signatures must be known.
       - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring mmdebstrap shellcheck
       - run: sudo bash .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: logs
           path: .state/ci

@@ -19,7 +19,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       # The runner's user may use sudo without a password; nothing here does.
       - run: ./inv test --suite unit
       - if: matrix.celery == '5.6'

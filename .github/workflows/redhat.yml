@@ -22,7 +22,7 @@ jobs:
       URL: ${{ vars.RABBITMQ_VENDOR_URL }}
       IN: docker exec -w /root/rabbitry host
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - name: Build a host
         run: |
           printf 'FROM %s\nRUN dnf install -y systemd git sudo procps-ng %s && dnf clean all\nCMD ["/sbin/init"]\n' \
@@ -40,7 +40,7 @@ jobs:
       - if: failure()
         run: docker cp host:/root/rabbitry/.state/local/log log
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: redhat-${{ strategy.job-index }}
           path: log

@@ -9,10 +9,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: ./inv test --suite molecule
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: debian
           path: .state/molecule/*.log
@@ -25,10 +25,10 @@ jobs:
       matrix:
         platform: [ubuntu-24.04-systemd, ubuntu-26.04-systemd, rhel-9-systemd, rhel-10-systemd, fedora-systemd]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: ./inv molecule --scenario default --platform ${{ matrix.platform }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: ${{ matrix.platform }}
           path: .state/molecule/*.log

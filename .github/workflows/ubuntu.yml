@@ -17,7 +17,7 @@ jobs:
     env:
       URL: ${{ vars.RABBITMQ_VENDOR_URL }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: sudo apt-get update
       - if: matrix.source == 'vendor'
         run: |
@@ -27,7 +27,7 @@ jobs:
       - run: ./inv up --full
       - run: ./inv destroy --yes
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: ${{ matrix.runner }}-${{ matrix.source }}
           path: .state/local/log

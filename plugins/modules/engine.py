@@ -32,7 +32,7 @@ engine:
   description:
     - Docker's versions C(client), C(engine) and C(compose), its error message C(fault), the number of
       C(files) that a container can open, the C(published) ports, and the C(services) of each compose project
-      with the .env file that has its C(values).
+      with the .env file that has its C(values) and the image of its C(brokers).
   type: dict
   returned: always
 facts: {description: Facts that the inventory needs for a stack in containers., type: dict, returned: always}

@@ -2,6 +2,7 @@
 
 - `releases`: the rows of each system and program. A row holds for its release and all that follow, up to the
   next row.
+- `pins`: the releases that Rabbitry chooses itself, and the last day on which their makers publish fixes.
 - `erlang`, newest first: the oldest Erlang that a release of RabbitMQ runs on, and the first that it does not
   run on, as RabbitMQ's page docs/which-erlang has them.
 - `opens`: the oldest releases of other series whose data a series of RabbitMQ opens, as docs/upgrade has it;
@@ -11,6 +12,8 @@
 from __future__ import annotations
 
 import json
+from dataclasses import dataclass
+from datetime import date
 from pathlib import Path
 from typing import Any
 
@@ -31,3 +34,26 @@ def support(name: str, version: str) -> dict[str, str]:
 
 # The series of Python that Rabbitry runs in, oldest first.
 PYTHONS = [f"3.{minor}" for minor in range(30) if support("Python", f"3.{minor}")["state"] in STATES[:2]]
+
+
+@dataclass(frozen=True)
+class Pin:
+    """A release that Rabbitry chooses. `kept` says why it stays after its end."""
+
+    name: str
+    what: str
+    release: str
+    ends: str
+    kept: str = ""
+
+    def has_ended(self, today: date) -> bool:
+        """Whether its makers publish no more fixes."""
+        return date.fromisoformat(self.ends) < today
+
+
+PINS = [Pin(**row) for row in TABLE["pins"]]
+
+
+def pin(name: str) -> Pin:
+    """The pin of this name."""
+    return next(one for one in PINS if one.name == name)

@@ -35,7 +35,8 @@ def services() -> dict[str, dict[str, Any]]:
 
 def test_images_are_pinned_and_have_a_stand_in() -> None:
     for name, service in services().items():
-        assert re.fullmatch(r"[a-z]+:\d+\.\d+\.\d+(-[a-z]+)?", service["image"]), name
+        image = service["image"].removeprefix("${RABBITRY_RABBITMQ_IMAGE:-").removesuffix("}")
+        assert re.fullmatch(r"[a-z]+:\d+\.\d+\.\d+(-[a-z]+)?", image), name
     recipes = {str(path.parent.relative_to(images.COMPOSE)) for path in images.needed().values() if path}
     assert recipes == {"images"}
     assert all((path / "Dockerfile").exists() for path in images.needed().values() if path)

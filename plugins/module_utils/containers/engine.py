@@ -23,10 +23,11 @@ def look() -> dict[str, Any]:
     files: how many files a container can have open, 0 when unknown
     published: [{port, project, service, running}] for containers with published ports, stopped ones too
     services: {project: [service that has a container]}
+    brokers: {project: the image of its first broker's container}
     values: {project: the .env file that its containers were created with}
     """
     answer: dict[str, Any] = {"client": "", "engine": "", "compose": "", "fault": "", "published": []}
-    answer |= {"files": _open_files(), "services": {}, "values": {}}
+    answer |= {"files": _open_files(), "services": {}, "values": {}, "brokers": {}}
     try:
         # Both commands print the client's version without an engine too, though the first one fails.
         output = run(["docker", "version", "--format", "{{json .}}"], PATIENCE, failing=True)
@@ -40,6 +41,11 @@ def look() -> dict[str, Any]:
         answer["published"], answer["services"] = _published(containers), _services(containers)
         labels = [container["Config"]["Labels"] or {} for container in containers]
         answer["values"] = {one[PROJECT]: one[VALUES] for one in labels if PROJECT in one and VALUES in one}
+        answer["brokers"] = {
+            one[PROJECT]: container["Config"]["Image"]
+            for one, container in zip(labels, containers, strict=True)
+            if PROJECT in one and one.get(SERVICE) == "rabbitmq-server"
+        }
     except DockerError as error:
         answer["fault"] = str(error)
     return answer

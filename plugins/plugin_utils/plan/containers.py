@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 
+from ..inventory.apps import pairs
+from ..stack import broker_image
+from ..stack.apps import App
 from .servers import Servers
 
 
@@ -19,7 +23,7 @@ class Containers:
     """Those that compose.yaml uses."""
 
 
-def containers(servers: Servers) -> Containers:
+def containers(servers: Servers, apps: Iterable[App]) -> Containers:
     decisions, controller = servers.decisions, servers.inputs.controller
     compose = controller.root / "compose"
     # Docker gives no container more open files than it has itself.
@@ -36,6 +40,7 @@ def containers(servers: Servers) -> Containers:
             "RABBITRY_MANAGEMENT_PORT": decisions.stack_management_port,
             "RABBITRY_REDIS_PORT": decisions.stack_redis_port,
             "RABBITRY_MONITOR_USER": decisions.stack_monitor_user,
+            "RABBITRY_RABBITMQ_IMAGE": broker_image.chosen(servers.inputs.host.broker_image, pairs(apps)),
             "RABBITRY_OPEN_FILES": min(decisions.stack_open_files, most_files),
             "RABBITRY_MEMORY": decisions.stack_container_memory,
         },

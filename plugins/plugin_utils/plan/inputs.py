@@ -116,6 +116,8 @@ class Host:
     """{role, pin} of each package that this run upgrades."""
     engine_open_files: int = 0
     """How many open files Docker can give to a container; 0 if that is not known."""
+    broker_image: str = ""
+    """The image of the broker's container; "" while the stack has none."""
 
     @property
     def is_local(self) -> bool:

@@ -7,6 +7,7 @@ from typing import Any
 
 from ...module_utils.version import numbers
 from ..fault import Fault
+from ..stack import broker_image
 from ..stack.apps import variable_of
 from .application import existing
 from .derivatives import base
@@ -105,6 +106,7 @@ def judge_contained(
         *judge_engine(engine, seen["os"], wanted.host),
         *judge_applications(apps),
         *judge_cluster(engine["services"].get(project, []), wanted.nodes),
+        *broker_image.faults(engine["brokers"].get(project, ""), wanted.celery),
         *judge_published(seen, engine, ports, project, wanted.host),
     ]
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import difflib
 import time
 from collections.abc import Collection, Mapping, Sequence
+from datetime import UTC, datetime
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health import judge
@@ -20,6 +21,7 @@ from rabbitry.doctor import collect
 from rabbitry.doctor.collect import StackEvidence
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import Fault, StackError, listed
+from rabbitry.stack import pins
 from rabbitry.stack.environment import Environment
 
 FAULT, BLIND = 1, 2
@@ -64,6 +66,9 @@ def doctor(
         _show(collected, findings, len(chosen), seconds)
         if celery_dead_letters.SLUG in chosen:
             _mention_dead_letters(collected)
+    if not slug and not from_:
+        has_vendor = any(one.section("facts").get("vendor") for one in collected.evidence)
+        report.warnings(pins.ended(environment, datetime.now(UTC).date(), has_vendor=has_vendor))
     if not findings:
         return 0
     return BLIND if all(one.blind for one in findings) else FAULT

@@ -19,6 +19,7 @@ from rabbitry.hosts import programs
 from rabbitry.installation import PRODUCT
 from rabbitry.report import Progress
 from rabbitry.stack.environment import Environment
+from rabbitry.stack.pins import NEWEST_BROKER, broker_of
 
 if TYPE_CHECKING:
     from docker import DockerClient
@@ -58,7 +59,7 @@ def images(environment: Environment, *, force: bool = False) -> None:
     engine = docker.client(TIMEOUT)
     rows: list[tuple[str, ...]] = []
     with report.progress() as progress:
-        for name, recipe in needed().items():
+        for name, recipe in needed(broker_of(environment) or NEWEST_BROKER).items():
             rows.append((name, _made(engine, name, recipe, force, progress)))
         for name, context in applications(environment):
             with progress.step(f"Image {name}") as phase:
@@ -69,10 +70,10 @@ def images(environment: Environment, *, force: bool = False) -> None:
     report.table(rows, ("image", "made from"))
 
 
-def needed() -> dict[str, Path | None]:
+def needed(broker: str = NEWEST_BROKER) -> dict[str, Path | None]:
     """{image of compose.yaml: its recipe}, after the base images, which have no recipe."""
     document = yaml.safe_load((COMPOSE / "compose.yaml").read_text(encoding="utf-8"))
-    named = [service["image"] for service in document["services"].values()]
+    named = [broker, document["services"]["redis-server"]["image"]]
     recipes = {name: COMPOSE / "images" / name.partition(":")[0] for name in dict.fromkeys(named)}
     files = [COMPOSE / "Dockerfile", *(path / "Dockerfile" for path in recipes.values())]
     bases = {base for file in files for base in FROM.findall(file.read_text(encoding="utf-8"))}

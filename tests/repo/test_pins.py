@@ -1,0 +1,96 @@
+"""The table of pins names what the files pin, and a scheduled run fails when a pin gets no more fixes."""
+
+from __future__ import annotations
+
+import re
+from datetime import UTC, date, datetime
+from pathlib import Path
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import broker_image
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import PINS, pin
+
+from rabbitry.stack import pins
+from rabbitry.stack.environment import ROOT, find
+from tests.support.repository import text
+
+# {pin: (file, what it has, with the release in place of the braces)}
+PLACES = {
+    "rabbitmq-image": ("compose/.env.example", "=rabbitmq:{}-management"),
+    "rabbitmq-older-image": ("compose/compose.yaml", ":-rabbitmq:{}-management"),
+    "rabbitmq-vendor": ("inventory/group_vars/all/stack.yml", "stack_rabbitmq_vendor_version: {}\n"),
+    "redis-image": ("compose/compose.yaml", "image: redis:{}\n"),
+}
+DEBIAN = {"13": "trixie", "14": "forky"}
+# The first major version of each action that runs in a version of Node.
+ACTIONS = {"24": {"actions/checkout": 5, "actions/upload-artifact": 6}}
+
+
+@pytest.mark.parametrize("name", PLACES)
+def test_a_pin_is_what_its_file_has(name: str) -> None:
+    file, form = PLACES[name]
+    assert form.format(pin(name).release) in text(file)
+
+
+def test_the_applications_image_has_the_pinned_debian() -> None:
+    assert f"FROM debian:{DEBIAN[pin('debian-image').release]}-slim" in text("compose/Dockerfile")
+
+
+def test_each_locked_ansible_is_a_pin() -> None:
+    locked = re.findall(r"^ansible-core==(\d+\.\d+)", text(".config/requirements-run.txt"), re.M)
+    assert set(locked) == {one.release for one in PINS if one.what == "ansible-core"}
+
+
+def test_the_actions_run_in_the_pinned_node() -> None:
+    workflows = "".join(path.read_text() for path in (ROOT / ".github" / "workflows").iterdir())
+    used = set(re.findall(r"uses: (\S+)@v(\d+)", workflows))
+    first = ACTIONS[pin("actions").release]
+    assert used and [(name, major) for name, major in used if int(major) < first[name]] == []
+
+
+@pytest.mark.long
+def test_every_pin_gets_fixes() -> None:
+    """It depends on the day, so the run for a commit leaves it out."""
+    today = datetime.now(UTC).date()
+    assert [one for one in PINS if one.has_ended(today) and not one.kept] == []
+
+
+@pytest.mark.parametrize(
+    ("present", "celery_set", "image"),
+    [
+        ("", "5.7", broker_image.NEWEST),
+        ("", "5.6", broker_image.FOR_OLDER_CELERY),
+        ("rabbitmq:4.0.5-management", "5.7", broker_image.FOR_OLDER_CELERY),
+        ("rabbitmq:4.2.9-management", "5.7", "rabbitmq:4.2.9-management"),
+        ("rabbitmq:4.4.0-management", "5.6", broker_image.NEWEST),
+        ("rabbitmq:4.9.0-management", "5.7", "rabbitmq:4.9.0-management"),
+    ],
+)
+def test_a_broker_in_a_container_never_gets_an_image_that_cannot_open_its_data(
+    present: str, celery_set: str, image: str
+) -> None:
+    assert broker_image.chosen(present, [(celery_set, "classic")]) == image
+
+
+def test_an_older_celery_is_refused_on_the_newest_broker_with_the_way_to_an_older_one() -> None:
+    (fault,) = broker_image.faults(broker_image.NEWEST, [("5.6", "classic"), ("5.7", "classic")])
+    assert "Celery 5.6" in fault.message and fault.hint == broker_image.REPLACE
+    assert not list(broker_image.faults("", [("5.6", "classic")]))
+
+
+def test_doctor_warns_of_the_ended_pins_that_a_stack_uses(tmp_path: Path) -> None:
+    (tmp_path / "inventory").mkdir()
+    (tmp_path / "inventory" / "shop.yml").write_text("all: {}")
+    environment = find("shop", root=tmp_path)
+
+    def warned(day: str, has_vendor: bool = False) -> list[str]:
+        found = pins.ended(environment, date.fromisoformat(day), has_vendor=has_vendor)
+        return [one.message.partition(" is ")[0] for one in found if "ansible" not in one.message]
+
+    assert warned("2099-01-01") == []
+    assert warned("2099-01-01", has_vendor=True) == ["RabbitMQ from its vendor"]
+    (environment.state / "compose").mkdir(parents=True)
+    (environment.state / "compose" / ".env").write_text("RABBITRY_PROJECT=rabbitry-shop\n")
+    assert warned("2026-12-01") == ["RabbitMQ in containers"]
+    (environment.state / "compose" / ".env").write_text(f"RABBITRY_RABBITMQ_IMAGE={broker_image.NEWEST}\n")
+    assert warned("2026-12-01") == [] and len(warned("2099-01-01")) == 3
