@@ -9,6 +9,7 @@ import time
 from pathlib import Path
 from typing import Any
 
+from ..module_utils.current_run import LEASE
 from ..plugin_utils import passwords
 from ..plugin_utils.collection import COLLECTION
 from .from_disk import ModuleRunner
@@ -23,7 +24,9 @@ class ActionModule(ModuleRunner):
         """Return the module's result."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         who = {"user": getpass.getuser(), "machine": socket.gethostname(), "checkout": str(COLLECTION)}
-        arguments = {**self._task.args, "run": who, "force": bool(os.environ.get(FORCE))}
+        # A command renews the records of its playbook.
+        lease = {"lease": LEASE} if os.environ.get("RABBITRY_PID") else {}
+        arguments = {**self._task.args, "run": {**who, **lease}, "force": bool(os.environ.get(FORCE))}
         given = task_vars or {}
         if state := arguments.pop("passwords_of", None):
             arguments["passwords"] = passwords.for_host(Path(state), given["group_names"])

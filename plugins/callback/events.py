@@ -6,6 +6,8 @@ import contextlib
 import json
 import os
 import re
+import signal
+import threading
 import time
 from collections.abc import Mapping
 from typing import Any, TextIO
@@ -27,10 +29,14 @@ description:
     C(rabbitry_phase) names a part of a play; C(task) with name and role; C(result)
     with host, task, status, seconds, msg, hint, log, faults and notes; C(stats) with counts for each host,
     and with the answers that tasks have given to C(set_stats) as C(rabbitry_answers)."
+  - With E(RABBITRY_PID), the process that has started the playbook, it ends the playbook when that
+    process is gone.
 requirements:
   - enable in configuration
 """
 
+# Seconds between two looks at the process that has started the playbook.
+PARENT_POLL = 0.2
 # The variables of the roles, and the expressions that plugins/plugin_utils/plan/table.yml sets them to.
 ROLE_VARIABLE = re.compile(r"\b(?:celery_(?:app|beat|worker)|flower|rabbitmq|redis|watch)_[a-z_]+\b")
 WIRED = re.compile(r"\{\{ (?:wiring_app\.(?P<key>\w+)|(?P<variable>stack_\w+)|wiring_app_roles)")
@@ -59,10 +65,12 @@ class CallbackModule(CallbackBase):
             self._stream = open(path, "a", encoding="utf-8", buffering=1)  # noqa: SIM115, PTH123
         else:
             self.disabled = True
+        if path and (command := os.environ.get("RABBITRY_PID")):
+            threading.Thread(target=end_with, args=(int(command),), daemon=True).start()
 
     def _write(self, event: str, **facts: Any) -> None:
         if self._stream is not None:
-            # The play must go on when the reading program has ended.
+            # The reading program may have ended.
             with contextlib.suppress(BrokenPipeError):
                 self._stream.write(json.dumps({"event": event, **facts}, default=str) + "\n")
 
@@ -135,6 +143,13 @@ class CallbackModule(CallbackBase):
     def v2_playbook_on_stats(self, stats: Any) -> None:
         hosts = {host: stats.summarize(host) for host in sorted(stats.processed)}
         self._write("stats", hosts=hosts, answers=stats.custom.get("_run", {}).get("rabbitry_answers", {}))
+
+
+def end_with(parent: int) -> None:
+    """End this process when its parent has ended, however it did; Ansible then ends its workers."""
+    while os.getppid() == parent:
+        time.sleep(PARENT_POLL)
+    os.kill(os.getpid(), signal.SIGTERM)
 
 
 def inventory_names(text: str, variables: Mapping[str, Any], application: str) -> str:

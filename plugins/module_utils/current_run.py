@@ -6,8 +6,10 @@ A run that brings the host to what the inventory says leaves its note as unfinis
 from __future__ import annotations
 
 import json
+import os
 import time
 from collections.abc import Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -16,8 +18,9 @@ from . import files, ledger
 SCHEMA = 1
 # Its directory is made before any role writes there.
 OWNER = "site"
-# Whoever records something renews the note. A run that was cut off, say with its machine, counts no more
-# after so many seconds; a task that records nothing may last that long.
+# Seconds after which a command renews its note, and for which the note counts without that.
+RENEWAL, LEASE = 25.0, 90.0
+# The lease of a playbook that was started without a command: only its records in a ledger renew its note.
 PATIENCE = 1800.0
 
 Run = dict[str, Any]
@@ -38,7 +41,7 @@ def last(root: Path = ledger.ROOT) -> Run:
     before now, and whether it is at work.
     """
     at_work, unfinished = (_read(root).get(key) for key in ("at_work", "unfinished"))
-    lives = bool(at_work) and _age(root) < PATIENCE
+    lives = at_work is not None and _age(root) < at_work.get("lease", PATIENCE)
     run = at_work if lives else unfinished or at_work
     return {**run, "age": time.time() - run["since"], "at_work": lives} if run else {}
 
@@ -48,15 +51,16 @@ def begin(
 ) -> None:
     """Write down that `who` {verb, user, machine, checkout} begins to change this host.
 
+    With the further key `lease` it counts as at work for so many seconds after each `renew`.
+
     With `whole` the seal is broken, and the run counts as unfinished until `done`. Raises Busy while another
     checkout's run is at work, unless `force` is given.
     """
     if not whole and not root.is_dir():
         return  # nothing of ours is here
     with ledger.locked(root) as created:
-        there = last(root)
-        if there.get("at_work") and _place(there) != _place(who) and not force:
-            raise Busy(there)
+        if not force:
+            refuse_other(who, root)
         run = {**who, "since": time.time()}
         _write(
             root,
@@ -69,6 +73,21 @@ def begin(
         for path in created:
             one.record("directory", str(path), created=True)
         one.save()
+
+
+def refuse_other(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:
+    """Raise Busy while the run of another checkout is at work here."""
+    there = last(root)
+    if there.get("at_work") and _place(there) != _place(who):
+        raise Busy(there)
+
+
+def renew(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:
+    """Say that the run of `who` is still at work, unless it has ended or was taken over."""
+    at_work = _read(root).get("at_work")
+    if at_work and _place(at_work) == _place(who):
+        with suppress(FileNotFoundError):
+            os.utime(root / ledger.RUN)
 
 
 def done(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:

@@ -21,9 +21,11 @@ options:
         completed. In between, the host has a record of the run.
       - V(busy) records that another verb begins to change the host, such as a deployment. V(free) removes
         that record afterwards, whether the verb succeeded or not.
+      - V(renewed) says that the run is still in progress. A record with a C(lease) in O(run) counts for so
+        many seconds after that.
       - V(absent) and V(busy) fail while a run from another checkout is in progress on the host.
     type: str
-    choices: [present, absent, busy, free]
+    choices: [present, absent, busy, renewed, free]
     default: present
   env:
     description: Name of the environment that the host belongs to from now on; required for V(present).
@@ -87,7 +89,11 @@ from ..module_utils.errors import HintedError
 from ..module_utils.module import ansible_module
 
 ARGUMENTS = {
-    "state": {"type": "str", "choices": ["present", "absent", "busy", "free"], "default": "present"},
+    "state": {
+        "type": "str",
+        "choices": ["present", "absent", "busy", "renewed", "free"],
+        "default": "present",
+    },
     "env": {"type": "str", "default": ""},
     "digest": {"type": "str", "default": ""},
     "verb": {"type": "str", "default": "up"},
@@ -106,6 +112,8 @@ def record(params: dict[str, Any]) -> None:
             current_run.begin(who, whole=params["state"] == "absent", force=params["force"])
         except current_run.Busy as busy:
             raise HintedError(str(busy), busy=busy.run) from busy
+    elif params["state"] == "renewed":
+        current_run.renew(who)
     elif params["state"] == "free":
         current_run.leave(who)
     else:

@@ -105,3 +105,22 @@ def test_directories_that_a_first_run_makes_are_in_a_ledger(tmp_path: Path) -> N
 def test_a_damaged_note_says_nothing(root: Path, text: str) -> None:
     (root / ledger.RUN).write_text(text)
     assert current_run.last(root) == {}
+
+
+def test_the_mark_of_a_command_lives_only_while_that_command_renews_it(root: Path) -> None:
+    def unrenewed() -> None:
+        then = time.time() - current_run.LEASE - 1
+        os.utime(root / ledger.RUN, (then, then))
+
+    current_run.begin(BOB, root, whole=False)
+    unrenewed()
+    assert known(root)["at_work"], "nobody renews the mark of a plain playbook"
+    current_run.begin({**BOB, "lease": current_run.LEASE}, root, whole=False)
+    unrenewed()
+    current_run.renew(ANNA, root)
+    assert known(root) == {"verb": "deploy", "user": "bob", "at_work": False}
+    current_run.renew(BOB, root)
+    assert known(root)["at_work"]
+    current_run.leave(BOB, root)
+    current_run.renew(BOB, root)
+    assert current_run.last(root) == {}
