@@ -39,6 +39,16 @@
         env: "{{ stack_env }}"
         passwords_of: "{{ stack_state_dir }}"
 
+    # An interrupted run may have left one, without which no other node can be restarted.
+    - name: Revive a drained broker
+      ansible.builtin.include_role:
+        name: rabbitry.stack.rabbitmq
+        tasks_from: revive
+        rolespec_validate: false
+      when: >-
+        'rabbitmq' in ansible_facts.rabbitry.roles and 'brokers' in group_names
+        and (ansible_facts.rabbitry.member or 'rabbitmq' in ansible_facts.rabbitry.drifting)
+
     - name: Check that RabbitMQ can be upgraded
       ansible.builtin.include_tasks: tasks/broker_may_move.yml
       when: >-

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 from collections.abc import Sequence
 from typing import Any
@@ -20,3 +21,12 @@ def run(
     usual: dict[str, Any] = {} if "input" in options else {"stdin": subprocess.DEVNULL}
     usual |= {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True, "errors": "replace"}
     return subprocess.run(command, timeout=seconds, check=False, **{**usual, **options})
+
+
+def detach() -> None:
+    """Let a forked process leave the terminal, its caller's pipes and its directory."""
+    os.setsid()
+    os.chdir("/")
+    nothing = os.open(os.devnull, os.O_RDWR)
+    for descriptor in range(3):
+        os.dup2(nothing, descriptor)

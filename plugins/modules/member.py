@@ -6,7 +6,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..module_utils.module import ansible_module
-from ..module_utils.rabbitmq import cluster
+from ..module_utils.rabbitmq import cluster, drained
 from ..module_utils.rabbitmq.broker import Broker
 from ..module_utils.rabbitmq.cluster import Members
 from ..module_utils.rabbitmq.management_api import Management
@@ -16,7 +16,9 @@ module: member
 short_description: Drain, add, stop or remove a node of a RabbitMQ cluster
 description:
   - V(leaving) prepares this node for a restart. It waits until all quorum queues keep their majority without
-    the node, then drains it, which moves its queue leaders and clients to other nodes.
+    the node, then drains it, which moves its queue leaders and clients to other nodes. If the run ends before
+    the restart, the host revives the node by itself.
+  - V(revived) puts this node back into service if it is drained.
   - V(joined) waits until all O(nodes) run, removes stopped nodes with a former name from the cluster, and
     adds missing members to quorum queues. It spreads the queues' leaders over the nodes when it has changed
     something, or with O(rebalance).
@@ -29,7 +31,7 @@ options:
   state:
     description: What to do with the node, as described above.
     type: str
-    choices: [leaving, joined, stopped, forgotten, alone]
+    choices: [leaving, revived, joined, stopped, forgotten, alone]
     required: true
   node:
     description: Name of the node for V(stopped), V(forgotten) and V(alone).
@@ -67,7 +69,7 @@ RETURN = r"""
 changes: {description: The changes that were made., type: list, elements: str, returned: success}
 """
 
-STATES = ["leaving", "joined", "stopped", "forgotten", "alone"]
+STATES = ["leaving", "revived", "joined", "stopped", "forgotten", "alone"]
 ARGUMENTS = {
     "state": {"type": "str", "choices": STATES, "required": True},
     "node": {"type": "str", "default": ""},
@@ -86,7 +88,10 @@ def change(broker: Broker, params: dict[str, Any]) -> list[str]:
     """Bring the node into the state; returns the changes. Raises BrokerError."""
     members, seconds = Members(broker, params["nodes"], params["group_size"]), params["timeout"]
     if params["state"] == "leaving":
+        drained.revive_after_run(members.ctl)
         return members.drain(seconds)
+    if params["state"] == "revived":
+        return drained.revive(members.ctl)
     if params["state"] == "stopped":
         members.stop_for_good(params["node"], seconds)
         return ["stopped"]

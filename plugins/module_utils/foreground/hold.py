@@ -18,6 +18,7 @@ from functools import partial
 from pathlib import Path
 from typing import IO
 
+from .. import programs
 from ..containers import docker_cli
 from ..errors import HintedError
 from ..host import processes
@@ -53,7 +54,9 @@ def hold(rest: Rest) -> None:
     reader, writer = os.pipe()
     if not os.fork():
         try:
-            _detach()
+            programs.detach()
+            # As at the end of a login: the services come back then too.
+            signal.signal(signal.SIGTERM, lambda number, frame: sys.exit())
             _serve(rest, lock, mark, writer)
         finally:
             os._exit(0)
@@ -85,17 +88,6 @@ def _write(mark: IO[str], rest: Rest, faults: Sequence[Mapping[str, object]] | N
     mark.truncate(0)
     mark.write(json.dumps({**asdict(rest), "faults": faults}, default=str))
     mark.flush()
-
-
-def _detach() -> None:
-    """Leave the terminal, the caller's pipes and its directory."""
-    os.setsid()
-    os.chdir("/")
-    nothing = os.open(os.devnull, os.O_RDWR)
-    for descriptor in range(3):
-        os.dup2(nothing, descriptor)
-    # As at the end of a login: the services come back then too.
-    signal.signal(signal.SIGTERM, lambda number, frame: sys.exit())
 
 
 def _serve(rest: Rest, lock: IO[bytes], mark: IO[str], writer: int) -> None:

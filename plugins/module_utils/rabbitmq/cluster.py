@@ -10,7 +10,7 @@ from urllib.parse import quote
 
 from ..version import numbers
 from ..waiting import wait_while
-from . import management_api
+from . import drained, management_api
 from .broker import Broker, BrokerError
 
 PAUSE = 0.5
@@ -45,13 +45,15 @@ class Members:
         """Drain this node before a stop: move its queues' leaders and clients to other nodes.
 
         First waits until all queues keep their quorum without it; BrokerError if they do not. Returns what
-        was done: nothing for a node with a name that is not in `nodes`, since it is not in the cluster.
+        was done: nothing for a drained node, nor for one whose name is not in `nodes`: it is in no cluster.
         """
         # Only the API knows that name: the tools read the new configuration already. But the API may still be
         # at another port, which is why the node has to restart.
         with suppress(BrokerError):
             if self.broker.get("/api/overview")["node"] not in self.nodes:
                 return []
+        if drained.is_drained(self.ctl):
+            return []
         if len(self.nodes) >= MAJORITY:
             wait = ("--timeout", str(seconds))
             self._as("rabbitmq-upgrade", "await_online_quorum_plus_one", *wait)
@@ -177,6 +179,10 @@ class Members:
     def rebalance(self) -> None:
         """Distribute the queues' leaders evenly over the nodes."""
         self._as("rabbitmq-queues", "rebalance", "quorum")
+
+    def ctl(self, *words: str) -> str:
+        """What `rabbitmqctl` prints. Raises BrokerError."""
+        return self.broker.tool("rabbitmqctl", *words)
 
     def _as(self, tool: str, *words: str) -> None:
         """Run a command of another tool by `rabbitmqctl`, since Fedora's package lacks some of the tools."""

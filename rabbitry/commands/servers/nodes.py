@@ -159,12 +159,14 @@ def refuse(
 def show(stack: Stack, members: Answer, queues: Answer, as_json: bool = False) -> int:
     """Print a table of the brokers, and what is missing; returns 1 when something is."""
     running = {str(one["name"]) for one in members if one.get("running")}
+    drained = running & {str(one["name"]) for one in members if one.get("being_drained")}
+    states = dict.fromkeys(running, "running") | dict.fromkeys(drained, "drained")
     quorum = [one for one in queues if one.get("type") == "quorum"]
     rows = [
         {
             "node": one.node,
             "host": one.amqp.on,
-            "state": "running" if one.node in running else "not running",
+            "state": states.get(one.node, "not running"),
             "leads": sum(one.node == queue.get("leader") for queue in quorum),
             "online": sum(one.node in (queue.get("online") or []) for queue in quorum),
             "members": sum(one.node in (queue.get("members") or []) for queue in quorum),
@@ -183,7 +185,11 @@ def show(stack: Stack, members: Answer, queues: Answer, as_json: bool = False) -
             report.line(f"and {len(missing) - MOST_QUEUES} queues more")
         for name in unknown:
             report.line(f"the cluster has the node `{name}`, which is not in the inventory")
-    return int(bool(missing or unknown) or any(one.node not in running for one in stack.brokers))
+        for one in (one for one in stack.brokers if one.node in drained):
+            report.line(
+                f"`{one.node}` is drained; revive it: ./inv fix rabbitmq/drained --host {one.amqp.on}"
+            )
+    return int(bool(missing or unknown or drained) or any(one.node not in running for one in stack.brokers))
 
 
 COST = (

@@ -8,7 +8,7 @@ from typing import Any
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import cluster, erlang_cookie
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import cluster, drained, erlang_cookie
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import Broker, BrokerError
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.cluster import (
     NODES,
@@ -142,7 +142,9 @@ class Api(Management):
         return None
 
 
-def members(api: Api, said: list[list[str]] | None = None, status: int = 0) -> Members:
+def members(
+    api: Api, said: list[list[str]] | None = None, status: int = 0, is_drained: bool = False
+) -> Members:
     """The cluster as its first node sees it; `said` takes the commands, which end with `status`."""
 
     def run(words: list[str]) -> tuple[int, str, str]:
@@ -152,6 +154,8 @@ def members(api: Api, said: list[list[str]] | None = None, status: int = 0) -> M
         if words[-1] == cluster.ONLINE:
             told = [{"online": [], **one} for one in api.queues if "members" in one]
             return 0, json.dumps({"result": "ok", "value": told}), ""
+        if words[-1] == "status":
+            return 0, json.dumps({"is_under_maintenance": is_drained}), ""
         (said if said is not None else []).append(words)
         if "add_member" in words:
             api.queues[0]["members"] = [*api.queues[0]["members"], words[-1]]
@@ -220,6 +224,14 @@ def test_a_node_that_a_queue_needs_does_not_leave() -> None:
     ]
     with pytest.raises(BrokerError, match="await_online_quorum_plus_one"):
         members(Api(), status=69).drain(5)
+
+
+def test_a_drained_node_is_not_waited_for_and_only_such_a_node_is_revived() -> None:
+    said: list[list[str]] = []
+    assert members(Api(), said, is_drained=True).drain(5) == [] == said
+    assert drained.revive(members(Api(), said).ctl) == [] == said
+    assert drained.revive(members(Api(), said, is_drained=True).ctl) == ["revived"]
+    assert said == [["/usr/sbin/rabbitmqctl", "--script-name=rabbitmq-upgrade", "revive"]]
 
 
 def test_one_that_runs_under_another_name_has_nothing_to_hand_over() -> None:

@@ -1,0 +1,55 @@
+"""Finds out whether this host's node is drained, and revives it.
+
+A drained node runs, but has closed its ports for clients and stopped its members of quorum queues.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Callable
+from contextlib import suppress
+
+from .. import current_run, programs
+from ..layout import HERE
+from ..waiting import wait_while
+from .broker import BrokerError
+
+# Runs `rabbitmqctl` with these words and returns its output. Raises BrokerError.
+Ctl = Callable[..., str]
+
+CTL = f"{HERE.prefix or '/usr'}/sbin/rabbitmqctl"
+# Fedora's package lacks this tool, whose commands `rabbitmqctl` runs under its name.
+UPGRADE = "--script-name=rabbitmq-upgrade"
+
+
+def is_drained(ctl: Ctl) -> bool:
+    """Whether the node is drained; one that does not answer is not."""
+    with suppress(BrokerError, ValueError):
+        return json.loads(ctl("--quiet", "--formatter=json", "status")).get("is_under_maintenance") is True
+    return False
+
+
+def revive(ctl: Ctl) -> list[str]:
+    """Put a drained node back into service; returns what was done. Raises BrokerError."""
+    if not is_drained(ctl):
+        return []
+    ctl(UPGRADE, "revive")
+    return ["revived"]
+
+
+def revive_after_run(ctl: Ctl) -> None:
+    """Start a process that revives the node when this process and the run on this host have ended.
+
+    A run that ends as planned has restarted the node by then. One that was killed has ended with its lease.
+    """
+    if not current_run.last().get("at_work"):
+        return
+    caller = os.getpid()
+    if not os.fork():
+        try:
+            programs.detach()
+            wait_while(lambda: os.getppid() == caller or current_run.last().get("at_work"), float("inf"), 1.0)
+            revive(ctl)
+        finally:
+            os._exit(0)
