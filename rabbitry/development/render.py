@@ -87,6 +87,10 @@ def releases(table: Mapping[str, Any]) -> str:
         for row, following in zip(known, [*known[1:], None], strict=True)
     ]
     erlang = [f"| {one['rabbitmq']} | {one['oldest']} | {one['beyond']} |\n" for one in table["erlang"]]
+    pins = [
+        f"| {one['what']} | {one['release']} | {one['ends']} | {one.get('kept', '')} |\n"
+        for one in table["pins"]
+    ]
     opens = [f"| {series} | {', '.join(older)} |\n" for series, older in table["opens"].items()]
     return (
         f"# Supported releases\n\nWritten by `./inv render` from [supported.json](../{TABLE}); edit that. "
@@ -94,6 +98,9 @@ def releases(table: Mapping[str, Any]) -> str:
         "unknown system or server.\n\n"
         f"| | releases | |\n| --- | --- | --- |\n{''.join(rows)}\n"
         f"{OTHER_SYSTEMS}\n"
+        "## Pinned releases\n\nRabbitry chooses these itself. `./inv doctor` warns when one in use "
+        "gets no more fixes. Packages of a distribution get their fixes from the distribution.\n\n"
+        f"| | release | gets fixes until | kept after that |\n| --- | --- | --- | --- |\n{''.join(pins)}\n"
         "## Erlang of RabbitMQ\n\n"
         f"| RabbitMQ from | oldest Erlang | older than |\n| --- | --- | --- |\n{''.join(erlang)}\n"
         "## Data of RabbitMQ\n\nA series opens its own data and that of these; from others `./inv rebuild` "

@@ -272,6 +272,8 @@ class _Gatherer:
         connection = str(way.get("ansible_connection", "ssh"))
         facts = given.get("ansible_facts") or {}
         probed = facts.get("rabbitry") or {}
+        brokers = probed.get("engine", {}).get("brokers")
+        project = self.resolver.values(["wiring_project"], given)[0].get("wiring_project") if brokers else ""
         return Host(
             name=name,
             address=str(way.get("ansible_host", name)),
@@ -282,6 +284,7 @@ class _Gatherer:
             python=probed.get("python", {}).get("executable", Host.python),
             newer_packages=probed.get("newer", ()),
             engine_open_files=int(probed.get("engine", {}).get("files") or 0),
+            broker_image=brokers.get(project, "") if brokers else "",
         )
 
     def controller(self, decisions: Decisions) -> Controller:

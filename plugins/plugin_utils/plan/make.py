@@ -87,7 +87,7 @@ def plan(inputs: Inputs, current: str = "") -> Plan:
         home=home,
         broker=_broker(servers),
         accounts=logins,
-        containers=containers(servers),
+        containers=containers(servers, apps),
         described_stack=described.stack(servers, logins),
         described_host=described.host(servers, apps, backs_up=backup.enabled, monitors=monitoring.enabled),
     )
