@@ -12,13 +12,14 @@ from contextlib import ExitStack, contextmanager
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
 
+from rabbitry.containers import docker
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.foreground.log import Log
 from rabbitry.hosts import inventory
 from rabbitry.hosts.connection import Connection
 from rabbitry.stack import dev_lock
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.model import Stack
+from rabbitry.stack.model import COMPOSE, Stack
 
 
 def refuse_other_hosts(environment: Environment) -> None:
@@ -45,12 +46,15 @@ def services_rest(connection: Connection, log: Log) -> Iterator[int]:
     After the block it waits until they are back; StackError if one does not start.
     """
     environment, app, services = connection.environment, connection.stack.app.name, names(connection)
-    states = connection.facts(logs=False).get("docker", {}).get("services", {})
-    mark = resting.mark(app, environment.state if states else resting.FOLDER)
+    is_contained = connection.stack.runs_on == COMPOSE
+    containers = docker.by_service(environment, docker.client()) if is_contained else {}
+    mark = resting.mark(app, environment.state if is_contained else resting.FOLDER)
+    if is_contained and not containers:
+        raise StackError(f"the stack `{environment.name}` has no containers", "./inv up")
     rest = {
         "services": services,
         "ports": [program.port for program in connection.stack.app.programs if program.port],
-        "containers": {name: one["container"] for name, one in states.items() if one["container"]},
+        "containers": {name: one.id for name, one in containers.items()},
         "lock": dev_lock.path(environment, app),
         "mark": mark,
         "user": getpass.getuser(),

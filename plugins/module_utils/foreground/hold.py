@@ -22,7 +22,6 @@ from .. import programs
 from ..containers import docker_cli
 from ..errors import HintedError
 from ..host import processes
-from ..model import BACKEND
 from ..services import readiness, resting, started_with, supervisor
 
 # Seconds for `docker stop`, which heeds each container's own stop timeout.
@@ -33,7 +32,7 @@ DAY = 86400.0
 class Rest:
     """`lock` is the file that `dev` has locked, `mark` that of resting.py.
 
-    `containers` are {service: its running container} of a stack in containers, and empty on hosts.
+    `containers` are {service: its container} of a stack in containers, and empty on hosts.
     """
 
     services: Sequence[str]
@@ -143,7 +142,7 @@ def _stop_containers(rest: Rest) -> None:
 
 
 def _start_containers(rest: Rest) -> None:
-    """Start the containers that ran before, unless `down` or `destroy` has ended the stack since."""
+    """Start the containers, unless `down` or `destroy` has ended the stack since."""
     running = docker_cli.run(["docker", "ps", "--quiet", "--no-trunc"]).split()
-    if rest.containers.get(BACKEND) in running and (containers := _containers(rest)):
+    if set(running) & set(rest.containers.values()) and (containers := _containers(rest)):
         docker_cli.run(["docker", "start", *containers])

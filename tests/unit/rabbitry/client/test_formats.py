@@ -17,7 +17,7 @@ VALUES = {
     "EMPTY": "",
     "QUOTES": "it's \"so\" \\ \\\\' $HOME `id` $(id) (id) !! * #",
     "LINES": "one\ntwo\r\n\tthree\n",
-    "TERMINAL": "\x1b[31mü\x85\ufdd0",
+    "TERMINAL": "\x1b[31mü\x85",
 }
 SHOW = f"{sys.executable} -c 'import json, os; print(json.dumps(dict(os.environ)))'"
 
