@@ -51,6 +51,7 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/foreground/": ("rabbitry", *SHARED, "watchfiles"),
     # The application's Python imports them.
     "rabbitry/foreground/injected/": (),
+    "rabbitry/stack/pins.py": ("rabbitry", *PURE),
     # They judge a login and an unchanged host as the playbooks do.
     "rabbitry/hosts/": ("rabbitry", *PURE, "ansible.parsing.vault", "ansible.errors", "yaml"),
     # Of Ansible, the format in which its users keep secrets.
