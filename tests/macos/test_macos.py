@@ -12,6 +12,7 @@ import pytest
 
 from tests.macos import servers
 from tests.macos.mac import CLONE, HOME, PYTHON, Mac
+from tests.support import application
 from tests.support.wait import wait_until
 
 PORTS = {"5672", "15672", "6379", "5555"}
@@ -136,6 +137,9 @@ class TestAppleSilicon:
         flow.mac.inv("smoke", seconds=SMOKE)
         flow.mac.inv("up", "--full", seconds=UP)
         assert flow.mac.pid(WORKER) == worker
+
+    def test_a_task_is_called_and_the_schedule_is_known(self, flow: Flow) -> None:
+        application.check_call_and_schedule(lambda *words: flow.mac.inv(*words, seconds=SMOKE))
 
     def test_a_stopped_worker_is_called_frozen(self, flow: Flow) -> None:
         worker = flow.mac.pid(WORKER)

@@ -191,7 +191,7 @@ class TestCall:
 
     def test_an_entry_is_sent_with_its_arguments_and_stays_as_it_is(self, shop, app):
         entry = {"task": "shop.divide", "schedule": 60, "args": [8], "options": {"headers": {"a": 1}}}
-        app.conf.beat_schedule = {"often": entry}
+        app.conf.beat_schedule = {"often": entry | {"enabled": True}}
         shop.send(Request(task="shop.divide", entry="often", scheduler="celery"))
         assert [(list(one["args"]), one["rabbitry_entry"], one["a"]) for one in app.sent] == [
             ([8], "often", 1)

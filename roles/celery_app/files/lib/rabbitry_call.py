@@ -127,8 +127,11 @@ def send_entry(app: Celery, name: str, scheduler: str, identifier: str) -> Any:
     from celery.beat import Scheduler, SchedulingError
 
     sender = Scheduler(app, lazy=True)
-    sender.update_from_dict(app.conf.beat_schedule or {})
-    sender.install_default_entries(sender.schedule)
+    sender.install_default_entries({})
+    if given := dict((app.conf.beat_schedule or {}).get(name) or {}):
+        # Other schedulers allow more keys than Celery's own.
+        known = given.keys() & {"task", "args", "kwargs", "options"}
+        sender.add(name=name, schedule=1, **{key: given[key] for key in known})
     entry = sender.schedule.get(name)
     if scheduler == TABLE:
         from django_celery_beat.schedulers import DatabaseScheduler
