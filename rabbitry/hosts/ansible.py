@@ -27,6 +27,7 @@ from rabbitry.hosts.inventory import (
     variables,
 )
 from rabbitry.hosts.inventory_files import check_files
+from rabbitry.hosts.renewal import renewing
 from rabbitry.installation import product
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import COMPOSE
@@ -133,10 +134,9 @@ def _play(
     name = playbook.replace("/", "-")
     with run_log.new(environment, name) as (log, lock), log.open("w", encoding="utf-8") as stream:
         process, events = _start(argv, environment, stream, secret, lock)
-        run_log.sign(lock, name, process.pid)
         code = INTERRUPTED
         try:
-            with events:
+            with events, renewing(lambda: _mark_hosts(environment, [*results], secret, "renewed")):
                 for line in events:
                     if event := parse(line):
                         results += [event] if isinstance(event, Result) else []
@@ -154,7 +154,7 @@ def _play(
             raise
         finally:
             if code:
-                _release_hosts(environment, results, secret)
+                _mark_hosts(environment, results, secret, "free")
     if code:
         found = faults(results) or [_unexplained(playbook, code, log)]
         raise StackError.of(replace(one, hint=one.hint or f"less {shlex.quote(str(log))}") for one in found)
@@ -212,8 +212,8 @@ def _ad_hoc(
     return programs.run(argv, stdin=secret or "", environment=variables(environment), timeout=seconds)
 
 
-def _release_hosts(environment: Environment, results: Sequence[Result], secret: str | None) -> None:
-    """Remove the mark of a failed run from the hosts, so that the next run does not wait for it.
+def _mark_hosts(environment: Environment, results: Sequence[Result], secret: str | None, state: str) -> None:
+    """Give a run's mark on its hosts a state of the module `seal`: `renewed`, or `free` after a failure.
 
     On unreachable hosts the mark expires.
     """
@@ -221,7 +221,7 @@ def _release_hosts(environment: Environment, results: Sequence[Result], secret: 
     hosts = {one.host for one in results if one.task == BEGINS and one.status == "ok"} - unreachable
     if hosts:
         _ad_hoc(
-            environment, sorted(hosts), ["--module-name=rabbitry.stack.seal", "--args=state=free"], secret
+            environment, sorted(hosts), ["--module-name=rabbitry.stack.seal", f"--args=state={state}"], secret
         )
 
 
@@ -230,7 +230,7 @@ def _start(
 ) -> tuple[subprocess.Popen[str], IO[str]]:
     """Start Ansible, which reads the password from standard input and writes its events to a pipe.
 
-    It goes on if this process is killed, so it has the lock too.
+    If this process is killed, the playbook needs a moment to end, so it has the lock too.
     """
     reader, writer = os.pipe()
     process = subprocess.Popen(
@@ -240,6 +240,7 @@ def _start(
             **variables(environment),
             "RABBITRY_EVENTS": f"/dev/fd/{writer}",
             "RABBITRY_COMMAND": programs.typed(),
+            "RABBITRY_PID": str(os.getpid()),
         },
         pass_fds=[writer, lock],
         stdin=subprocess.PIPE,

@@ -4,16 +4,23 @@ from __future__ import annotations
 
 import fcntl
 import os
+import re
 import shlex
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from typing import IO
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
+from ansible_collections.rabbitry.stack.plugins.module_utils.waiting import wait_while
 
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
 
 KEPT_LOGS = 20
+# Seconds in which the playbook of a killed command ends.
+ENDING = 20.0
 LOCK = os.O_RDWR | os.O_CREAT | os.O_APPEND | os.O_CLOEXEC
 
 
@@ -32,15 +39,15 @@ def new(environment: Environment, name: str) -> Iterator[tuple[Path, int]]:
     environment.prepare()
     descriptor = os.open(environment.lock, LOCK, 0o600)
     with os.fdopen(descriptor, "a+", encoding="utf-8") as lock:
-        try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError as error:
-            lock.seek(0)
+        wait_while(lambda: not _acquired(lock) and _is_ending(lock), ENDING)
+        if not _acquired(lock):
             raise StackError(
-                f"{lock.read() or 'another run'} is at work in the environment `{environment.name}`",
+                f"{_holder(lock) or 'another run'} is at work in the environment `{environment.name}`",
                 f"tail -F {shlex.quote(str(environment.log))}/*",
-            ) from error
-        sign(descriptor, name, os.getpid())
+            )
+        lock.truncate(0)
+        lock.write(f"`{name}` (pid {os.getpid()})")
+        lock.flush()
         for old in logs(environment)[: -KEPT_LOGS + 1]:
             old.unlink(missing_ok=True)
         path = environment.log / f"{time.strftime('%Y%m%d-%H%M%S')}-{name}.log"
@@ -48,7 +55,20 @@ def new(environment: Environment, name: str) -> Iterator[tuple[Path, int]]:
         yield path, descriptor
 
 
-def sign(lock: int, name: str, pid: int) -> None:
-    """Write into the lock which run has it, and the process to end if that run has to stop."""
-    os.ftruncate(lock, 0)
-    os.write(lock, f"`{name}` (pid {pid})".encode())
+def _acquired(lock: IO[str]) -> bool:
+    try:
+        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return False
+    return True
+
+
+def _holder(lock: IO[str]) -> str:
+    lock.seek(0)
+    return lock.read()
+
+
+def _is_ending(lock: IO[str]) -> bool:
+    """Whether the command that has signed the lock is gone, so that its playbook is about to end."""
+    signed = re.search(r"\(pid (\d+)\)", _holder(lock))
+    return signed is not None and processes.find(int(signed[1])) is None

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import re
 import shutil
 import stat
 import subprocess
@@ -19,7 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.callback.events import explanati
 
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Answers, Event, Play, Result, Task, faults, notes, parse
-from rabbitry.hosts import ansible, inventory, run_log
+from rabbitry.hosts import ansible, inventory, renewal, run_log
 from rabbitry.stack.environment import ROOT, Environment
 from tests.support.wait import wait_until
 
@@ -261,26 +260,55 @@ ansible.run("site", Environment("local", root / "inventory/local.yml", root))
 """
 
 
-def test_a_playbook_whose_verb_was_killed_is_still_at_work(environment: Environment) -> None:
+def test_a_playbook_ends_with_its_killed_command_and_the_next_one_waits_for_that(
+    environment: Environment,
+) -> None:
     (environment.root / "playbooks/site.yml").write_text(WAITING, encoding="utf-8")
     gate = environment.root / "inventory/gate"
     os.mkfifo(gate)
     variables = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
     verb = subprocess.Popen([sys.executable, "-c", VERB, str(environment.root)], env=variables)
-    with gate.open("w"):  # its task reads there now, until this block ends
+    with gate.open("w") as waiting:  # its task reads there now, until this block ends
+        with pytest.raises(StackError, match=rf"pid {verb.pid}\)"), run_log.new(environment, "site"):
+            """Two playbooks at once would disturb each other."""
         verb.kill()
         verb.wait()
-        with pytest.raises(StackError) as caught, run_log.new(environment, "site"):
-            """Two playbooks at once would disturb each other."""
-        (pid,) = re.findall(r"pid (\d+)", caught.value.message)
-        os.kill(int(pid), 0)  # it is the playbook's, which can be ended by it
-    wait_until(lambda: is_free(environment), 30, "the playbook has ended")
+        with run_log.new(environment, "site"):
+            wait_until(lambda: is_unread(waiting.fileno()), 30, "the playbook's task has ended")
 
 
-def is_free(environment: Environment) -> bool:
-    with suppress(StackError), run_log.new(environment, "site"):
-        return True
-    return False
+def is_unread(pipe: int) -> bool:
+    with suppress(BrokenPipeError):
+        return not os.write(pipe, b"\n")
+    return True
+
+
+BEGINNING = f"""
+- hosts: all
+  gather_facts: false
+  tasks:
+    - name: {ansible.BEGINS}
+      ansible.builtin.debug:
+    - ansible.builtin.command: cat {{{{ inventory_dir }}}}/gate
+"""
+
+
+def test_the_mark_of_a_run_is_renewed_while_a_task_lasts(
+    environment: Environment, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (environment.root / "playbooks/site.yml").write_text(BEGINNING, encoding="utf-8")
+    gate, asked = environment.root / "inventory/gate", list[Any]()
+    os.mkfifo(gate)
+
+    def ad_hoc(environment: Environment, hosts: list[str], options: list[str], secret: None) -> None:
+        if not asked:
+            asked.append((hosts, options[-1]))
+            gate.write_text("")
+
+    monkeypatch.setattr(renewal, "RENEWAL", 0.05)
+    monkeypatch.setattr(ansible, "_ad_hoc", ad_hoc)
+    ansible.run("site", environment)
+    assert asked == [(["here"], "--args=state=renewed")]
 
 
 def test_old_logs_go(environment: Environment) -> None:
