@@ -19,10 +19,11 @@ EXPORTED = "RABBITRY_EXPORTED"
 LIB = re.compile(r"/\.state/[^/]+/client/[^/]+/lib$")
 AS_JSON = ("RABBITRY_SETTINGS", "RABBITRY_PROGRAMS")
 # What concerns services only.
-OF_SERVICES = ("PYTHONDONTWRITEBYTECODE", "RABBITRY_PROGRAMS", "RABBITRY_TASK_LOG")
-# What plugin_utils/stack/loader_variables.py gives to the stack's loader.
+OF_SERVICES = re.compile(r"PYTHONDONTWRITEBYTECODE|RABBITRY_(?:PROGRAMS|TASK_LOG|KEEP_FAILED_ARGUMENTS)")
+# What only the stack's loader reads.
 OF_LOADER = re.compile(
-    r"CELERY_LOADER|RABBITRY_(?:DEFAULTS|SETTINGS|QUEUES|OWN_QUEUES|QUEUE_TYPE|EXCHANGE|LONGEST_TASK|SCHEDULER)"
+    r"CELERY_LOADER|RABBITRY_(?:DEFAULTS|SETTINGS|QUEUES|OWN_QUEUES|QUEUE_TYPE|EXCHANGE|LONGEST_TASK|SCHEDULER"
+    r"|TASK_OUTCOMES)"
 )
 
 
@@ -74,7 +75,7 @@ def for_client(stack: Stack, description: Description) -> dict[str, str]:
     return {
         name: value
         for name, value in sorted(every.items())
-        if name not in OF_SERVICES and (with_loader or not OF_LOADER.fullmatch(name))
+        if not OF_SERVICES.fullmatch(name) and (with_loader or not OF_LOADER.fullmatch(name))
     }
 
 

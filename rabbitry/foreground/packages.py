@@ -51,15 +51,13 @@ class Needed:
 def due(lines: Iterable[Line], before: Iterable[Line] | None, installed: Mapping[str, str]) -> list[Line]:
     """The packages to install into the user's environment: missing ones, and those whose line has changed.
 
-    A version that the user has put there against an unchanged line stays. `before` is None the first time.
+    A version that the user has put there against an unchanged line stays. So does a part of the project,
+    which may be an editable install. `before` is None the first time.
     """
-    known = None if before is None else {line.text for line in before}
-    return [
-        line
-        for line in lines
-        if not line.text.startswith("-")
-        if (line.name and line.name not in installed) or (known is not None and line.text not in known)
-    ]
+    lines = [line for line in lines if not line.text.startswith("-")]
+    known = {line.text for line in (lines if before is None else before)}
+    changed = [line for line in lines if line.text not in known and requirements.SENT not in line.text]
+    return [line for line in lines if line in changed or (line.name and line.name not in installed)]
 
 
 @dataclass(frozen=True)

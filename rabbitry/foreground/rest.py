@@ -9,6 +9,7 @@ import os
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers.compose_project import MORE
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
 
@@ -51,6 +52,12 @@ def services_rest(connection: Connection, log: Log) -> Iterator[int]:
     mark = resting.mark(app, environment.state if is_contained else resting.FOLDER)
     if is_contained and not containers:
         raise StackError(f"the stack `{environment.name}` has no containers", "./inv up")
+    # The further workers of compose's profile `workers`.
+    more = (f"{name}{MORE}" for name in services)
+    services = [
+        *services,
+        *(one for one in more if one in containers and containers[one].status == "running"),
+    ]
     rest = {
         "services": services,
         "ports": [program.port for program in connection.stack.app.programs if program.port],

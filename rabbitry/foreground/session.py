@@ -89,7 +89,8 @@ class Session:
         argv = [place.python, "-c", *pack.program(trial), place.stack.app.module]
         found = import_check.document(programs.run(argv, folder=self.folder, environment=variables).output)
         paths = [self.folder / name for name in found.get("databases", ())]
-        if not paths or any(path.exists() and path.stat().st_size for path in paths):
+        has_server = not variables.get("DATABASE_URL", "sqlite").startswith("sqlite")
+        if has_server or not paths or any(path.exists() and path.stat().st_size for path in paths):
             log.say(f"release commands are left to you: {'; '.join(map(shlex.join, commands))}")
             return
         for words in commands:

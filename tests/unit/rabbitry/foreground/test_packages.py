@@ -51,3 +51,8 @@ def test_missing_and_changed_packages_are_installed_and_the_users_own_version_st
     installed = {"a": "7", "b": "1"}
     assert [line.text for line in due(now, before, installed)] == ["b==2", "c==1"]
     assert [line.text for line in due(now, None, installed)] == ["c==1"]
+
+
+def test_an_installed_member_of_the_workspace_is_not_replaced_by_its_wheel() -> None:
+    member = lines("lib @ file://${RABBITRY_FILES}/lib-2-py3-none-any.whl")
+    assert (due(member, [], {"lib": "1"}), due(member, [], {})) == ([], member)
