@@ -11,6 +11,10 @@ from .layout import HERE
 
 # The roles put the certificates of their servers there, and NAME-ca.crt with the CAs that clients trust.
 FOLDER = Path(HERE.configuration, "certificates")
+# How clients check a chain: Python since 3.13; and Python before it, as well as Celery's client of RabbitMQ
+# under any Python. Each takes chains that the other one refuses.
+OLDER = ssl.VERIFY_X509_TRUSTED_FIRST
+NEWEST = OLDER | ssl.VERIFY_X509_STRICT | ssl.VERIFY_X509_PARTIAL_CHAIN
 
 
 def context(ca: str = "", folder: Path = FOLDER) -> ssl.SSLContext:
@@ -19,6 +23,12 @@ def context(ca: str = "", folder: Path = FOLDER) -> ssl.SSLContext:
     found = [path.read_text(encoding="ascii") for path in sorted(folder.glob("*-ca.crt"))]
     trusted = ca or "".join(found)
     return ssl.create_default_context(cadata=trusted or None)
+
+
+def with_flags(client: ssl.SSLContext, flags: ssl.VerifyFlags) -> ssl.SSLContext:
+    """The context, which now checks chains as OLDER or NEWEST clients do."""
+    client.verify_flags = flags
+    return client
 
 
 def connect(host: str, port: int, timeout: float, context: ssl.SSLContext | None = None) -> socket.socket:

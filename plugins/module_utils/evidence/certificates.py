@@ -51,15 +51,17 @@ def _is_here(end: Mapping[str, Any], question: Question) -> bool:
 
 
 def look(end: Mapping[str, Any], trusted: str) -> dict[str, Any]:
-    """Return {"host", "port", "ends": seconds since 1970 or 0, "code": OpenSSL's or 0, "error", "names"}.
+    """Return {"host", "port", "begins", "ends", "code": OpenSSL's or 0, "error", "names"}.
 
-    `names` are those of a certificate that is for others. The code is -1 when there is no answer with TLS.
+    Times are seconds since 1970, or 0. `names` are those of a certificate that is for others.
+    The code is -1 when there is no answer with TLS.
     """
     place = {"host": end["host"], "port": int(end["port"])}
-    seen: dict[str, Any] = {**place, "ends": 0, "code": 0, "error": "", "names": []}
+    seen: dict[str, Any] = {**place, "begins": 0, "ends": 0, "code": 0, "error": "", "names": []}
     context = tls.context(trusted)
     try:
-        seen["ends"] = ssl.cert_time_to_seconds(_shown(place, context)["notAfter"])
+        shown = _shown(place, context)
+        seen["begins"], seen["ends"] = map(ssl.cert_time_to_seconds, (shown["notBefore"], shown["notAfter"]))
     except ssl.SSLCertVerificationError as error:
         seen |= {"code": error.verify_code, "error": error.verify_message}
         if error.verify_code in OTHER_NAME:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -135,3 +136,39 @@ def judge_files(stack: Values, groups: Groups, host: str) -> list[Fault]:
     if why.startswith("is not for"):
         hint = f"write one of its names as `stack_address` of {host}"
     return [Fault(f"the certificate `{source['certificate']}` for host {host} {why}", hint)]
+
+
+def judge_handshake(seen: Values, stack: Values, groups: Groups, host: str) -> tuple[list[Fault], list[str]]:
+    """(faults, warnings) when clients refuse a company's certificate in which `judge_files` finds nothing.
+
+    An existing stack is only warned of clients that it does not have. `seen` is what the probe found.
+    """
+    source = stack.get("stack_tls_source")
+    serves = any(host in groups.get(one, []) for one in SERVING)
+    if mode(stack) == "off" or not source or not serves or judge_files(stack, groups, host):
+        return [], []
+    from ...module_utils import tls
+    from ..certificates.handshake import refusal
+
+    address = str(stack.get("stack_address") or host)
+    newest, older = (refusal(source, address, flags) for flags in (tls.NEWEST, tls.OLDER))
+    is_newest = tuple(map(int, seen["python"]["version"].split(".")[:2])) >= (3, 13)
+    if newest and older:
+        who, is_used, hint = "every client", True, "have it issued again, for a server"
+    elif newest:
+        who, is_used = "Python 3.13 and newer", is_newest
+        hint = "have the certificates issued again with the extensions of RFC 5280"
+    elif older:
+        who = "Python before 3.13, and Celery's client of RabbitMQ"
+        is_used = not is_newest or bool(groups.get("brokers"))
+        hint = "write the file of the root CA as `ca` of `stack_tls_source`"
+    else:
+        return [], []
+    message = (
+        f"the certificate `{source['certificate']}` for host {host} is refused by {who}: {newest or older}"
+    )
+    if seen["ours"] and not is_used:
+        return [], [f"{message}; {hint}"]
+    check = ["openssl", "verify", "-x509_strict", "-purpose", "sslserver", "-CAfile", source["ca"]]
+    check += ["-untrusted", source["certificate"], source["certificate"]]
+    return [Fault(message, f"{shlex.join(map(str, check))}   # {hint}")], []

@@ -61,6 +61,7 @@ class ProbedHost:
         faults = list(between_hosts.judge_peers(facts["peers"], host))
         faults += encryption.judge_plain(facts, stack, host)
         faults += encryption.judge_nodes(facts, stack, host, self.target.groups.get("brokers", []))
+        faults += encryption.judge_handshake(facts, stack, self.target.groups, host)[0]
         faults += broker_change.judge_tasks_left(facts, stack, host)
         faults += managed_logins.judge(facts["managed"], host)
         if not self.engine:
@@ -82,6 +83,7 @@ class ProbedHost:
         return [
             *between_hosts.judge_brokers(groups.get("brokers", []), host),
             *encryption.unencrypted(self.stack, groups, host),
+            *encryption.judge_handshake(self.facts, self.stack, groups, host)[1],
         ]
 
     def notes(self) -> list[Vars]:

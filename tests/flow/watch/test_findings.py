@@ -47,6 +47,7 @@ SHORT_LIVED = f"""\
 cd /etc/rabbitry/certificates
 openssl x509 -x509toreq -copy_extensions copyall -in rabbitmq.crt -signkey rabbitmq.key -out /tmp/short.csr
 openssl x509 -req -copy_extensions copyall -days 10 -in /tmp/short.csr -out /tmp/short.crt \\
+    -not_before $(date -u -d '80 days ago' +%Y%m%d%H%M%SZ) \\
     -CA {SECRETS}/certificates/ca.crt -CAkey {SECRETS}/certificates/ca.key
 cat /tmp/short.crt >rabbitmq.crt
 """

@@ -10,9 +10,11 @@ from ...model import Stack
 from ..evidence import Evidence
 from ..finding import Finding
 
-DAY = 24 * 3600
-# `up` renews with 30 days left; with fewer than these nobody has run it for weeks.
-SOON = 21 * DAY
+HOUR = 3600
+DAY = 24 * HOUR
+# `up` renews with 30 of 90 days left; with fewer than these nobody has run it for weeks. certbot and step-ca
+# too renew with a third left at the latest, so the same share counts for a certificate that lasts less.
+SOON, SHARE = 21 * DAY, 21 / 90
 # What OpenSSL answers for a certificate: it ended; it is for no server, or for another name or address. Any
 # other answer is about who signed it.
 ENDED, OTHER_NAME = (10,), (26, 62, 64)
@@ -54,13 +56,22 @@ def other_key(stack: Stack, evidence: Evidence) -> Finding | None:
 def ends_soon(stack: Stack, evidence: Evidence) -> Finding | None:
     """A certificate ends soon, and nothing has renewed it."""
     served = evidence.section("certificates").get("served", {})
-    ends = {name: seen["ends"] for name, seen in served.items() if seen["ends"]}
-    if not ends or min(ends.values()) - evidence.time > SOON:
+    ends = {
+        name: seen["ends"]
+        for name, seen in served.items()
+        if seen["ends"]
+        and seen["ends"] - evidence.time <= min(SOON, (seen["ends"] - seen.get("begins", 0)) * SHARE)
+    }
+    if not ends:
         return None
     name = min(ends, key=lambda one: ends[one])
-    day = datetime.fromtimestamp(ends[name], UTC)
-    days = (ends[name] - evidence.time) / DAY
-    return Finding(f"the certificate of {_service(name)} ends in {days:.0f} days, on {day:%Y-%m-%d}")
+    day, left = datetime.fromtimestamp(ends[name], UTC), time_left(ends[name] - evidence.time)
+    return Finding(f"the certificate of {_service(name)} ends in {left}, on {day:%Y-%m-%d}")
+
+
+def time_left(seconds: float) -> str:
+    """In days, and in hours when there are less than two."""
+    return f"{seconds / DAY:.0f} days" if abs(seconds) >= 2 * DAY else f"{seconds / HOUR:.1f} hours"
 
 
 def _refused(evidence: Evidence, codes: tuple[int, ...]) -> Iterator[tuple[str, str, Mapping[str, Any]]]:

@@ -82,3 +82,20 @@ def test_a_certificate_beside_another_key_is_found(tmp_path: Path) -> None:
 def test_a_stack_without_tls_has_no_such_troubles() -> None:
     found = Evidence("web1", 0.0, {"certificates": None}, {})
     assert [check(None, found) for check in CHECKS] == [None] * len(CHECKS)  # type: ignore[arg-type]
+
+
+@pytest.mark.parametrize(
+    ("lasts", "left", "says"),
+    [
+        (24, 8, ""),
+        (24, 5, "5.0 hours"),
+        (160, 53, ""),
+        (160, 30, "30.0 hours"),
+        (8760, 600, ""),
+        (8760, 480, "20 days"),
+    ],
+)
+def test_a_certificate_ends_soon_by_its_own_lifetime(lasts: int, left: int, says: str) -> None:
+    ends = NOW.timestamp() + left * 3600
+    found = troubles({"begins": ends - lasts * 3600, "ends": ends, "code": 0})
+    assert [text.partition("ends in ")[2].partition(",")[0] for text in found.values()] == [says] * bool(says)
