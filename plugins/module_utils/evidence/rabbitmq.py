@@ -73,6 +73,9 @@ def collect_node(root: Path = Path("/")) -> dict[str, Any]:
     data = Path(environment.get("MNESIA_BASE") or base / "var/lib/rabbitmq/mnesia")
     # The node listens on the same address as epmd.
     address, port = environment.get("ERL_EPMD_ADDRESS") or "127.0.0.1", environment.get("DIST_PORT")
+    if address.startswith("$("):
+        # The file looks up the name of the node's host.
+        address = name.rpartition("@")[2]
     return {
         "name": name,
         "resolves": resolves(name.rpartition("@")[2]),

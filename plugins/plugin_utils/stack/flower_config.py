@@ -23,6 +23,23 @@ class Client(SimpleAsyncHTTPClient):
 
 AsyncHTTPClient.configure(Client)
 '''
+# Flower has no option for this. Of two handlers for a path, Tornado takes the first.
+METRICS_LOGIN = '''
+from flower.urls import handlers
+from flower.views import monitor
+from tornado.web import authenticated
+
+
+class Metrics(monitor.Metrics):
+    """Asks for the login, as all other pages do."""
+
+    @authenticated
+    def get(self):
+        return super().get()
+
+
+handlers.insert(0, (r"/metrics", Metrics))
+'''
 FETCH = '        request.url = re.sub("//[^/]*@", "//", request.url)\n'
 
 
@@ -39,6 +56,7 @@ def flower_config(
     certificate: str = "",
     ca_file: str = "",
     task_events: bool = True,
+    metrics_login: bool = False,
 ) -> str:
     """Return the text of flowerconfig.py.
 
@@ -46,6 +64,7 @@ def flower_config(
     behind a reverse proxy, "" for /. `certificate` is the path of the pages' certificate and key without
     their endings, "" for plain HTTP; `ca_file` has the CAs that the broker's API is trusted by.
     With `task_events` Flower tells all workers every five seconds to send events of tasks.
+    With `metrics_login` the page /metrics asks for the password.
 
     Raises ValueError for a name or password that is empty or not ASCII, and for a colon in the name.
     """
@@ -75,7 +94,8 @@ def flower_config(
     # Flower itself would look for the CA among the settings of Redis.
     client = CLIENT.replace(FETCH, f"{FETCH}        request.ca_certs = {ca_file!r}\n") if ca_file else CLIENT
     lines = [f"{name} = {value!r}\n" for name, value in options.items() if value is not None]
-    return '"""Written by Rabbitry; changes made here are overwritten."""\n\n' + "".join(lines) + client
+    code = client + (METRICS_LOGIN if metrics_login else "")
+    return '"""Written by Rabbitry; changes made here are overwritten."""\n\n' + "".join(lines) + code
 
 
 def with_login(url: str, user: str, password: str) -> str:

@@ -13,6 +13,7 @@ flower_task_events: true
 flower_certificate: {}
 flower_user_name: flower
 flower_password: ""
+flower_metrics_login: false
 flower_persist: true
 flower_broker_api: ""
 flower_broker_api_user: ""

@@ -63,6 +63,10 @@ argument_specs:
         description: Password to log in with, of any ASCII characters; needed.
         type: str
         default: ""
+      flower_metrics_login:
+        description: Whether `/metrics`, which has the names of tasks and workers, asks for the name and password too.
+        type: bool
+        default: false
       flower_persist:
         description: Whether Flower remembers tasks over a restart.
         type: bool

@@ -12,7 +12,8 @@ __flower_config: >-
     database=(__flower_state_dir ~ '/flower.db') if flower_persist else '',
     broker_api=flower_broker_api, broker_api_user=flower_broker_api_user,
     broker_api_password=flower_broker_api_password, url_prefix=flower_url_prefix,
-    certificate=__flower_certificate_path if flower_certificate else '', ca_file=flower_ca_file, task_events=flower_task_events | bool) }}
+    certificate=__flower_certificate_path if flower_certificate else '', ca_file=flower_ca_file, task_events=flower_task_events | bool,
+    metrics_login=flower_metrics_login | bool) }}
 
 __flower_certificate_path: "{{ __flower_layout.configuration }}/certificates/flower{{ __flower_suffix }}"
 

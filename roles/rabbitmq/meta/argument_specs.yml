@@ -63,11 +63,19 @@ argument_specs:
       rabbitmq_distribution_bind:
         type: str
         default: 127.0.0.1
-        description: IPv4 address for Erlang distribution, which rabbitmqctl uses, and for epmd.
+        description: IPv4 address for Erlang distribution, which rabbitmqctl uses, and for epmd; on Linux also a name, looked up at each start.
       rabbitmq_distribution_port:
         type: int
         default: 25672
         description: Port of Erlang distribution.
+      rabbitmq_metrics_bind:
+        type: str
+        default: ""
+        description: Address, or on Linux a name, on which the plugin for Prometheus listens; empty is `rabbitmq_bind`.
+      rabbitmq_anonymous_login:
+        type: bool
+        default: true
+        description: Whether RabbitMQ 4 offers the mechanism ANONYMOUS, which logs a client in as `guest` if that user exists.
       rabbitmq_cluster_nodes:
         type: list
         elements: str

@@ -10,9 +10,22 @@ __rabbitmq_vendor: >-
     key=lookup('ansible.builtin.file', __rabbitmq_key_file)) }}
 __rabbitmq_wanted: "{{ __rabbitmq_packages + __rabbitmq_vendor.names + rabbitmq_newer_packages }}"
 # As Erlang writes an address: {127,0,0,1}.
-__rabbitmq_erlang_address: "{{ '{' ~ rabbitmq_distribution_bind | replace('.', ',') ~ '}' }}"
+__rabbitmq_erlang_address: "{{ '{' ~ (__rabbitmq_looked_up if __rabbitmq_by_name else rabbitmq_distribution_bind | replace('.', ',')) ~ '}' }}"
+__rabbitmq_looked_up: $(echo ${ERL_EPMD_ADDRESS:-127.0.0.1} | tr . ,)
 # Given as an address, this one makes epmd fail: it takes loopback beside it.
 __rabbitmq_everywhere: "{{ rabbitmq_distribution_bind == '0.0.0.0' }}"
+# Erlang and the plugin for Prometheus take no names. Each start looks a name up, since the host may have got another address.
+__rabbitmq_number: "[0-9.]+$|.*:"
+__rabbitmq_by_name: "{{ rabbitmq_distribution_bind is not match(__rabbitmq_number) }}"
+__rabbitmq_metrics_by_name: "{{ 'rabbitmq_prometheus' in rabbitmq_plugins and (rabbitmq_metrics_bind or '0') is not match(__rabbitmq_number) }}"
+__rabbitmq_metrics_ip: "{{ '$(RABBITRY_METRICS_ADDRESS)' if __rabbitmq_metrics_by_name else rabbitmq_metrics_bind or rabbitmq_bind }}"
+__rabbitmq_epmd_by_name:
+  - /bin/sh
+  - -c
+  - found=$(getent ahostsv4 "$1") && exec "$0" -address "${found%% *}"
+  - "{{ __rabbitmq_epmd }}"
+  - "{{ rabbitmq_distribution_bind }}"
+__rabbitmq_epmd_by_number: "{{ [__rabbitmq_epmd] + ([] if __rabbitmq_everywhere else ['-address', rabbitmq_distribution_bind]) }}"
 __rabbitmq_epmd_address: 127.0.0.1:4369
 __rabbitmq_live_plugins: "{{ rabbitmq_plugins }}"
 __rabbitmq_address: "{{ rabbitmq_reach or rabbitmq_bind }}"
@@ -150,7 +163,7 @@ __rabbitmq_member:
 __rabbitmq_services:
   - name: rabbitry-epmd
     description: Erlang port mapper for RabbitMQ
-    command: "{{ [__rabbitmq_epmd] + ([] if __rabbitmq_everywhere else ['-address', rabbitmq_distribution_bind]) }}"
+    command: "{{ __rabbitmq_epmd_by_name if __rabbitmq_by_name else __rabbitmq_epmd_by_number }}"
     user: "{{ __rabbitmq_epmd_user }}"
     # While there is none, any `rabbitmqctl` starts one of its own, which keeps the port, on every address.
     restart_delay: 0.2
