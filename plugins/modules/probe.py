@@ -83,6 +83,10 @@ options:
     suboptions:
       name: {description: The application., type: str, default: ""}
       url: {description: A mirror or a list of downloads., type: str, default: ""}
+  address:
+    description: The address or name by which other hosts find this one; C(ports) tells whether it is its own.
+    type: str
+    default: ""
   peers:
     description: Other hosts, each with C(name), C(address), and the C(ports) to which this host must be able
       to connect.
@@ -165,7 +169,7 @@ facts:
     A dictionary with the keys os, layout, uid, user, python, container, supervisor, cpus, memory, disks,
     host_name, addresses, resolve_error, package_manager, packages, applications, listeners, clients, ours,
     recorded, drift, suspicions, by_hand, standing, undeclared, additions, seal, env, run, passwords,
-    strangers, data, databases, managed, limits_memory, seconds.
+    strangers, data, databases, managed, ports, limits_memory, seconds.
   returned: always
   type: dict
 """

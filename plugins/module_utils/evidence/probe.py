@@ -17,7 +17,7 @@ from ..layout import HERE
 from ..packages import versions
 from ..rabbitmq import erlang_cookie
 from ..services import resting
-from . import foreign_servers, peers
+from . import foreign_servers, guarded_ports, peers
 
 LEDGERS = f"{HERE.state}/ledger"
 # The oldest Python for our modules on hosts. Only the probe also runs on older ones, so that preflight can
@@ -50,6 +50,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "applications": ENTRIES,
     "databases": {**ENTRIES, "options": {"name": TEXT, "url": SECRET}},
     "mirrors": {**ENTRIES, "options": {"name": TEXT, "url": SECRET}},
+    "address": TEXT,
     "peers": ENTRIES,
     "closing": NUMBERS,
     "managed": {
@@ -147,6 +148,7 @@ def collect(params: Mapping[str, Any], check: bool = False) -> dict[str, Any]:
     facts["data"] = foreign_servers.data_of(root, arguments["servers"]) if is_searched else {}
     facts["cookie"] = erlang_cookie.look() if "rabbitmq" in arguments["servers"] else None
     facts["peers"] = peers.look(arguments["peers"])
+    facts["ports"] = guarded_ports.look(arguments["address"])
     facts["time"] = time.time()
     facts["seconds"] = round(time.monotonic() - started, 3)
     return facts
