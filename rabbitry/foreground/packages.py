@@ -191,6 +191,7 @@ class Packages:
         """uv as on a host; the package files of the project are put into the folder `sent`."""
         variables = uv.environment("", self.description.index) | {requirements.SENT: sent}
         for name, path in needed.files.items() if needed else ():
+            Path(sent, name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(path, Path(sent, name))
         if needed and needed.lock:
             variables.setdefault("UV_INDEX_STRATEGY", "unsafe-best-match")

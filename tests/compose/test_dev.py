@@ -18,13 +18,29 @@ from tests.support.wait import wait_until
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
 SERVICES = ("stack-worker-default", "stack-beat")
-TASKS = 'from celery import Celery\n\napp = Celery("tasks")\n\n\n@app.task\ndef version():\n    return {}\n'
+HELPER = """\
+[project]
+name = "shop-helper"
+version = "1"
+
+[build-system]
+requires = ["hatchling"]
+build-backend = "hatchling.build"
+
+[tool.hatch.build.targets.wheel]
+only-include = ["shop_helper.py"]
+"""
+TASKS = 'import shop_helper\nfrom celery import Celery\n\napp = Celery("tasks")\n\n\n'
+TASKS += "@app.task\ndef version():\n    return {}\n"
 SEND = "from celery import Celery; print(Celery().send_task('tasks.version').get(120))"
 
 
 @pytest.fixture
 def shop(images: None, tmp_path: Path) -> Iterator[Contained]:
-    (tmp_path / "code").mkdir()
+    (tmp_path / "code/helper").mkdir(parents=True)
+    (tmp_path / "code/helper/pyproject.toml").write_text(HELPER)
+    (tmp_path / "code/helper/shop_helper.py").touch()
+    (tmp_path / "code/requirements.txt").write_text("celery\n./helper\n")
     (tmp_path / "code/tasks.py").write_text(TASKS.format(1))
     source = {"stack_app_source": str(tmp_path / "code"), "stack_app_module": "tasks"}
     stack = Contained.write(tmp_path / "inventory", **source)
