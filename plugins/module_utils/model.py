@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from typing import Self
 from urllib.parse import quote
 
+from .alert_limits import AlertLimits
 from .from_json import build
 from .model_settings import PLAIN, Change, Client, SmokeTask
 
@@ -160,6 +161,8 @@ class App:
     """Those that its workers consume only for senders outside of the release."""
     consumer_timeout: int = 0
     """Seconds for which RabbitMQ lets a worker hold a task; 0 with Redis as the broker."""
+    dead_letter_limit: int = 0
+    """How many dead letters RabbitMQ keeps before it deletes the oldest; 0 for all."""
     defaults: str = "stack"
     client: Client = PLAIN
     changes: tuple[Change, ...] = ()
@@ -215,6 +218,8 @@ class Host:
     groups: tuple[str, ...]
     services: tuple[Service, ...]
     watch_address: str = ""
+    node: str = ""
+    """Its address for other hosts."""
 
     @property
     def is_local(self) -> bool:
@@ -282,6 +287,7 @@ class Stack:
     tls: Encryption | None = None
     broker: BrokerKind = RABBITMQ
     managed: tuple[str, ...] = ()  # `rabbitmq-server` and `redis-server`, if somebody else runs them
+    alerts: AlertLimits = AlertLimits()  # noqa: RUF009 (it is frozen)
 
     @property
     def abilities(self) -> Abilities:

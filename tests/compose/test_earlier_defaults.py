@@ -17,6 +17,7 @@ pytestmark = pytest.mark.hosts
 def test_a_worker_without_the_variable_is_of_an_earlier_release(tmp_path):
     (tmp_path / "celery-old.env").write_text('CELERY_CONFIG_MODULE="stack_settings"\n')
     (tmp_path / "celery-my-new.env").write_text('RABBITRY_DEFAULTS="celery"\n')
+    (tmp_path / "celery.env").write_text('RABBITRY_DEAD_LETTERS="limited"\nRABBITRY_DEFAULTS="celery"\n')
     project = f"rabbitry-{uuid.uuid4().hex[:8]}"
     assert installed.applications(project) == {}
     labels = [f"--label={PROJECT}={project}", f"--label={SERVICE}=stack-worker-default"]
@@ -24,6 +25,7 @@ def test_a_worker_without_the_variable_is_of_an_earlier_release(tmp_path):
     docker("run", *options, images.ensure("trixie", ()), "sleep", "300")
     try:
         assert installed.applications(project) == {
+            "": {"defaults": "celery", "limits_dead_letters": True},
             "old": {"defaults": "stack"},
             "my-new": {"defaults": "celery"},
         }

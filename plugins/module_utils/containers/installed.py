@@ -6,12 +6,13 @@ from pathlib import PurePosixPath
 
 from .docker_cli import PROJECT, SERVICE, DockerError, run
 
-# Prints `FILE:1` for an application that follows Celery, else `FILE:0`, and none of the file's secrets.
-ASK = """grep -cH '^RABBITRY_DEFAULTS="celery"' /etc/rabbitry/celery*.env 2>/dev/null"""
+FILES = "/etc/rabbitry/celery*.env 2>/dev/null"
+# Prints `FILE:COUNT` for each application's file, then two of its lines as `FILE:LINE`, and no secret.
+ASK = f"grep -cH . {FILES}; grep -EH '^RABBITRY_(DEFAULTS|DEAD_LETTERS)=' {FILES}"
 
 
-def applications(project: str) -> dict[str, dict[str, str]]:
-    """{name of an application, "" for the only one: {"defaults"}}; {} when Docker does not answer."""
+def applications(project: str) -> dict[str, dict[str, str | bool]]:
+    """{name of an application, "" for the only one: its facts}; {} when Docker does not answer."""
     listing = [
         "docker",
         "ps",
@@ -24,8 +25,13 @@ def applications(project: str) -> dict[str, dict[str, str]]:
         answers = [run(["docker", "exec", one, "sh", "-c", ASK], failing=True) for one in workers]
     except DockerError:
         return {}
-    counts = dict(line.rsplit(":", 1) for answer in answers for line in answer.split() if ".env:" in line)
-    return {
-        PurePosixPath(path).stem.partition("-")[2]: {"defaults": "stack" if count == "0" else "celery"}
-        for path, count in counts.items()
-    }
+    found: dict[str, dict[str, str | bool]] = {}
+    for path, _, line in (one.partition(".env:") for answer in answers for one in answer.splitlines()):
+        if not line:
+            continue
+        facts = found.setdefault(PurePosixPath(path).name.partition("-")[2], {"defaults": "stack"})
+        if line == 'RABBITRY_DEFAULTS="celery"':
+            facts["defaults"] = "celery"
+        elif line.startswith("RABBITRY_DEAD_LETTERS="):
+            facts["limits_dead_letters"] = True
+    return found

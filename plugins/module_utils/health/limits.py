@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from ..alert_limits import AlertLimits
+
 # Seconds that a finding must last before the watcher alerts. A stalled worker's alert takes three minutes at
 # most: its ready file counts as old after 30 s, and the watcher looks every 15 s.
 AT_ONCE, SHORT, STALLED, LONG = 0.0, 60.0, 120.0, 300.0
@@ -15,12 +17,23 @@ START_TIME = 20.0
 TASK_MARGIN = 60.0
 # Seconds without a tick of a single beat, which sends one every five.
 TICK_AGE = 60.0
-# A few tasks expire on a healthy stack too.
-MANY_DEAD_LETTERS = 100
+MANY_DEAD_LETTERS = AlertLimits.dead_letters
+# The default of `stack_dead_letter_limit`, and the seconds for which a dead letter counts as new.
+KEPT_DEAD_LETTERS, NEW_DEAD_LETTER = 100_000, 600.0
 # RabbitMQ's disk is nearly full when less than this multiple of its alarm's limit is free.
 LITTLE_DISK = 2
-# Redis is nearly full when it uses this share of `maxmemory`.
+# Redis, or the queue of dead letters, is nearly full at this share of its limit.
 NEARLY_FULL = 0.9
+
+# An entry of the schedule with so many seconds between its runs has a finding after a single failure.
+RARE_ENTRY = 290.0
+# Queues, tasks or entries of one application that get a finding each; others follow when those are mended.
+MOST_FINDINGS = 20
 
 # Beginnings of the names of internal queues, for tasks with a countdown and for Rabbitry's own tasks.
 INTERNAL_QUEUES = ("celery_delayed_", "rabbitry.")
+
+
+def dead_letter_bytes(limit: int) -> int:
+    """The bytes of arguments that RabbitMQ keeps under a limit of so many dead letters."""
+    return max(2**30, limit * 10 * 2**10)

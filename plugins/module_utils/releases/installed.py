@@ -26,6 +26,8 @@ def application(variables: dict[str, str]) -> dict[str, Any]:
     found: dict[str, Any] = {"defaults": variables.get("RABBITRY_DEFAULTS", "stack")}
     if found["defaults"] != "stack" and variables.get("RABBITRY_QUEUE_TYPE") == "quorum":
         found["has_quorum"] = True
+    if "RABBITRY_DEAD_LETTERS" in variables:
+        found["limits_dead_letters"] = True
     lib = Path(variables.get("PYTHONPATH", "").partition(":")[0])
     release = Path(target(lib.parent, "current")).name
     note = (VersionedDirectory(lib.parent, "release").note(release) if release else None) or {}

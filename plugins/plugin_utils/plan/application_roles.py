@@ -124,6 +124,7 @@ def _celery_app(servers: Servers, app: App, programs: Sequence[Entry], flower: F
         defaults={
             "queue_type": app["imposed_type"],
             **{key: app[key] for key in ("defaults", "acknowledge", "scheduler")},
+            **({"limits_dead_letters": True} if app["limits_dead_letters"] else {}),
         },
         environment=app_environment(environment, broker_url, result_backend),
         task_log="log" in app["task_records"],

@@ -47,6 +47,8 @@ def stack(servers: Servers, accounts: Accounts) -> dict[str, Any]:
         "watch": decisions.stack_watch,
         "watch_port": decisions.stack_watch_port,
         "metrics": decisions.stack_metrics,
+        "alerts": decisions.stack_alerts,
+        "dead_letter_limit": decisions.stack_dead_letter_limit,
         "users": accounts.users,
     }
 

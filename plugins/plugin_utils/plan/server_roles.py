@@ -55,7 +55,7 @@ def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbi
     """Raises ValueError for queues that the applications cannot have."""
     decisions, only, speaks = servers.decisions, servers.tls_only, servers.servers_speak_tls
     own_node = cluster_nodes.node_name(decisions.stack_address, servers.is_clustered)
-    topology = applications.apps_topology(apps)
+    topology = applications.apps_topology(apps, decisions.stack_dead_letter_limit)
     vhosts = [*applications.app_vhosts(apps), *decisions.stack_vhosts]
 
     def placed(declared: Sequence[Entry]) -> list[dict[str, Any]]:

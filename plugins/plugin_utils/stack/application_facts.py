@@ -3,7 +3,8 @@
 A file in the state folder holds it: {label of an application: {"celery_set": the set that fits the Celery it
 pins, "report": that of its trial import, "queues": those of the report and those that are kept beside them,
 "limit_before": seconds, "defaults": `celery` or `stack`, as it was set up, "has_quorum": whether the stack
-has given it quorum queues beside Celery's defaults}}.
+has given it quorum queues beside Celery's defaults, "limits_dead_letters": true if it was set up with a
+limit for dead letters}}.
 """
 
 from __future__ import annotations
@@ -53,6 +54,11 @@ def queues_of_earlier_release(names: Iterable[str], queue_type: str) -> dict[str
     return {name: {**queue, "durable": True, "auto_delete": False} for name in names}
 
 
+def limits_dead_letters(facts: Mapping[str, Any]) -> bool:
+    """Whether an application gets the default limit: not one that was set up when all were kept."""
+    return bool(facts.get("limits_dead_letters", "defaults" not in facts))
+
+
 def remember_report(app: Mapping[str, Any], report: Mapping[str, Any]) -> bool:
     """Save the report of an application's trial import; returns whether the plan has to be made again.
 
@@ -72,6 +78,7 @@ def remember_report(app: Mapping[str, Any], report: Mapping[str, Any]) -> bool:
         # With Redis as the broker no type is imposed, and RabbitMQ may come back with its queues.
         kind = app.get("imposed_type") or ("quorum" if before.get("has_quorum") else "")
         now["has_quorum"] = app.get("defaults") != STACK and kind == "quorum"
+        now |= {"limits_dead_letters": True} if limits_dead_letters(before) else {}
         limits = [before.get("limit_before", 0), Report.of(before.get("report", {})).longest_task]
         now["limit_before"] = max(limits) if app.get("deploys") else 0
         return _save(directory, saved | {label: before | now}) and before | now != before

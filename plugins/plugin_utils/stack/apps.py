@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict
 from typing import Any
 
+from ...module_utils.health.limits import KEPT_DEAD_LETTERS
 from . import rabbitmq_entries
 from .application_report import Report, client_of
 from .brokers import LAST_DATABASE
@@ -260,9 +261,15 @@ def app_secret_keys(applications: Iterable[Mapping[str, Any]]) -> dict[str, str]
     }
 
 
-def apps_topology(applications: Iterable[Mapping[str, Any]]) -> dict[str, list[App]]:
+def dead_letter_limit(app: Mapping[str, Any], asked: int) -> int:
+    """How many dead letters the broker keeps for an application, 0 for all; `asked` is 0 by default."""
+    return asked or (KEPT_DEAD_LETTERS if app.get("limits_dead_letters") else 0)
+
+
+def apps_topology(applications: Iterable[Mapping[str, Any]], dead_letters: int = 0) -> dict[str, list[App]]:
     """Return the exchanges, queues, bindings and policies that the applications need, all together.
 
+    ``dead_letters`` is the limit that the inventory asks for, or 0.
     Raises ValueError for what ``celery_topology`` refuses.
     """
     parts = [
@@ -274,6 +281,7 @@ def apps_topology(applications: Iterable[Mapping[str, Any]]) -> dict[str, list[A
             app["declared"],
             app["exact_keys"],
             ticks_type=app["imposed_type"] or "classic",
+            dead_letters=dead_letter_limit(app, dead_letters),
         )
         for app in applications
     ]

@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ...module_utils.health.limits import dead_letter_bytes
 from ...module_utils.rabbitmq import countdown_keys
 from ...module_utils.rabbitmq.objects import TICK_QUEUE
 
@@ -30,6 +31,7 @@ def celery_topology(
     own: Mapping[str, Definition] | None = None,
     exact: Sequence[str] = (),
     ticks_type: str = "",
+    dead_letters: int = 0,
 ) -> dict[str, list[Definition]]:
     """Return ``{exchanges, queues, bindings, policies}`` for the application queues ``queues`` of one vhost.
 
@@ -38,7 +40,8 @@ def celery_topology(
     others have the type ``queue_type``, and so has the queue of beat's ticks without ``ticks_type``.
     Each queue is bound to the topic exchange by its own name. A policy sends rejected messages, and those
     redelivered too often, to the queue ``<exchange>.dead``; the queue of beat's ticks has no such policy.
-    Another policy lets dead letters be looked at; its priority lets a user's own policy for them win.
+    Another policy lets dead letters be looked at, and keeps the newest ``dead_letters`` of them unless that
+    is 0; its priority lets a user's own policy for them win.
     Quorum queues also get kombu's native delayed delivery, declared here because a countdown published
     before the first worker started is lost otherwise; Celery does not use it with classic queues. A name that
     ends another queue's, or is among the routing keys ``exact``, is bound so that it matches no longer one.
@@ -70,8 +73,12 @@ def celery_topology(
         # RabbitMQ ignores a whole policy for a classic queue when one of its keys is for quorum queues only.
         name = f"{exchange}-dead-letter{'' if kind == queue_type else f'-{kind}'}"
         topology.policy(name, [one for one in queues if kinds[one] == kind], _dead_letter(dead, kind))
-    if queue_type == "quorum":
-        topology.policy(dead, [dead], {"delivery-limit": LOOKS}, priority=-1)
+    keeping = {"delivery-limit": LOOKS} if queue_type == "quorum" else {}
+    if dead_letters:
+        # RabbitMQ deletes the oldest. If it refused new ones, quorum queues would hold them, without a limit.
+        keeping |= {"max-length": dead_letters, "max-length-bytes": dead_letter_bytes(dead_letters)}
+    if keeping:
+        topology.policy(dead, [dead], keeping, priority=-1)
     return topology.parts
 
 

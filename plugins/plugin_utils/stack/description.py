@@ -8,7 +8,7 @@ from typing import Any
 
 from ...module_utils.groups import STACK_GROUPS
 from ...module_utils.model_settings import SmokeTask
-from .apps import app_service, apps_consumer_timeout
+from .apps import app_service, apps_consumer_timeout, dead_letter_limit
 from .brokers import BROKERS, RABBITMQ
 from .celery_programs import processes
 from .celery_settings import CONSUMER_TIMEOUT
@@ -43,8 +43,8 @@ def stack_description(
     file. `hosts`: name, address, node (its address for other hosts), connection, supervisor, logs
     (directory), groups, watch_address (where Prometheus reads its
     watcher), workers and programs ({label of an application: its workers, or other programs, on this host}),
-    and whether it makes backups (backup) and runs Prometheus (monitors). Raises KeyError for a missing
-    decision.
+    and whether it makes backups (backup) and runs Prometheus (monitors). The decisions alerts and
+    dead_letter_limit may be left out; raises KeyError for another one that is missing.
     """
     # Ansible passes the hosts in no fixed order.
     hosts = sorted(hosts, key=lambda host: (rank(host["groups"]), host["name"]))
@@ -95,12 +95,14 @@ def stack_description(
                 "logs": host["logs"],
                 "groups": list(host["groups"]),
                 "watch_address": host["watch_address"],
+                "node": host["node"],
                 "services": services(host, apps, len(backends) > 1, carries_tasks) + watcher,
             }
             for host in hosts
         ],
         "watch_port": decisions["watch_port"],
         "metrics": decisions["metrics"],
+        "alerts": dict(decisions.get("alerts", {})),
     }
 
 
@@ -159,6 +161,7 @@ def _app(
         "longest_task": int(app["longest_task"]),
         "further_queues": list(app["also_declared"]),
         "consumer_timeout": consumer_timeout,
+        "dead_letter_limit": dead_letter_limit(app, decisions.get("dead_letter_limit", 0)),
         "defaults": app["defaults"],
         "client": app["client"],
         "changes": app["changes"],

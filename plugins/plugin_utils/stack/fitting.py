@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
+from .application_facts import limits_dead_letters
 from .application_report import Queue, Report
 from .brokers import RABBITMQ
 from .celery_settings import celery_timeouts
@@ -83,6 +84,7 @@ def fitted(app: Values, facts: Values, around: Surroundings) -> App:
     result = {
         **app,
         "defaults": defaults,
+        "limits_dead_letters": limits_dead_letters(facts),
         "celery_set": celery_set,
         "own_set": not app["celery_set"],
         "own_queues": app["queues"] == [],

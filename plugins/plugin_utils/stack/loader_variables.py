@@ -29,13 +29,14 @@ def celery_loader_variables(
     queue_type: str = "",
     acknowledge: str = "",
     scheduler: str = "",
+    limits_dead_letters: bool = False,
 ) -> dict[str, str]:
     """Return the variables of an application's environment that tell the stack's loader what to add.
 
     `document` is the result of the filter `celery_settings`. With `defaults` `celery` the application gets
     only what the servers need, and `queue_type` if that is given; with `stack` it also gets the document's
     queues and exchange, and all its settings if it names no configuration. `acknowledge` is `early`, `late`
-    or empty. `scheduler` is that of beat.
+    or empty. `scheduler` is that of beat. `limits_dead_letters` is only recorded, for other checkouts.
     """
     follows_celery = defaults == CELERY
     settings = given_settings(document["settings"], follows_celery, queue_type, acknowledge)
@@ -50,6 +51,7 @@ def celery_loader_variables(
         # The trial import is repeated when a variable changes, and its report depends on these limits.
         "RABBITRY_LONGEST_TASK": str(document["settings"].get("task_time_limit") or ""),
         **({"RABBITRY_SCHEDULER": scheduler} if scheduler else {}),
+        **({"RABBITRY_DEAD_LETTERS": "limited"} if limits_dead_letters else {}),
     }
 
 

@@ -40,6 +40,8 @@ GIVEN: dict[str, Any] = {
     "master": "stack",
     "watch": False,
     "watch_port": 9672,
+    "alerts": {},
+    "dead_letter_limit": 0,
     "metrics": False,
     "users": {account: f"user of {account}" for account in ACCOUNTS},
 }

@@ -12,6 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases import ins
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import import_check
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import environment_file
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import apps_topology
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_workers import (
     celery_worker_services,
 )
@@ -260,3 +261,28 @@ def test_a_host_shows_that_an_earlier_release_has_set_it_up(tmp_path, more):
     (tmp_path / "celery-my-shop.env").write_text(f'PYTHONPATH="{tmp_path}/lib:{tmp_path}/current"\n{more}')
     declared = {} if more else {"names": ["default", "math"], "queue_type": "quorum"}
     assert installed.applications(tmp_path) == {"my-shop": {"defaults": "stack", **declared}}
+
+
+def test_only_a_new_application_gets_a_limit_of_dead_letters_unasked(tmp_path):
+    def limit(facts, asked=0):
+        stored = {"application_facts": {"app": facts}}
+        plan = planned(ALONE, ALONE["workers"][0], stored=stored, **SILENT)
+        definitions = [one["definition"] for one in apps_topology(plan.apps, asked)["policies"]]
+        return [(one["max-length"], one["max-length-bytes"]) for one in definitions if "max-length" in one]
+
+    new = Fit(tmp_path / "new")
+    saved = {**new.plan.by_app["app"].celery_app.facts, "directory": str(tmp_path / "state")}
+    application_facts.remember_report(saved, new.report)
+    # At the first run, at later ones, and from another checkout.
+    for facts in (
+        {},
+        application_facts.read(saved["directory"])["app"],
+        installed.applications(tmp_path / "new")[""],
+    ):
+        assert limit(facts) == [(100_000, 2**30)]
+    for defaults in ("celery", "stack"):
+        saved |= {"directory": str(tmp_path / defaults), "defaults": defaults}
+        application_facts.remember(saved["directory"], "app", defaults=defaults)
+        application_facts.remember_report(saved, new.report)
+        earlier = application_facts.read(saved["directory"])["app"]
+        assert (limit(earlier), limit(earlier, 50)) == ([], [(50, 2**30)])
