@@ -1,4 +1,4 @@
-"""A host that is dead tells nothing: the watcher of another one tells once that its broker is missing."""
+"""Alerts about several hosts are sent once, by one watcher: different releases, and a host that is gone."""
 
 from __future__ import annotations
 
@@ -9,32 +9,68 @@ import pytest
 from tests.flow.watch.watched import NOTIFY, findings, receive
 from tests.support import ssh
 from tests.support.docker import docker
-from tests.support.failover.three_hosts import NAMES, Three
-from tests.support.wait import wait_until
+from tests.support.failover.three_hosts import APPLICATION, NAMES, Three
+from tests.support.wait import pause, wait_until
 
-TOLD_WITHIN, OVER_WITHIN = 180, 180
+SENT_WITHIN, OVER_WITHIN = 180, 180
+WATCHED = "".join(f"{name}: {json.dumps(value)}\n" for name, value in NOTIFY.items())
+CURRENT = "/opt/rabbitry/current"
+
+
+def alerts(three: Three, state: str, hosts: tuple[str, ...] = NAMES) -> list[tuple[str, str]]:
+    """(slug, sentence) of what the watchers of these hosts have sent."""
+    return [
+        (one["slug"], one["wrong"]) for name in hosts for one in findings(three.site.targets[name], state)
+    ]
+
+
+def different_releases(three: Three) -> None:
+    """The last host is left at the release before, as by a deployment that was cut off."""
+    last, before = three.site.targets[NAMES[-1]], len(alerts(three, "new"))
+    old = last.run(["readlink", CURRENT]).out.strip()
+    file = f"{APPLICATION}/clock.py"
+    three.site.controller.write(file, three.site.controller.read(file) + "\n# Another release.\n")
+    three.inv("deploy", seconds=600)
+    new = last.run(["readlink", CURRENT]).out.strip()
+    assert len(alerts(three, "new")) == before, "a deployment is no alert"
+    last.run(["ln", "-sfn", old, CURRENT])
+    try:
+        wait_until(lambda: alerts(three, "new")[before:], SENT_WITHIN, "the alert is sent", every=5)
+        faults = json.loads(three.inv("status", "--json", check=False).out)["faults"]
+        assert [one["slug"] for one in faults] == ["celery/releases_differ"]
+    finally:
+        last.run(["ln", "-sfn", new, CURRENT])
+    wait_until(lambda: alerts(three, "over")[before:], OVER_WITHIN, "the alert is over", every=5)
+    ((slug, sentence),) = alerts(three, "new")[before:]
+    assert slug == "celery/releases_differ"
+    assert sentence.endswith(f"{old.rpartition('/')[2][:8]} on {NAMES[-1]}")
+
+
+def host_that_is_gone(three: Three) -> None:
+    """The first host dies, whose watcher has judged the stack until then."""
+    dead, alive = three.site.targets[NAMES[0]], NAMES[1:]
+    before = len(alerts(three, "new", alive))
+    docker("kill", dead.name)
+    try:
+        wait_until(lambda: alerts(three, "new", alive)[before:], SENT_WITHIN, "the alert is sent", every=5)
+        # A broker that is missing in its cluster would be the next alert by then.
+        pause(90, "no further alert")
+    finally:
+        docker("start", dead.name)
+    wait_until(lambda: alerts(three, "over", alive)[before:], OVER_WITHIN, "the alert is over", every=5)
+    ((slug, sentence),) = alerts(three, "new", alive)[before:]
+    assert slug == "host/gone" and sentence.startswith(f"the host {NAMES[0]} is gone, with rabbitmq-server")
 
 
 @pytest.mark.hosts
 @pytest.mark.long
-def test_a_missing_broker_is_told_once_and_by_one_host() -> None:
+def test_each_alert_is_sent_once_and_ended() -> None:
     with ssh.site("trixie", NAMES, label="watch") as site:
         three = Three(site, brokers=NAMES)
         three.prepare()
-        three.decide("".join(f"{name}: {json.dumps(value)}\n" for name, value in NOTIFY.items()))
-        *alive, dead = site.targets.values()
-        for host in alive:
+        three.decide(WATCHED)
+        for host in site.targets.values():
             receive(host)
         three.inv("up", seconds=900)
-
-        def told(state: str) -> list[str]:
-            return [one["wrong"] for host in alive for one in findings(host, state)]
-
-        missing = [f"the broker `rabbit@{three.addresses[NAMES[-1]]}` is missing in its cluster"]
-        docker("kill", dead.name)
-        try:
-            wait_until(lambda: told("new"), TOLD_WITHIN, "it is told", every=2)
-        finally:
-            docker("start", dead.name)
-        wait_until(lambda: told("over"), OVER_WITHIN, "it is told as over", every=2)
-        assert (told("new"), told("again"), len(told("over"))) == (missing, [], 1)
+        different_releases(three)
+        host_that_is_gone(three)

@@ -16,6 +16,7 @@ from tests.unit.stack_document import SECRETS, document, stack
 NOW = 1_800_000_000.0
 WORKER, BEAT = "stack-worker-default", "stack-beat"
 PORT = 40_001
+EMPTY = {"vhost": "app", "type": "", "ready": 0, "unacknowledged": 0, "consumers": 0}
 JUDGE = judge_of(stack())
 
 
@@ -33,11 +34,12 @@ def broker(ready: int = 0, consumers: int = 1, alarms: tuple[str, ...] = (), **n
     """RabbitMQ's answer; the numbers are those of the queue `default`."""
     queues = {"default": (ready, consumers), "math": (0, 2), "rabbitry.ticks": (0, 2), "tasks.dead": (9, 0)}
     members = {"name": "rabbit@localhost", "running": True, "disk_free": 9e9, "disk_free_limit": 2e8, **node}
+    members |= {"mem_used": 1e8, "mem_limit": 8e9}
     return {
         "alarms": list(alarms),
         "nodes": [members],
         "queues": [
-            {"vhost": "app", "name": name, "ready": waiting, "consumers": count}
+            {**EMPTY, "name": name, "ready": waiting, "consumers": count}
             for name, (waiting, count) in queues.items()
         ],
         "consumers": [
@@ -51,7 +53,7 @@ def broker(ready: int = 0, consumers: int = 1, alarms: tuple[str, ...] = (), **n
 def with_queue(name: str, **differences: Any) -> dict[str, Any]:
     """A healthy broker's answer with this queue, by default empty and without a consumer."""
     answer = broker()
-    queue = {"vhost": "app", "name": name, "ready": 0, "consumers": 0, **differences}
+    queue = {**EMPTY, "name": name, **differences}
     return {**answer, "queues": [*(one for one in answer["queues"] if one["name"] != name), queue]}
 
 

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import json
+import re
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
 # Has the names of the backups that the user's command took to another place, one a line.
 TAKEN = ".taken"
+# Has the exit status with which the user's command has ended, until it takes a backup again.
+FAILED = ".not-taken"
 
 
 def taken(folder: Path) -> list[str]:
@@ -40,3 +44,27 @@ def of_host(settings_file: Path, directory: Path) -> list[dict[str, Any]]:
     if settings_file.exists():
         directory = Path(json.loads(settings_file.read_text(encoding="utf-8"))["directory"])
     return backups(directory)
+
+
+def not_taken(settings_file: Path) -> dict[str, Any] | None:
+    """{"name", "made", "status"} of the newest backup, if the user has a command that has not taken it.
+
+    "made" is in seconds since 1970; "status" is the one with which the command has failed, or "".
+    """
+    try:
+        settings = json.loads(settings_file.read_text(encoding="utf-8"))
+        folder = Path(settings["directory"])
+        manifests = sorted(folder.glob(f"{'[0-9]' * 8}-{'[0-9]' * 6}{suffix(settings)}/backup.json"))
+        if not settings["command"] or not manifests or manifests[-1].parent.name in taken(folder):
+            return None
+        status = (folder / FAILED).read_text(encoding="utf-8") if (folder / FAILED).exists() else ""
+        # A command that is new has had no time yet.
+        made = max(path.stat().st_mtime for path in (manifests[-1], settings_file))
+        return {"name": manifests[-1].parent.name, "made": made, "status": status}
+    except (OSError, ValueError, KeyError):
+        return None
+
+
+def suffix(settings: Mapping[str, Any]) -> str:
+    """The end of the names of this host's backups: several hosts may copy theirs to one place."""
+    return "-" + re.sub(r"[^\w.-]", "_", settings["host"]) if settings.get("only_data") else ""

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import json
 import os
-import re
 import shutil
 import subprocess
 import sys
@@ -22,6 +21,7 @@ from .. import tls
 from ..packing import pack
 from ..rabbitmq.management_api import Management
 from . import age, archive, controller_copy, folder, listing, redis_keys, writer
+from .listing import suffix
 
 # The clock may be set while the program waits.
 PAUSE = 30.0
@@ -38,11 +38,6 @@ class NotTaken(Exception):
 
 
 FAULTS = (NotTaken, *writer.FAULTS)
-
-
-def suffix(settings: Settings) -> str:
-    """The end of the names of this host's backups: several hosts may copy theirs to one place."""
-    return "-" + re.sub(r"[^\w.-]", "_", settings["host"]) if settings.get("only_data") else ""
 
 
 def newest(settings: Settings) -> tuple[datetime, Path] | None:
@@ -155,11 +150,13 @@ def take_away(settings: Settings) -> None:
     place, environment = last[1], {**os.environ, "RABBITRY_COMMAND": settings["command"]}
     done = subprocess.run(["/bin/sh", "-c", SHELL, "sh", str(place)], env=environment, check=False)
     if done.returncode:
+        (directory / listing.FAILED).write_text(str(done.returncode), encoding="utf-8")
         raise NotTaken(
             f"{place} is only on this host: `stack_backup.command` ended with status {done.returncode}"
         )
     names = [name for name in listing.taken(directory) if (directory / name).exists()]
     (directory / listing.TAKEN).write_text("\n".join([*names, place.name]), encoding="utf-8")
+    (directory / listing.FAILED).unlink(missing_ok=True)
 
 
 def superfluous(times: list[datetime], keep: Mapping[str, int]) -> list[datetime]:

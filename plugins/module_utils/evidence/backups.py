@@ -8,11 +8,9 @@ from pathlib import Path
 from typing import Any
 
 from ..backup import archive, service
-from ..layout import HERE
 from .question import Question
-
-SERVICE = "stack-backup"
-FILE = Path(HERE.configuration) / "backup.json"
+from .status import BACKUP as SERVICE
+from .status import BACKUP_SETTINGS as FILE
 
 
 def collect(question: Question, file: Path = FILE) -> dict[str, Any] | None:

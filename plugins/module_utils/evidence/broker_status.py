@@ -64,6 +64,7 @@ def broker(
             consumers += _listed(get(f"consumers/{path}", 404))
         shown = [_queue(queue, consumers) for queue in queues if _shown(queue)]
         _classify(api, shown, queues, list(apps))
+        _weigh_dead_letters(api, shown, list(apps))
     finally:
         api.close()
     return {
@@ -101,6 +102,19 @@ def _classify(
         if queue["ready"] and not queue["consumers"] and not is_ours:
             with suppress(management_api.ApiError):  # the account of a managed broker may not read policies
                 queue["for_tasks"] = purposes.is_for_tasks(whole[place])
+
+
+def _weigh_dead_letters(
+    api: management_api.Management, shown: list[dict[str, Any]], apps: list[Mapping[str, Any]]
+) -> None:
+    """Set "bytes" for the queues of dead letters that have a limit, which is one of bytes too."""
+    limited = {(app["vhost"], f"{app['exchange']}.dead") for app in apps if app.get("dead_letter_limit")}
+    for queue in (one for one in shown if one["ready"] and (one["vhost"], one["name"]) in limited):
+        path = f"{quote(queue['vhost'], safe='')}/{quote(queue['name'], safe='')}"
+        with suppress(management_api.ApiError):
+            queue["bytes"] = api.request("GET", f"/api/queues/{path}?columns=message_bytes").get(
+                "message_bytes", 0
+            )
 
 
 def _listed(answer: Any) -> list[Any]:

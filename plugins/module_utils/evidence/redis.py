@@ -6,7 +6,7 @@ import json
 import time
 from collections.abc import Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from typing import Any
 
 from ..model_settings import Client
@@ -88,13 +88,24 @@ def _group(question: Question) -> dict[str, dict[str, Any]]:
 
 def ticks(question: Question) -> dict[str, list[dict[str, Any]]]:
     """{application: [{"time": seconds since 1970, "origin": pid@host}]} of beat; {} without a master."""
-    replicas = (question.stack.get("replication") or {}).get("nodes")
-    apps = [app for app in question.stack["apps"] if app["beat"]]
-    for end in (replicas or [question.stack["endpoints"]["redis"]]) if apps else ():
-        with suppress(NotReady, Refused), session(question, end) as redis:
-            if not replicas or redis.info("replication")["role"] == "master":
-                return {app["name"]: list(_ticks(redis, app["db"])) for app in apps}
+    if apps := [app for app in question.stack["apps"] if app["beat"]]:
+        with suppress(NotReady, Refused), master(question) as redis:
+            return {app["name"]: list(_ticks(redis, app["db"])) for app in apps}
     return {}
+
+
+def master(question: Question) -> Session:
+    """A connection to the Redis that takes writes; this host's is tried first. Raises NotReady or Refused."""
+    replicas = (question.stack.get("replication") or {}).get("nodes")
+    if not replicas:
+        return session(question, question.stack["endpoints"]["redis"])
+    for end in sorted(replicas, key=lambda one: one["on"] != question.host):
+        with suppress(NotReady, Refused), ExitStack() as opened:
+            redis = opened.enter_context(session(question, end))
+            if redis.info("replication")["role"] == "master":
+                opened.pop_all()
+                return redis
+    raise NotReady("no Redis is the master")
 
 
 def _ticks(redis: Session, database: int) -> Iterator[dict[str, Any]]:

@@ -7,22 +7,28 @@ import re
 import ssl
 import time
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 from .. import tls
+from ..backup import listing
 from ..host import ports, processes
+from ..layout import HERE
 from ..model import WATCHER
+from ..outcomes.summary import Reader
+from ..rabbitmq.management_api import Management
 from ..redis.client import NotReady, Refused, Session
-from ..releases.history import History
+from ..releases.history import History, Release
 from ..services import supervisor
 from ..services.readiness import hanging
 from ..virtualenv import requirements
-from . import broker_status, progress, redis
+from . import broker_status, progress, queue_history, redis, tasks
 from .broker_status import TIMEOUT, NoAnswer
 from .question import Question
 
+BACKUP, BACKUP_SETTINGS = "stack-backup", Path(HERE.configuration) / "backup.json"
 MEMORY = ("used_memory", "maxmemory", "maxmemory_policy")
 PERSISTENCE = (
     *("rdb_last_bgsave_status", "rdb_last_save_time", "rdb_changes_since_last_save"),
@@ -100,29 +106,61 @@ def _is_frozen(state: Mapping[str, Any]) -> bool:
     return process is not None and process.state in ("T", "t")
 
 
-def servers(question: Question, counter: progress.Progress | None = None) -> dict[str, Any]:
+@dataclass(frozen=True)
+class Memory:
+    """What the watcher remembers from look to look."""
+
+    progress: progress.Progress = field(default_factory=progress.Progress)
+    queues: queue_history.QueueHistory = field(default_factory=queue_history.QueueHistory)
+    readers: dict[str, Reader] = field(default_factory=dict)
+
+
+def servers(question: Question, memory: Memory | None = None) -> dict[str, Any]:
     """Return the servers' answers; needs the passwords of `monitor` and `redis`.
 
     {"time", "broker", "backend", "flower": {service: answer}, "ticks": see `redis.ticks`, "idle": see
-    `Progress.idle`}. Broker and backend are None on hosts that do not ask them; an answer is {"fault":
-    sentence} when the server does not answer. Only the watcher has a `counter`; others read what it counted.
+    `Progress.idle`, "queue_history": see `QueueHistory.update`, "work": see `tasks.collect`, "in_use": {this
+    host: {application: release}}, "backup": see `listing.not_taken`}. Broker and backend are None on hosts
+    that do not ask them; an answer is {"fault": sentence} when the server does not answer. Only the watcher
+    has a `memory`; others read what it counted.
     """
     broker, end = broker_status.ask(question)
-    if counter:
+    asks_for_all = question.reaches(question.broker)
+    speaks = broker and "queues" in broker and asks_for_all
+    if memory:
         api = question.management(end, "monitor", TIMEOUT) if end else None
         ended = progress.tasks_ended(api, broker["queues"]) if api and broker else {}
-        idle = counter.idle(ended, time.time())
+        idle = memory.progress.idle(ended, time.time())
+        queues = broker["queues"] if broker and speaks else ()
+        history = memory.queues.look(question, queues, api or _managed_api(question), time.time())
+    elif question.runs(WATCHER):
+        idle, history = progress.read(time.time()), queue_history.read(time.time())
     else:
-        idle = progress.read(time.time()) if question.runs(WATCHER) else {}
-    speaks = broker and "queues" in broker and question.reaches(question.broker)
+        idle, history = {}, {}
     return {
         "broker": broker,
         "backend": own_backend(question),
         "flower": own_flowers(question),
         "idle": idle,
+        "queue_history": history,
+        "work": tasks.collect(question, memory.readers if memory else None) if asks_for_all else {},
+        "in_use": {question.host: releases_in_use(question)},
+        "backup": listing.not_taken(BACKUP_SETTINGS) if question.runs(BACKUP) else None,
         "time": time.time(),
         "ticks": redis.ticks(question) if speaks else {},
     }
+
+
+def _managed_api(question: Question) -> Management | None:
+    end = question.stack["endpoints"]["management"]
+    return question.management(end, "monitor", TIMEOUT) if end and not question.stack["brokers"] else None
+
+
+def releases_in_use(question: Question) -> dict[str, str]:
+    """{application: its release} of those that have a service on this host; {} for containers."""
+    apps = [] if question.docker else [one.app for one in question.each() if one.services]
+    linked = {app["name"]: Release.linked(Path(app["home"])).release for app in apps}
+    return {name: release for name, release in linked.items() if release}
 
 
 def take(question: Question) -> dict[str, Any]:

@@ -4,12 +4,20 @@ from __future__ import annotations
 
 from dataclasses import KW_ONLY, dataclass
 
+from ..model import Stack
 from .limits import SHORT
 
 # Worst first: the stack does not work, a part of it does not work, a part will soon stop working.
 SEVERITIES = ("stops", "harms", "threatens")
-# The beginning of the subject of a finding about a queue.
-QUEUE = "queue "
+# The beginnings of the subjects of findings about a queue, a task and an entry of the schedule.
+QUEUE, TASK, ENTRY = "queue ", "task ", "entry "
+# The name of the application in a stack without `stack_apps`.
+DEFAULT_APP = "app"
+
+
+def subject_of(stack: Stack, kind: str, name: str) -> str:
+    """The subject for a queue, a task or an entry of the one application in `stack`."""
+    return kind + (name if stack.app.name == DEFAULT_APP else f"{name} of {stack.app.vhost}")
 
 
 @dataclass(frozen=True)

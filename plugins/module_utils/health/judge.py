@@ -47,7 +47,7 @@ class Judge:
         """The findings of all hosts, worst first, without those that another finding causes."""
         hosts = [one.host for one in evidence]
         return sorted(
-            self.causes([finding for one in evidence for finding in self.every(one)]),
+            self.causes([finding for one in with_all_releases(evidence) for finding in self.every(one)]),
             key=lambda one: (hosts.index(one.host), one.blind, SEVERITIES.index(one.severity), one.slug),
         )
 
@@ -67,6 +67,8 @@ class Judge:
         ]
         awake = [view for view in views if evidence.resting.isdisjoint(view[0].app.services)]
         for slug, check in self.checks.items():
+            if slug in self.stack.alerts.ignore:
+                continue
             try:
                 # A trouble that all applications share is found once for each of them and reported once.
                 judged = views if slug.partition("/")[0] in BESIDE_DEV else awake
@@ -143,6 +145,17 @@ class Judge:
             subject=slug, why="the evidence has a form that it does not know", patience=LONG,
             command="./inv doctor --save evidence.json", page=self._trouble(slug).page, blind=True,
         )  # fmt: skip
+
+
+def with_all_releases(evidence: Sequence[Evidence]) -> list[Evidence]:
+    """The evidence of several hosts, where each knows the releases of all."""
+    in_use = {host: own for one in evidence for host, own in one.section("servers").get("in_use", {}).items()}
+    return [
+        replace(one, sections={**one.sections, "servers": {**one.section("servers"), "in_use": in_use}})
+        if one.section("servers")
+        else one
+        for one in evidence
+    ]
 
 
 def _each(found: Finding | list[Finding] | None) -> Iterator[Finding]:

@@ -28,6 +28,8 @@ class Queue:
     unacknowledged: int = 0
     consumers: int = 0
     for_tasks: bool = True
+    bytes: int = 0
+    """Of the messages' bodies; only known for dead letters."""
 
 
 @dataclass(frozen=True)

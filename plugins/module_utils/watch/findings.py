@@ -83,11 +83,17 @@ class Alerts:
         self.since.clear()
 
     def update(
-        self, findings: Sequence[Finding], now: float, judge: Judge, busy: Collection[str] = ()
+        self,
+        findings: Sequence[Finding],
+        now: float,
+        judge: Judge,
+        busy: Collection[str] = (),
+        unjudged: Collection[str] = (),
     ) -> News:
         """Take in all findings of a look; of two with one key the first counts.
 
-        An alert is not over while something hides it, or while its service is `busy`: starting or stopping.
+        An alert is not over while something hides it, while its service is `busy`, which is starting or
+        stopping, or while its check is among the `unjudged`.
         """
         every = {one.key: one for one in reversed(findings)}
         shown = {one.key: one for one in judge.causes([one for one in findings if every[one.key] is one])}
@@ -101,7 +107,7 @@ class Alerts:
         }
         again, over = [], []
         for key, one in list(self.told.items()):
-            if key in every or one.subject in busy or one.cause(findings, judge):
+            if key in every or one.subject in busy or one.slug in unjudged or one.cause(findings, judge):
                 one = (
                     replace(one, wrong=every[key].wrong, stalled=_stalled(every[key]))
                     if key in every

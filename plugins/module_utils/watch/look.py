@@ -1,4 +1,4 @@
-"""One look at this host: the quick evidence, as `status` collects it. Changes nothing."""
+"""One look at this host: the quick evidence, as `status` collects it, and the other hosts' notes."""
 
 from __future__ import annotations
 
@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from .. import current_run
-from ..evidence import status
-from ..evidence.progress import Progress
+from ..evidence import hosts, status
+from ..evidence.question import Question
 from ..health.evidence import Evidence
 from .settings import Settings
 
@@ -36,11 +36,24 @@ class Look:
         return str(self.services.get(service, {}).get("state", ""))
 
 
-def take(settings: Settings, progress: Progress | None = None) -> Look:
+def take(settings: Settings, memory: status.Memory | None = None) -> Look:
     """Look at this host. Raises SupervisorError when its supervisor does not answer."""
+    question, verb = settings.question, verb_at_work(current_run.last())
     services = status.services(settings.services)
-    answer = {"host": settings.host, "services": services, **status.servers(settings.question, progress)}
-    return Look(Evidence.from_status(answer), verb_at_work(current_run.last()))
+    answer = {"host": settings.host, "services": services, **status.servers(question, memory)}
+    if len(question.stack["hosts"]) > 1 and question.stack["apps"]:
+        # During a deployment the releases differ for a good reason.
+        answer |= _other_hosts(question, {} if verb else answer["in_use"][settings.host])
+    return Look(Evidence.from_status(answer), verb)
+
+
+def _other_hosts(question: Question, releases: Mapping[str, str]) -> dict[str, Any]:
+    """{"gone": see `hosts.gone`, "in_use": {host: {application: release}} of the hosts with a new note}."""
+    notes = hosts.exchange(question, {"releases": releases})
+    in_use = {
+        name: one.get("releases", {}) for name, one in (notes or {}).items() if one["age"] <= hosts.FRESH
+    }
+    return {"gone": hosts.gone(question, notes), "in_use": in_use}
 
 
 def verb_at_work(run: Mapping[str, Any]) -> str:

@@ -6,46 +6,113 @@ import threading
 from collections.abc import Iterable, Iterator, Mapping
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
+from typing import NamedTuple
 
+from ..health import work
+from ..model import App, Stack
+from ..outcomes.record import BOUNDS, Total
 from ..services import supervisor
 from .findings import Alert
 from .look import Look
 
 HELP = {
-    "rabbitry_finding": "A trouble that was told and is not over.",
+    "rabbitry_finding": "A finding whose alert was sent and is not over.",
     "rabbitry_service_up": "Whether a service runs and works.",
     "rabbitry_worker_seen_timestamp_seconds": "When a worker last said that it works.",
     "rabbitry_beat_tick_timestamp_seconds": "When beat last sent its tick.",
     "rabbitry_look_timestamp_seconds": "When the watcher last looked.",
+    "rabbitry_redis_memory_bytes": "The memory that Redis uses.",
+    "rabbitry_release": "The release that a host has in use.",
+    "rabbitry_tasks_total": "Runs of a task that succeeded, failed or were retried.",
+    "rabbitry_task_wait_seconds": "How long runs of a task waited for a worker.",
+    "rabbitry_task_run_seconds": "How long runs of a task took.",
+    "rabbitry_queue_wait_seconds": "How long the oldest task of a queue has waited at least.",
+    "rabbitry_entry_last_run_timestamp_seconds": "When beat last sent an entry of the schedule.",
+    "rabbitry_entry_next_run_timestamp_seconds": "When an entry of the schedule is due.",
+    "rabbitry_entry_failures": "How many runs of an entry of the schedule have failed in a row.",
+}
+# All others are gauges.
+TYPES = {
+    "rabbitry_tasks_total": "counter",
+    "rabbitry_task_wait_seconds": "histogram",
+    "rabbitry_task_run_seconds": "histogram",
 }
 
 
-def text(host: str, look: Look, findings: Iterable[Alert], seen: Mapping[str, float]) -> str:
-    """The metrics of one look; `seen` are {worker: when it last touched its file}."""
-    lines: list[str] = []
-    last = ""
-    for name, labels, value in _samples(host, look, findings, seen):
-        if name != last:
-            lines += [f"# HELP {name} {HELP[name]}", f"# TYPE {name} gauge"]
-            last = name
+class Sample(NamedTuple):
+    """`part` is what a histogram's samples have behind its name."""
+
+    name: str
+    labels: Mapping[str, str]
+    value: float
+    part: str = ""
+
+
+def text(stack: Stack, look: Look, findings: Iterable[Alert], seen: Mapping[str, float]) -> str:
+    """The metrics of one look; `seen` are {worker: when it last touched its file}.
+
+    Only the host that judges the whole stack has those of tasks, queues and the schedule.
+    """
+    apps = stack.apps if stack.apps and look.evidence.speaks_for(stack) else ()
+    samples = [*_of_host(look, findings, seen), *(one for app in apps for one in _of_app(app, look))]
+    families: dict[str, list[str]] = {}
+    for name, labels, value, part in samples:
+        head = [f"# HELP {name} {HELP[name]}", f"# TYPE {name} {TYPES.get(name, 'gauge')}"]
         listed = ",".join(f'{key}="{_escaped(one)}"' for key, one in labels.items())
-        lines.append(f"{name}{{{listed}}} {value:.16g}")
-    return "\n".join(lines) + "\n"
+        families.setdefault(name, head).append(f"{name}{part}{{{listed}}} {value:.16g}")
+    return "".join(f"{line}\n" for lines in families.values() for line in lines)
 
 
-def _samples(
-    host: str, look: Look, findings: Iterable[Alert], seen: Mapping[str, float]
-) -> Iterator[tuple[str, Mapping[str, str], float]]:
+def _of_host(look: Look, findings: Iterable[Alert], seen: Mapping[str, float]) -> Iterator[Sample]:
+    host, servers = look.evidence.host, look.evidence.section("servers")
     for one in findings:
-        yield "rabbitry_finding", {"slug": one.slug, "host": host, "service": one.subject}, 1
+        yield Sample("rabbitry_finding", {"slug": one.slug, "host": host, "service": one.subject}, 1)
     for name, state in look.services.items():
-        yield "rabbitry_service_up", {"host": host, "service": name}, float(state["state"] == "running")
+        yield Sample("rabbitry_service_up", {"host": host, "service": name}, state["state"] == "running")
     for name, moment in seen.items():
-        yield "rabbitry_worker_seen_timestamp_seconds", {"host": host, "service": name}, moment
-    for app, ticks in look.evidence.section("servers").get("ticks", {}).items():
+        yield Sample("rabbitry_worker_seen_timestamp_seconds", {"host": host, "service": name}, moment)
+    for app, ticks in servers.get("ticks", {}).items():
         if ticks:
-            yield "rabbitry_beat_tick_timestamp_seconds", {"app": app}, max(one["time"] for one in ticks)
-    yield "rabbitry_look_timestamp_seconds", {"host": host}, look.time
+            yield Sample(
+                "rabbitry_beat_tick_timestamp_seconds", {"app": app}, max(one["time"] for one in ticks)
+            )
+    if used := look.evidence.redis.used_memory:
+        yield Sample("rabbitry_redis_memory_bytes", {"host": host}, used)
+    for app, release in servers.get("in_use", {}).get(host, {}).items():
+        yield Sample("rabbitry_release", {"host": host, "app": app, "release": release[:8]}, 1)
+    yield Sample("rabbitry_look_timestamp_seconds", {"host": host}, look.time)
+
+
+def _of_app(app: App, look: Look) -> Iterator[Sample]:
+    recorded, waits = work.Work.of(app, look.evidence), work.waits(app, look.evidence)
+    for total in recorded.totals:
+        yield from _of_task({"app": app.name, "task": total.task}, total)
+    for queue in dict.fromkeys([*app.queues, *waits]):
+        yield Sample("rabbitry_queue_wait_seconds", {"vhost": app.vhost, "queue": queue}, waits.get(queue, 0))
+    for entry in recorded.schedule.entries if recorded.schedule else ():
+        labels, outcome = {"app": app.name, "entry": entry.name}, recorded.outcomes.get(entry.name)
+        for name, moment in (("last", entry.last_run), ("next", entry.next_run)):
+            if moment is not None:
+                yield Sample(f"rabbitry_entry_{name}_run_timestamp_seconds", labels, moment)
+        yield Sample("rabbitry_entry_failures", labels, outcome.failures_in_a_row if outcome else 0)
+
+
+def _of_task(labels: Mapping[str, str], total: Total) -> Iterator[Sample]:
+    counts = total.counts
+    for state, count in (
+        ("succeeded", counts.succeeded),
+        ("failed", counts.failed),
+        ("retried", counts.retried),
+    ):
+        yield Sample("rabbitry_tasks_total", {**labels, "state": state}, count)
+    for name, within, count, seconds in (
+        ("rabbitry_task_wait_seconds", total.waits_within, counts.waits, counts.waited),
+        ("rabbitry_task_run_seconds", total.runs_within, counts.runs, counts.ran),
+    ):
+        for bound, number in zip([*(f"{one:g}" for one in BOUNDS), "+Inf"], [*within, count], strict=True):
+            yield Sample(name, {**labels, "le": bound}, number, "_bucket")
+        yield Sample(name, labels, seconds, "_sum")
+        yield Sample(name, labels, count, "_count")
 
 
 def _escaped(value: str) -> str:

@@ -7,13 +7,15 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from .. import files
+from ..health.limits import INTERNAL_QUEUES
+from ..health.servers import Queue
 from ..model import Stack
 from .look import Look
 
 FILE = "queues.jsonl"
 MINUTE, HOUR, DAY = 60.0, 3600.0, 86400.0
-# Seconds that one point of a report stands for.
-STEP = 300
+# Seconds that one point of a report stands for, once the samples are of more than these seconds.
+STEP, YOUNG = 300, 3 * HOUR
 
 # {"vhost/queue": (messages, consumers)}
 Counts = Mapping[str, tuple[int, int]]
@@ -36,7 +38,7 @@ class Samples:
         counts = {
             f"{one.vhost}/{one.name}": (one.ready + one.unacknowledged, one.consumers)
             for one in look.evidence.broker.queues
-            if (one.vhost, one.name) in declared
+            if (one.vhost, one.name) in declared or _has_stray_tasks(one, stack)
         }
         if look.time - self._tidied > HOUR:
             self._tidied = look.time
@@ -44,6 +46,13 @@ class Samples:
             files.write(self._file, kept.encode(), 0o600)
         with self._file.open("a", encoding="utf-8") as stream:
             stream.write(_line(look.time, counts))
+
+
+def _has_stray_tasks(queue: Queue, stack: Stack) -> bool:
+    """Whether tasks wait in a queue that no application declares."""
+    is_dead = any((app.vhost, app.dead_letters) == (queue.vhost, queue.name) for app in stack.apps)
+    is_other = queue.type == "stream" or queue.name.startswith(INTERNAL_QUEUES)
+    return bool(queue.ready) and queue.for_tasks and not is_dead and not is_other
 
 
 def _line(time: float, counts: Counts) -> str:
@@ -61,10 +70,12 @@ def read(file: Path) -> Iterator[tuple[int, Counts]]:
 
 
 def history(file: Path) -> dict[str, list[tuple[int, int, int]]]:
-    """{"vhost/queue": [(time, most messages, fewest consumers) of five minutes]}, oldest first."""
+    """{"vhost/queue": [(time, most messages, fewest consumers) of a minute or of five]}, oldest first."""
+    samples = list(read(file))
+    step = STEP if samples and samples[-1][0] - samples[0][0] > YOUNG else int(MINUTE)
     found: dict[str, dict[int, tuple[int, int]]] = {}
-    for time, counts in read(file):
-        begin = time - time % STEP
+    for time, counts in samples:
+        begin = time - time % step
         for name, (messages, consumers) in counts.items():
             points = found.setdefault(name, {})
             most, fewest = points.get(begin, (messages, consumers))

@@ -13,9 +13,9 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ..evidence.progress import Progress, was_interrupted
+from ..evidence.progress import was_interrupted
+from ..evidence.status import Memory
 from ..health.checks.catalog import judge_of
-from ..health.checks.celery_dead_letters import SLUG as DEAD_LETTERS
 from ..health.finding import Finding
 from ..model import Stack
 from . import examination, metrics
@@ -38,6 +38,10 @@ FINDINGS, TOLD = "findings.json", "told.json"
 # Messages that `./inv watch` can show.
 KEPT = 50
 BUSY = ("starting", "stopping")
+DEAD_LETTERS = ("celery/dead_letters", "celery/new_dead_letters")
+# The checks that need the broker's answer, and those that also need Redis'.
+OF_BROKER = (*DEAD_LETTERS, "celery/dead_letters_full", "celery/tasks_waiting")
+OF_BOTH = ("celery/task_failing", "celery/releases_differ", "beat/entry_overdue", "beat/entry_failing")
 
 
 class Watcher:
@@ -70,7 +74,8 @@ class Watcher:
             self.alerts.pause()
         else:
             busy = [name for name in look.services if look.state(name) in BUSY]
-            news = self.alerts.update(self.settings.worded(self._findings(look)), look.time, self.judge, busy)
+            found = self.settings.worded(self._findings(look))
+            news = self.alerts.update(found, look.time, self.judge, busy, _unjudged(look))
             # Before a restart takes the cause away.
             deep = self.settings.worded(self.examine(self.settings)) if news.new else ()
             due = self.restarts.due(self.alerts.told.values(), look)
@@ -82,9 +87,9 @@ class Watcher:
             self._keep(FINDINGS, self.alerts.document())
         told = self.alerts.told.values()
         # Dead letters may stay for days, and a switch that has failed already cannot tell of a dead host.
-        wrong = "\n".join(one.wrong for one in told if one.slug != DEAD_LETTERS)
+        wrong = "\n".join(one.wrong for one in told if one.slug not in DEAD_LETTERS)
         self.switch.report("" if look.verb else wrong, time.monotonic())
-        self.page.text = metrics.text(self.settings.host, look, told, metrics.workers_seen(look))
+        self.page.text = metrics.text(self.judge.stack, look, told, metrics.workers_seen(look))
         with suppress(OSError):  # a full disk is told by the judge
             self.samples.take(look, self.judge.stack)
         return news
@@ -122,6 +127,13 @@ class Watcher:
             say(f"{shown(target)} was not told: {fault}")
 
 
+def _unjudged(look: Look) -> Sequence[str]:
+    """The checks that are silent only because a server gave no answer."""
+    if not look.evidence.broker.answered:
+        return (*OF_BROKER, *OF_BOTH)
+    return () if look.evidence.section("servers").get("work") else OF_BOTH
+
+
 def history(state: Path = STATE) -> list[dict[str, Any]]:
     """The last messages, the newest last, each with its "time"."""
     try:
@@ -148,10 +160,10 @@ def main() -> None:
         watcher.page.serve(settings.bind, settings.port)
     except OSError as error:
         say(f"no metrics at port {settings.port}: {error.strerror}")
-    progress, due = Progress(), time.monotonic()
+    memory, due = Memory(), time.monotonic()
     while not ended.is_set():
         try:
-            watcher.step(looks.take(settings, progress))
+            watcher.step(looks.take(settings, memory))
         except Exception as error:  # whatever is wrong with one look, the next one comes
             say(f"this look failed: {type(error).__name__}: {error}")
         if READY.exists():

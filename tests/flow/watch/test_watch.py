@@ -106,7 +106,7 @@ def test_prometheus_finds_what_its_rules_ask_for(site: Watched) -> None:
 def test_a_host_of_the_group_monitoring_has_prometheus(site: Watched) -> None:
     host = site.checkout.host
     said = host.run(["promtool", "check", "config", "/etc/rabbitry/prometheus/prometheus.yml"]).out
-    assert "10 rules found" in said
+    assert "19 rules found" in said
 
     def health() -> list[str]:
         return sorted({one["health"] for one in application.python(host, TARGETS)})
@@ -143,8 +143,8 @@ def test_doctor_knows_a_watcher_that_does_not_run(site: Watched) -> None:
 def test_the_page_shows_the_queues_over_the_last_day(site: Watched) -> None:
     assert site.checkout.inv("status", "--html", "/srv/page.html").out == "written: /srv/page.html\n"
     page = site.checkout.host.read("/srv/page.html")
-    assert "nothing wrong" in page and "What the watcher has told" in page
-    assert page.count('class="area"') >= 4, "messages and consumers of two queues"
+    assert "nothing wrong" in page and "Alerts that were sent" in page
+    assert page.count('class="area queue"') >= 2, "a chart for each of two queues"
     site.checkout.inv("status", "--html", "/srv/none/page.html", check=False).err.index("mkdir -p /srv/none")
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 
+from ...durations import age
 from ...model import Stack
 from ..evidence import Evidence
 from ..finding import Finding
@@ -28,3 +29,20 @@ def unreadable(stack: Stack, evidence: Evidence) -> Finding | None:
     if fault := evidence.section("backup").get("fault"):
         return Finding("the newest daily backup cannot be restored", (fault,), service=SERVICE)
     return None
+
+
+def not_copied(stack: Stack, evidence: Evidence) -> Finding | None:
+    """The user's command has failed to take the newest backup off the host, or does not end."""
+    found = evidence.section("servers").get("backup")
+    if not found or evidence.was_stopped(SERVICE):
+        return None
+    waited = evidence.time - found["made"]
+    if not found["status"] and waited < stack.alerts.backup_copy_seconds:
+        return None
+    how = (
+        f"ended with status {found['status']}"
+        if found["status"]
+        else f"has not taken it within {age(waited)}"
+    )
+    wrong = f"the backup `{found['name']}` did not leave the host: `stack_backup.command` {how}"
+    return Finding(wrong, tuple(evidence.log(SERVICE)[-2:]), service=SERVICE)

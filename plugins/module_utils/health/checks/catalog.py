@@ -9,10 +9,13 @@ from . import (
     application,
     backup,
     beat,
+    beat_entries,
     celery,
     celery_app,
     celery_dead_letters,
+    celery_outcomes,
     celery_queues,
+    celery_releases,
     celery_tasks,
     certificates,
     flower,
@@ -33,10 +36,13 @@ FILES = (
     application,
     backup,
     beat,
+    beat_entries,
     celery,
     celery_app,
     celery_dead_letters,
+    celery_outcomes,
     celery_queues,
+    celery_releases,
     celery_tasks,
     certificates,
     flower,
@@ -51,7 +57,7 @@ FILES = (
     redis_replication,
     watch,
 )
-# Every function with these annotations is a check.
+# Every public function with these annotations is a check.
 SIGNATURES = [
     {"stack": "Stack", "evidence": "Evidence", "return": result}
     for result in ("Finding | None", "list[Finding]")
@@ -64,7 +70,7 @@ def checks() -> dict[str, Check]:
         f"{file.__name__.rpartition('.')[2].partition('_')[0]}/{name}": one
         for file in FILES
         for name, one in vars(file).items()
-        if getattr(one, "__annotations__", None) in SIGNATURES
+        if getattr(one, "__annotations__", None) in SIGNATURES and not name.startswith("_")
     }
 
 

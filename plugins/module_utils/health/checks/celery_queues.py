@@ -8,21 +8,16 @@ from typing import Any
 
 from ...model import Stack, Worker
 from ..evidence import Evidence
-from ..finding import QUEUE, Finding
-from ..limits import INTERNAL_QUEUES, LONG, NEVER, STALLED, START_TIME
+from ..finding import DEFAULT_APP, QUEUE, Finding, subject_of
+from ..limits import INTERNAL_QUEUES, LONG, MOST_FINDINGS, NEVER, STALLED, START_TIME
 from .celery import settled, workers
 from .service import seconds_since_start
-
-# The name of the application in a stack without `stack_apps`.
-DEFAULT_APP = "app"
-# Queues of one application that get a finding each; the others follow when those are mended.
-MOST_QUEUES = 20
 
 
 def queue_not_consumed(stack: Stack, evidence: Evidence) -> list[Finding]:
     """A worker does not consume one of its queues, or no worker consumes a queue that tasks are sent to."""
     queues = evidence.broker.queues_of(stack.app.vhost)
-    names = sorted(_unread(stack, evidence) | _not_consumed(stack, evidence))[:MOST_QUEUES]
+    names = sorted(_unread(stack, evidence) | _not_consumed(stack, evidence))[:MOST_FINDINGS]
     listed = {queue for worker in stack.app.workers for queue in worker.queues}
     unlisted = [name for name in names if name not in listed]
     lines = _with_queues(stack, unlisted) if unlisted and stack.app.workers else ""
@@ -32,7 +27,7 @@ def queue_not_consumed(stack: Stack, evidence: Evidence) -> list[Finding]:
         found.append(
             Finding(
                 f"no worker consumes from the queue `{name}`{_waiting(waiting)}",
-                subject=QUEUE + (name if stack.app.name == DEFAULT_APP else f"{name} of {stack.app.vhost}"),
+                subject=subject_of(stack, QUEUE, name),
                 unless=tuple(worker.service for worker in stack.app.workers if name in worker.queues),
                 own=bool(waiting) and name not in listed,
                 lines="" if name in listed else lines,

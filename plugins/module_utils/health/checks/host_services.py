@@ -1,12 +1,13 @@
-"""Troubles of the services that have no checks of their own, such as epmd and the daily backup."""
+"""Troubles of the services that have no checks of their own, such as the daily backup, and of whole hosts."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 
-from ...model import Stack
+from ...model import BACKEND, BROKER, EPMD, WATCHER, Stack
 from ..evidence import Evidence
 from ..finding import Finding
+from ..limits import NEVER
 from .service import failing, without_own_check
 
 
@@ -14,3 +15,23 @@ def service_down(stack: Stack, evidence: Evidence) -> list[Finding]:
     """A service of the plan does not run, crashes again and again, or hangs."""
     found = (failing(evidence, name) for name in without_own_check(stack, evidence))
     return [replace(one, unless=(one.service,)) for one in found if one]
+
+
+def gone(stack: Stack, evidence: Evidence) -> list[Finding]:
+    """Another host gives no sign of life to this host's watcher. The first host that is left alerts."""
+    silent = evidence.section("servers").get("gone") or {}
+    speaker = next((host.name for host in stack.watched if host.name not in silent), "")
+    found = []
+    for host in (one for one in stack.hosts if one.name in silent):
+        names = [one.name for one in host.services if one.name not in (WATCHER, EPMD)]
+        found.append(
+            Finding(
+                f"the host {host.name} is gone, with {', '.join(names)} ({silent[host.name]})",
+                subject=f"host {host.name}",
+                own=True,
+                harmless=not {BROKER, BACKEND}.intersection(names),
+                # On the other hosts the finding only hides what follows from it.
+                patience=stack.alerts.host_silence_seconds if speaker == evidence.host else NEVER,
+            )
+        )
+    return found

@@ -1,0 +1,172 @@
+"""Follows the queues from look to look: how long their tasks wait, and how many dead letters are new.
+
+Neither broker tells the age of a queue's oldest message. But if the queue has more messages than have arrived
+since some look, and fewer were taken since than it had then, some of them were there at that look.
+"""
+
+from __future__ import annotations
+
+import json
+from collections import deque
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote
+
+from .. import files
+from ..health.limits import INTERNAL_QUEUES, NEW_DEAD_LETTER
+from ..layout import HERE
+from ..model_settings import Client
+from ..rabbitmq.management_api import ApiError, Management
+from ..redis.client import NotReady, Refused, Session
+from . import redis
+from .progress import was_interrupted
+from .question import Question
+
+# Where the watcher leaves its result for `status` and `doctor`, which look only once.
+FILE = Path(HERE.state) / "watch" / "waiting.json"
+# Each queue with tasks costs a request, so only so many of the longest are followed.
+FOLLOWED = 50
+# Looks of one queue that are kept, which is more than a day.
+KEPT = 6000
+
+# (vhost, queue)
+Place = tuple[str, str]
+Queue = Mapping[str, Any]
+
+
+@dataclass(frozen=True)
+class Flow:
+    """A queue at one look: its messages, and two counters of those that have `arrived` and were `taken`."""
+
+    time: float
+    ready: int
+    arrived: int
+    taken: int
+
+    def has_messages_of(self, then: Flow) -> bool:
+        """Whether some message of an earlier look is still there; not if the counters have begun anew."""
+        return 0 <= self.arrived - then.arrived < self.ready and 0 <= self.taken - then.taken < then.ready
+
+
+class QueueHistory:
+    """What the watcher remembers of the queues."""
+
+    def __init__(self, file: Path = FILE) -> None:
+        self._file = file
+        self._flows: dict[Place, deque[Flow]] = {}
+        self._dead_letters: dict[str, list[tuple[float, int]]] = {}
+        self._newest: dict[tuple[Place, str], str] = {}
+        self._time = 0.0
+
+    def look(
+        self, question: Question, queues: Sequence[Queue], api: Management | None, now: float
+    ) -> dict[str, Any]:
+        """What `update` returns, of the queues in the broker's answer; `api` is RabbitMQ's, or None."""
+        dead = {(app["vhost"], f"{app['exchange']}.dead") for app in question.stack["apps"]}
+        waiting = [one for one in queues if one["ready"] and _has_tasks(one) and _place(one) not in dead]
+        followed = sorted(waiting, key=lambda one: -one["ready"])[:FOLLOWED]
+        flows = {}
+        with suppress(ApiError, NotReady, Refused):
+            if followed and api:
+                flows = _in_rabbitmq(api, followed, now)
+            elif followed and not question.stack["endpoints"]["amqp"]:
+                flows = self._in_redis(question, followed, now)
+        counts = {one["vhost"]: one["ready"] + one["unacknowledged"] for one in queues if _place(one) in dead}
+        return self.update(flows, counts, now)
+
+    def update(
+        self, flows: Mapping[Place, Flow], dead_letters: Mapping[str, int], now: float
+    ) -> dict[str, Any]:
+        """Return {"waits": {vhost: {queue: seconds of its oldest task}}, "new_dead_letters": {vhost: count}}.
+
+        Both are at least so high. The seconds begin anew after the host has slept.
+        """
+        before = {} if was_interrupted(self._time, now) else self._flows
+        self._time, self._flows = now, {place: before.get(place, deque(maxlen=KEPT)) for place in flows}
+        waits: dict[str, dict[str, float]] = {}
+        for (vhost, queue), looks in self._flows.items():
+            while looks and not flows[vhost, queue].has_messages_of(looks[0]):
+                looks.popleft()
+            if looks:
+                waits.setdefault(vhost, {})[queue] = now - looks[0].time
+            looks.append(flows[vhost, queue])
+        new = {}
+        for vhost, count in dead_letters.items():
+            earlier = self._dead_letters.get(vhost, [])
+            # After a time without looks the last count still tells what is new.
+            recent = [one for one in earlier if now - one[0] <= NEW_DEAD_LETTER]
+            recent = recent or [(now, number) for _, number in earlier[-1:]]
+            self._dead_letters[vhost] = [*recent, (now, count)]
+            if more := count - min(number for _, number in self._dead_letters[vhost]):
+                new[vhost] = more
+        found = {"waits": waits, "new_dead_letters": new}
+        with suppress(OSError):  # a full disk has a check of its own
+            if waits or new:
+                files.write(self._file, json.dumps({"time": now, **found}).encode(), 0o600)
+            else:
+                self._file.unlink(missing_ok=True)
+        return found
+
+    def _in_redis(self, question: Question, queues: Sequence[Queue], now: float) -> dict[Place, Flow]:
+        """Redis counts nothing. What has arrived is in front of the message that was the newest last time."""
+        apps = {app["vhost"]: app for app in question.stack["apps"]}
+        flows, known, self._newest = {}, self._newest, {}
+        with redis.master(question) as session:
+            for place in map(_place, queues):
+                app, ready, arrived = apps[place[0]], 0, 0
+                session.call("SELECT", str(app["broker_db"]))
+                for key in Client(**app.get("client", {})).lists(place[1]):
+                    length, more, self._newest[place, key] = _list(session, key, known.get((place, key), ""))
+                    ready, arrived = ready + length, arrived + more
+                arrived += self._flows[place][-1].arrived if place in self._flows else 0
+                flows[place] = Flow(now, ready, arrived, arrived - ready)
+        return flows
+
+
+def _list(session: Session, key: str, newest: str) -> tuple[int, int, str]:
+    """(a list's length, how many of its messages came after `newest`, its newest one), of one moment."""
+    for command in (("MULTI",), ("LLEN", key), ("LINDEX", key, "0"), *[("LPOS", key, newest)] * bool(newest)):
+        session.call(*command)
+    answers = session.call("EXEC")
+    length, first, *position = answers if isinstance(answers, list) else (0, None)
+    arrived = position[0] if position and position[0] is not None else length
+    return int(str(length)), int(str(arrived)), str(first or "")
+
+
+def _in_rabbitmq(api: Management, queues: Sequence[Queue], now: float) -> dict[Place, Flow]:
+    """Without the queues for which the broker keeps no statistics."""
+    flows = {}
+    try:
+        for queue in queues:
+            path = "/".join(quote(name, safe="") for name in _place(queue))
+            answer = api.request("GET", f"/api/queues/{path}?columns=message_stats,messages_ready")
+            if counters := answer.get("message_stats"):
+                ready = answer.get("messages_ready", queue["ready"])
+                flows[_place(queue)] = Flow(
+                    now, ready, counters.get("publish", 0), counters.get("deliver_get", 0)
+                )
+    finally:
+        api.close()
+    return flows
+
+
+def _place(queue: Queue) -> Place:
+    return queue["vhost"], queue["name"]
+
+
+def _has_tasks(queue: Queue) -> bool:
+    """A stream keeps its messages after they were read."""
+    is_internal = queue["name"].startswith(INTERNAL_QUEUES)
+    return queue.get("for_tasks", True) and queue["type"] != "stream" and not is_internal
+
+
+def read(now: float, file: Path = FILE) -> dict[str, Any]:
+    """What the watcher found at its last look; {} if that is too long ago."""
+    try:
+        document = json.loads(file.read_bytes())
+        return {} if was_interrupted(document.pop("time"), now) else dict(document)
+    except (OSError, ValueError, KeyError, TypeError, AttributeError):
+        return {}

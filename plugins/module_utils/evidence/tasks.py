@@ -1,0 +1,52 @@
+"""Collects what the applications' workers and beats have recorded in Redis: their tasks and schedules."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import asdict
+from typing import Any
+
+from ..outcomes import record
+from ..outcomes.summary import Reader, summaries
+from ..redis import schedule
+from ..redis.client import NotReady, Refused, Session
+from . import redis
+from .question import Question
+
+
+def collect(question: Question, readers: dict[str, Reader] | None = None) -> dict[str, Any]:
+    """Return {application: its record, which health/work.py reads}; {} when Redis gives no answer.
+
+    The watcher passes the same `readers` at each look, and also gets the totals for its metrics.
+    """
+    with suppress(NotReady, Refused), redis.master(question) as session:
+        return {app["name"]: _of(session, app, readers) for app in question.stack["apps"]}
+    return {}
+
+
+def _of(session: Session, app: Mapping[str, Any], readers: dict[str, Reader] | None) -> Any:
+    planned, now = schedule.read(session, app["db"]), time.time()
+    reader = Reader() if readers is None else readers.setdefault(app["name"], Reader())
+    found = {
+        "tasks": summaries(reader.buckets(session, now), record.failures(session), now),
+        "schedule": planned if app["beat"] else None,
+        "entries": record.entries(session),
+        "totals": () if readers is None else record.totals(session),
+    }
+    # As evidence from another host is: lists in place of tuples.
+    return json.loads(json.dumps(found, default=asdict))
+
+
+def history(question: Question) -> dict[str, Any]:
+    """Return {application: its `Outcomes` by minute and hour} for the page's charts; {} as `collect` does."""
+    if not question.reaches(question.broker):
+        return {}
+    with suppress(NotReady, Refused), redis.master(question) as session:
+        return {
+            app["name"]: asdict(record.read(session, app["db"], time.time(), days=0))
+            for app in question.stack["apps"]
+        }
+    return {}

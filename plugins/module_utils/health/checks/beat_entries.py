@@ -1,0 +1,75 @@
+"""Entries of the schedule that beat does not send, or whose runs fail."""
+
+from __future__ import annotations
+
+import shlex
+
+from ...durations import age
+from ...model import Stack
+from ...outcomes.record import EntryOutcome
+from ...redis.schedule import Entry, Schedule
+from ..evidence import Evidence
+from ..finding import ENTRY, Finding, subject_of
+from ..limits import MOST_FINDINGS, RARE_ENTRY
+from ..work import Work
+
+
+def _schedule(stack: Stack, evidence: Evidence) -> Schedule | None:
+    """The schedule, on the host that judges it."""
+    return Work.of(stack.app, evidence).schedule if stack.app.beat and evidence.speaks_for(stack) else None
+
+
+def _judged(stack: Stack, schedule: Schedule | None) -> list[Entry]:
+    entries = schedule.entries if schedule else ()
+    return [one for one in entries if one.enabled and not stack.alerts.ignores(one.name, one.task)]
+
+
+def entry_overdue(stack: Stack, evidence: Evidence) -> list[Finding]:
+    """Beat runs, and has not sent an entry that is due, cannot send it, or cannot read its schedule."""
+    schedule, beat = _schedule(stack, evidence), stack.app.beat
+    # A beat that has stopped has findings of its own.
+    if beat is None or schedule is None or schedule.is_stale(evidence.time):
+        return []
+    if schedule.fault:
+        wrong = "beat cannot read its schedule, so every entry will be overdue"
+        return [
+            Finding(wrong, (schedule.fault,), subject=subject_of(stack, ENTRY, "*"), unless=(beat.service,))
+        ]
+    found = []
+    for entry in _judged(stack, schedule):
+        late = schedule.overdue(entry, evidence.time)
+        if entry.error or late >= stack.alerts.schedule_late_seconds:
+            how = ": beat cannot send it" if entry.error else f" by {age(late)}"
+            wrong = f"the entry `{entry.name}` of the schedule ({entry.schedule}) is overdue{how}"
+            subject = subject_of(stack, ENTRY, entry.name)
+            found.append(Finding(wrong, (entry.error,), subject=subject, unless=(beat.service,)))
+    return found[:MOST_FINDINGS]
+
+
+def failing_entries(stack: Stack, evidence: Evidence) -> list[tuple[Entry, EntryOutcome]]:
+    """The entries whose last runs have failed. Of one that runs rarely, a single failure counts."""
+    outcomes, found = Work.of(stack.app, evidence).outcomes, []
+    for entry in _judged(stack, _schedule(stack, evidence)):
+        if entry.next_run is not None and (outcome := outcomes.get(entry.name)):
+            is_rare = entry.next_run - (entry.last_run or outcome.time) >= RARE_ENTRY
+            if outcome.failures_in_a_row >= (1 if is_rare else stack.alerts.schedule_failures):
+                found.append((entry, outcome))
+    return found
+
+
+def entry_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
+    """The last runs of an entry of the schedule have failed or expired."""
+    found = []
+    for entry, outcome in failing_entries(stack, evidence)[:MOST_FINDINGS]:
+        count, exception = outcome.failures_in_a_row, outcome.error.partition(":")[0]
+        runs = "its last run" if count == 1 else f"its last {count:,} runs"
+        how = f": {exception}" if exception else ""
+        found.append(
+            Finding(
+                f"the entry `{entry.name}` of the schedule failed in {runs}{how}",
+                (outcome.error,),
+                subject=subject_of(stack, ENTRY, entry.name),
+                command=f"./inv tasks --failed {shlex.quote(entry.task)}",
+            )
+        )
+    return found

@@ -1,0 +1,91 @@
+"""Finds the moment since which a task fails clearly more often than before, unless it has recovered."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from itertools import accumulate, groupby
+
+from .compare import LEAST_FAILURES, is_clearly_worse
+from .counts import Counts
+from .summary import Period
+
+# A task has recovered when its latest runs fail less than half as often, with this much evidence for it:
+# the logarithm of a ratio of likelihoods. Two successes after ten failures are enough.
+RECOVERY = 5.0
+# Only so many of the likeliest moments get the exact test, which takes milliseconds.
+TRIED = 3
+
+
+@dataclass(frozen=True)
+class Runs:
+    succeeded: int = 0
+    failed: int = 0
+
+    @property
+    def ended(self) -> int:
+        return self.succeeded + self.failed
+
+    @property
+    def share(self) -> float:
+        """That of the failures."""
+        return self.failed / self.ended if self.ended else 0.0
+
+    def __add__(self, other: Runs) -> Runs:
+        return Runs(self.succeeded + other.succeeded, self.failed + other.failed)
+
+    def __sub__(self, other: Runs) -> Runs:
+        return Runs(self.succeeded - other.succeeded, self.failed - other.failed)
+
+
+@dataclass(frozen=True)
+class Rise:
+    """The runs `before` the time `since`, and those from then until `now`."""
+
+    since: int
+    before: Runs
+    now: Runs
+
+
+def rise(periods: Sequence[Period], in_use: Collection[str], least: float) -> Rise | None:
+    """The lasting rise of a task's share of failures by `least` or more; `periods` are oldest first.
+
+    Only runs under the releases `in_use` count as the present, or all if these are unknown. The time before
+    the rise stays the measure, so that a long fault does not become the usual.
+    """
+    starts, every, present = [], [], []
+    for start, grouped in groupby(periods, lambda one: one.start):
+        runs = [(one.release, Runs(one.succeeded, one.failed)) for one in grouped]
+        starts.append(start)
+        every.append(sum((one for _, one in runs), Runs()))
+        present.append(sum((one for name, one in runs if name in in_use or not (in_use and name)), Runs()))
+    befores, tails = [Runs(), *accumulate(every)], [*accumulate(reversed(present))][::-1]
+    rises = []
+    for index in reversed(range(len(starts))):
+        before, now = befores[index], tails[index]
+        if present[index].failed and now.failed >= LEAST_FAILURES and now.share - before.share >= least:
+            if any(_has_recovered(now - latest, latest) for latest in tails[index + 1 :]):
+                break  # and so it has from all that began earlier
+            rises.append(Rise(starts[index], before, now))
+    likeliest = sorted(rises, key=lambda one: _difference(one.before, one.now), reverse=True)[:TRIED]
+    # A task that has failed from its first run on has no time before.
+    tried = [*likeliest, *(one for one in rises if not one.before.ended)]
+    return next((one for one in tried if is_clearly_worse(_counts(one.before), _counts(one.now))), None)
+
+
+def _has_recovered(earlier: Runs, latest: Runs) -> bool:
+    return latest.share < earlier.share / 2 and _difference(earlier, latest) > RECOVERY
+
+
+def _difference(one: Runs, other: Runs) -> float:
+    """The logarithm of how much likelier the runs are with two shares of failures than with one."""
+
+    def likelihood(runs: Runs) -> float:
+        return sum(count * math.log(count / runs.ended) for count in (runs.succeeded, runs.failed) if count)
+
+    return likelihood(one) + likelihood(other) - likelihood(one + other)
+
+
+def _counts(runs: Runs) -> Counts:
+    return Counts(runs.succeeded, exceptions={"": runs.failed})

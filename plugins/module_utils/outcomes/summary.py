@@ -1,0 +1,104 @@
+"""The part of an application's record of tasks that `status`, the checks and the metrics need."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from ..redis.client import Session
+from . import record
+from .counts import Bucket, Counts, by_task, rows_of
+from .record import DAY, HOUR, KEPT, MINUTE, Failure
+
+# Seconds after which a `Reader` reads all buckets again: Redis may have been emptied or restored.
+REREAD = 600.0
+# The latest minutes, in which `recent_wait` is measured.
+RECENT = 2 * MINUTE
+
+
+@dataclass(frozen=True)
+class Period:
+    """How the runs of a task ended under one release, from `start` until the next period starts."""
+
+    start: int
+    release: str
+    succeeded: int
+    failed: int
+
+
+@dataclass(frozen=True)
+class TaskSummary:
+    """A task that ran within the last hour."""
+
+    task: str
+    hour: Counts
+    recent_wait: float | None = None
+    """The mean seconds that its runs of the last minutes have waited."""
+    failure: Failure | None = None
+    """Its latest one. This and `periods` are only there if it has failed within the hour."""
+    periods: tuple[Period, ...] = ()
+    """Its whole record, oldest first."""
+
+
+class Reader:
+    """Reads an application's buckets again and again, and keeps those whose time is over."""
+
+    def __init__(self) -> None:
+        self._kept: dict[int, tuple[Bucket, ...]] = {}
+        self._read = self._read_all = 0.0
+
+    def buckets(self, redis: Session, now: float) -> list[tuple[Bucket, ...]]:
+        """The minutes, hours and days in the selected database. Raises NotReady, Refused."""
+        is_all = not self._read_all <= now < self._read_all + REREAD
+        found = {}
+        for seconds, kept in KEPT.items():
+            last = int(now) // seconds
+            # Workers write a few seconds late.
+            count = kept if is_all else max(1, min(kept, last - int(self._read - MINUTE) // seconds + 1))
+            first, fresh = (last - kept + 1) * seconds, (last - count + 1) * seconds
+            older = [one for one in self._kept.get(seconds, ()) if first <= one.start < fresh]
+            found[seconds] = (*older, *record.buckets(redis, seconds, now, count))
+        self._kept, self._read = found, now
+        self._read_all = now if is_all else self._read_all
+        return [found[seconds] for seconds in (MINUTE, HOUR, DAY)]
+
+
+def summaries(
+    levels: Sequence[Sequence[Bucket]], failures: Sequence[Failure], now: float
+) -> list[TaskSummary]:
+    """The tasks of the last hour by name; `levels` are minutes, hours and days, `failures` newest first."""
+    hour, recent = by_task(rows_of(levels[0])), by_task(rows_of(levels[0], now - RECENT))
+    periods: defaultdict[str, list[Period]] = defaultdict(list)
+    failing = {task for task, counts in hour.items() if counts.failed}
+    for task, period in sorted(_periods(levels, failing, now), key=lambda one: one[1].start):
+        periods[task].append(period)
+    latest = {one.task: one for one in reversed(failures)}
+    return [
+        TaskSummary(
+            task,
+            counts,
+            recent[task].mean_wait if task in recent else None,
+            latest.get(task) if counts.failed else None,
+            tuple(periods[task]),
+        )
+        for task, counts in sorted(hour.items())
+    ]
+
+
+def _periods(
+    levels: Sequence[Sequence[Bucket]], wanted: set[str], now: float
+) -> Iterator[tuple[str, Period]]:
+    """Each run of these tasks once: a longer bucket counts for what the shorter ones no longer have."""
+    ends = [now + 1, *((int(now) // seconds - KEPT[seconds] + 1) * seconds for seconds in (MINUTE, HOUR))]
+    for shorter, buckets, end in zip([(), *levels], levels, ends, strict=False):
+        for bucket in (one for one in buckets if one.start < end):
+            within = rows_of(shorter, bucket.start, bucket.start + bucket.seconds)
+            sums: defaultdict[tuple[str, str], list[int]] = defaultdict(lambda: [0, 0])
+            for sign, rows in ((1, bucket.rows), (-1, within)):
+                for row in (one for one in rows if one.task in wanted):
+                    sums[row.task, row.release][0] += sign * row.counts.succeeded
+                    sums[row.task, row.release][1] += sign * row.counts.failed
+            for (task, release), (succeeded, failed) in sums.items():
+                if succeeded > 0 or failed > 0:
+                    yield task, Period(bucket.start, release, max(0, succeeded), max(0, failed))

@@ -1,0 +1,50 @@
+"""The age of a queue's oldest task follows from counters, and is never too high; new dead letters count."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.queue_history import (
+    Flow,
+    QueueHistory,
+    read,
+)
+
+PLACE = ("app", "default")
+
+
+def waited(tmp_path, looks, every=15):
+    """After the looks (ready, arrived, taken); None is an empty queue."""
+    history = QueueHistory(tmp_path / "waiting.json")
+    for number, look in enumerate(looks):
+        now = 1000.0 + every * number
+        found = history.update({PLACE: Flow(now, *look)} if look else {}, {}, now)
+    assert read(now, tmp_path / "waiting.json").get("waits", {}) == found["waits"]
+    return found["waits"].get("app", {}).get("default", 0)
+
+
+@pytest.mark.parametrize(
+    ("looks", "seconds"),
+    [
+        pytest.param([(5, 5, 0)] * 21, 300, id="nothing is taken"),
+        pytest.param([(100, 100 + 10 * n, 10 * n) for n in range(40)], 135, id="a steady backlog"),
+        pytest.param([(100, 100 + 900 * n, 900 * n) for n in range(40)], 0, id="long and fast"),
+        pytest.param([(4, 0, 50 * n) for n in range(40)], 0, id="countdowns arrive uncounted"),
+        pytest.param([(40, 40 + 10 * n, 0) for n in range(40)], 45, id="messages expire"),
+        pytest.param([*[(5, 5, 0)] * 20, None, (5, 10, 5), (5, 10, 5)], 15, id="it was empty"),
+        pytest.param([*[(5, 50, 45)] * 20, (5, 0, 0)], 0, id="the broker has restarted"),
+    ],
+)
+def test_the_oldest_task(tmp_path, looks, seconds):
+    assert waited(tmp_path, looks) == seconds
+
+
+def test_the_time_that_a_host_sleeps_is_no_waiting(tmp_path):
+    assert waited(tmp_path, [(5, 5, 0)] * 3, every=3600) == 0
+
+
+def test_dead_letters_are_new_for_ten_minutes_or_until_they_are_gone(tmp_path):
+    history = QueueHistory(tmp_path / "waiting.json")
+    counts = {0: 500, 100: 500, 200: 503, 650: 503, 710: 503, 720: 504, 730: 0, 740: 2, 9000: 3}
+    new = [history.update({}, {"app": n}, now)["new_dead_letters"].get("app", 0) for now, n in counts.items()]
+    assert new == [0, 0, 3, 3, 0, 1, 0, 2, 1]
+    assert read(9500, tmp_path / "waiting.json") == {}, "the watcher has stopped"

@@ -1,0 +1,136 @@
+"""Failing and waiting tasks, the schedule, dead letters and backups: when each is a finding, and when not."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.watch import service
+
+from rabbitry.commands.diagnosis import explain
+from rabbitry.doctor.entries import entries
+from rabbitry.stack.model import Stack
+from tests.unit.looks import BEAT, NOW, WORKER, broker, look, settings, with_queue
+from tests.unit.stack_document import document
+from tests.unit.work import BROKEN, RELEASE, TASK, USUAL, entry, failed, work
+
+WAITS = {"answer": broker(50), "queue_history": {"waits": {"app": {"default": 400.0}}}}
+BACKUP = {"name": "20270115-031500", "made": NOW - 60, "status": ""}
+
+
+def said(alerts=None, watched=True, limit=0, **parts):
+    """The sentences of all findings; each must lead `explain` to its entry."""
+    plan = document() | {"alerts": alerts or {}}
+    plan["apps"][0]["dead_letter_limit"] = limit
+    plan["hosts"][0]["services"] += [{"name": "stack-watch", "description": ""}] * watched
+    found = judge_of(Stack.from_data(plan)).findings([look(**parts).evidence])
+    new = [one for one in found if not one.service or one.slug.startswith("backup")]
+    assert [explain.rank(one.wrong, entries())[0].entry.slug for one in new] == [one.slug for one in new]
+    return [one.wrong for one in found]
+
+
+def test_a_failing_task_is_named_without_its_exceptions_message():
+    assert said(work=work({TASK: BROKEN, "other": USUAL})) == [
+        "the task `shop.mail` failed in 80 of its last 100 runs (2 % before): OSError at shop.py:7 in mail"
+    ]
+
+
+def test_a_release_that_was_taken_back_is_no_finding():
+    assert said(work=work({TASK: BROKEN}), in_use={"localhost": {"app": RELEASE}})
+    assert not said(work=work({TASK: BROKEN}), in_use={"localhost": {"app": "earlier"}})
+
+
+def test_a_scheduled_task_that_fails_has_one_finding():
+    record = work({"shop.sync": [*[(3, 0)] * 50, (0, 3), (0, 3)]}, [entry()], [failed(times=6)])
+    assert said(work=record) == ["the entry `sync` of the schedule failed in its last 6 runs: OSError"]
+
+
+@pytest.mark.parametrize(
+    ("planned", "outcome", "count"),
+    [
+        (entry(), failed(times=2), 0),
+        (entry(every=86400), failed(times=1), 1),
+        (entry(enabled=False), failed(), 0),
+        (entry("another"), failed(), 0),
+    ],
+)
+def test_how_often_an_entry_must_fail(planned, outcome, count):
+    assert len(said(work=work({}, [planned], [outcome], written=NOW))) == count
+
+
+def test_an_entry_is_overdue_only_while_beat_runs():
+    late = [entry(last=-200)]
+    assert said(work=work({}, late, written=NOW)) == [
+        "the entry `sync` of the schedule (every 20 s) is overdue by 3 min"
+    ]
+    assert not said(work=work({}, [entry(last=-70)], written=NOW))
+    assert not said(work=work({}, late, written=NOW - 180))
+    assert said(work=work({}, late), services={BEAT: {"state": "stopped"}}) == ["stack-beat is stopped"]
+    assert said(work=work({}, [entry(error="EncodeError")], written=NOW))[0].endswith("beat cannot send it")
+    assert said(work=work(fault="the database is down"))[0].startswith("beat cannot read its schedule")
+
+
+def test_tasks_wait_in_any_queue():
+    assert said(**WAITS) == ["tasks wait for 6 min or more in the queue `default` (50 waiting)"]
+    history = {"waits": {"app": {"theirs": 301.0}}}
+    assert said(answer=with_queue("theirs", ready=3, consumers=1), queue_history=history)
+    assert said(**WAITS, services={WORKER: {"state": "stopped"}}) == ["stack-worker-default is stopped"]
+
+
+def test_without_a_watcher_the_record_tells_how_long_tasks_wait():
+    slow = work({TASK: USUAL}, waited=420)
+    assert said(watched=False, work=slow, answer=broker(50)) == [
+        "tasks wait for 7 min before a worker starts `shop.mail`"
+    ]
+    assert not said(watched=False, work=slow), "the queue is empty again"
+
+
+@pytest.mark.parametrize(
+    ("limit", "queue", "end"),
+    [
+        (50, {"ready": 44}, None),
+        (50, {"ready": 45}, "RabbitMQ deletes the oldest beyond 50"),
+        (100_000, {"ready": 99, "bytes": 10**9}, "RabbitMQ deletes the oldest beyond 1.0 GiB"),
+        (0, {"ready": 100_005}, "it has no limit, and fills the broker's disk"),
+    ],
+)
+def test_dead_letters_near_their_limit(limit, queue, end):
+    found = said(limit=limit, answer=with_queue("tasks.dead", **queue))
+    assert [one.rpartition(": ")[2] for one in found] == [end] * bool(end)
+
+
+def test_a_backup_has_an_hour_unless_its_command_fails():
+    assert not said(backup=BACKUP)
+    assert said(backup=BACKUP | {"status": "255"})[0].endswith("ended with status 255")
+    assert said(backup=BACKUP | {"made": NOW - 3600})[0].endswith("has not taken it within 1 h")
+
+
+@pytest.mark.parametrize(
+    ("parts", "alerts"),
+    [
+        ({"work": work({TASK: BROKEN})}, {"failure_rise_percent": 99}),
+        ({"work": work({TASK: BROKEN})}, {"ignore": ["shop.*"]}),
+        ({"work": work({TASK: BROKEN})}, {"ignore": ["celery/task_failing"]}),
+        (WAITS, {"wait_seconds": 401}),
+        (WAITS, {"ignore": ["default"]}),
+        ({"work": work({}, [entry(last=-200)])}, {"schedule_late_seconds": 200}),
+        ({"work": work({}, [entry()], [failed()], written=NOW)}, {"schedule_failures": 4}),
+        ({"work": work({}, [entry()], [failed()], written=NOW)}, {"ignore": ["sync"]}),
+        ({"queue_history": {"new_dead_letters": {"app": 2}}}, {"new_dead_letters": 3}),
+        ({"answer": with_queue("tasks.dead", ready=100)}, {"dead_letters": 101}),
+        ({"backup": BACKUP | {"made": NOW - 3600}}, {"backup_copy_seconds": 7200}),
+    ],
+)
+def test_the_variable_changes_each(parts, alerts):
+    assert said(**parts) and not said(alerts, **parts)
+
+
+def test_an_alert_is_not_over_while_a_server_gives_no_answer(tmp_path, monkeypatch):
+    monkeypatch.setattr(service.metrics, "workers_seen", lambda look: {})
+    watcher, broken = service.Watcher(settings(), tmp_path, lambda _: ()), work({TASK: BROKEN})
+    looks = [{"work": broken}] * 2 + [{"work": {}}] * 2 + [{"work": broken, "answer": {"fault": "none"}}] * 2
+    news = [
+        watcher.step(look(60 * number, **parts))
+        for number, parts in enumerate([*looks, *[{"work": work()}] * 2])
+    ]
+    assert [one.slug for each in news for one in each.new] == ["celery/task_failing"]
+    assert [number for number, each in enumerate(news) if each.over] == [7]
