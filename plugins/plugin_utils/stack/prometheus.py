@@ -5,7 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ...module_utils import hints
+from ...module_utils.alert_limits import AlertLimits
 from ...module_utils.health import limits
+from ..collection import COLLECTION
+from .grafana import DEAD, IDLE, dashboard
 
 FOLDER = "prometheus"
 # Of RabbitMQ's plugin, without and with TLS.
@@ -13,10 +17,44 @@ RABBITMQ_PORT, RABBITMQ_TLS_PORT = 15692, 15691
 # Figures of single queues, which RabbitMQ gives at a path of their own.
 FAMILIES = ("queue_coarse_metrics", "queue_consumer_count")
 DEAD_LETTERS = "celery/dead_letters"
-# Queues that no check expects a consumer of: delayed tasks, ticks, dead letters.
-INTERNAL = "|".join(f"{start.replace('.', '[.]')}.*" for start in limits.INTERNAL_QUEUES)
-IDLE = f'queue!~"{INTERNAL}|.*[.]dead"'
-DEAD = 'queue=~".*[.]dead"'
+
+# The checks whose findings have an alert of their own: {slug: (its name, severity, sentence)}.
+SUBJECT = "{{ $labels.service }}"
+OF_CHECKS = {
+    "celery/task_failing": (
+        "TaskFailsMoreOften",
+        "critical",
+        f"the {SUBJECT} fails more often: ./inv tasks --failed",
+    ),
+    "celery/tasks_waiting": (
+        "TasksWaitTooLong",
+        "critical",
+        f"tasks wait too long in the {SUBJECT}: ./inv status",
+    ),
+    "beat/entry_overdue": ("ScheduleEntryOverdue", "critical", f"the {SUBJECT} is overdue: ./inv schedule"),
+    "beat/entry_failing": (
+        "ScheduleEntryFails",
+        "critical",
+        f"the runs of the {SUBJECT} fail: ./inv schedule",
+    ),
+    "celery/new_dead_letters": (
+        "NewDeadLetters",
+        "warning",
+        f"the {SUBJECT} has new dead letters: ./inv dead-letters",
+    ),
+    "celery/dead_letters_full": ("DeadLettersFull", "critical", f"the {SUBJECT} is full: ./inv dead-letters"),
+    "backup/not_copied": (
+        "BackupNotCopied",
+        "warning",
+        "the backup did not leave {{ $labels.host }}: ./inv logs backup",
+    ),
+    "celery/releases_differ": (
+        "ReleasesDiffer",
+        "warning",
+        f"the hosts of the {SUBJECT} run different releases: ./inv status",
+    ),
+    "host/gone": ("HostGone", "critical", f"the {SUBJECT} is gone: ./inv status"),
+}
 
 Data = dict[str, Any]
 
@@ -58,17 +96,23 @@ def rules(stack: Mapping[str, Any]) -> Data:
     """The document for `rule_files`; each alert is for this stack only."""
     env = stack["env"]
     mine = f'stack="{env}"'
-    return {"groups": [{"name": f"rabbitry-{env}", "rules": list(_alerts(mine))}]}
+    alerts = list(_alerts(mine, stack.get("alerts", {}).get("dead_letters", AlertLimits.dead_letters)))
+    program = "./inv " if (COLLECTION / "inv").is_file() else "rabbitry "
+    for about in (one["annotations"] for one in alerts):
+        completed = hints.completed(about["summary"], "" if env == "local" else f" --env {env}")
+        about["summary"] = completed.replace("./inv ", program)
+    return {"groups": [{"name": f"rabbitry-{env}", "rules": alerts}]}
 
 
-def _alerts(mine: str) -> Iterator[Data]:
-    """The first rule has all findings. Those on RabbitMQ's metrics also work while a watcher does not."""
+def _alerts(mine: str, many_dead_letters: int) -> Iterator[Data]:
+    """The first rules have the watcher's findings, each once. Those on RabbitMQ's metrics need no watcher."""
     yield _alert(
         "RabbitryFinding",
-        # Dead letters have an alert of their own, which is only a warning.
-        f'rabbitry_finding{{{mine},slug!="{DEAD_LETTERS}"}} == 1',
+        f'rabbitry_finding{{{mine},slug!~"{"|".join([DEAD_LETTERS, *OF_CHECKS])}"}} == 1',
         "{{ $labels.slug }} on {{ $labels.host }}: ./inv doctor {{ $labels.slug }}",
     )
+    for slug, (name, severity, sentence) in OF_CHECKS.items():
+        yield _alert(name, f'rabbitry_finding{{{mine},slug="{slug}"}} == 1', sentence, severity=severity)
     yield _alert(
         "RabbitryWatcherSilent",
         f'up{{job="rabbitry",{mine}}} == 0 or time() - rabbitry_look_timestamp_seconds{{{mine}}} > 90',
@@ -113,7 +157,7 @@ def _alerts(mine: str) -> Iterator[Data]:
     )
     yield _alert(
         "DeadLettersPileUp",
-        f"rabbitmq_detailed_queue_messages{{{mine},{DEAD}}} >= {limits.MANY_DEAD_LETTERS}",
+        f"rabbitmq_detailed_queue_messages{{{mine},{DEAD}}} >= {many_dead_letters}",
         "{{ $value }} tasks did not run, and are in the queue {{ $labels.queue }}: ./inv dead-letters",
         limits.SHORT,
         "warning",
@@ -135,57 +179,4 @@ def _alert(
         "for": f"{lasting / 60:g}m",
         "labels": {"severity": severity},
         "annotations": {"summary": sentence},
-    }
-
-
-# Title, unit, and what each panel of the dashboard shows: (expression, legend).
-PANELS = (
-    ("Troubles that were told", "short", "rabbitry_finding{%s}", "{{slug}} on {{host}}"),
-    ("Services that run", "short", "rabbitry_service_up{%s}", "{{service}} on {{host}}"),
-    ("Tasks that wait", "short", f"rabbitmq_detailed_queue_messages_ready{{%s,{IDLE}}}", "{{queue}}"),
-    ("Workers that take them", "short", f"rabbitmq_detailed_queue_consumers{{%s,{IDLE}}}", "{{queue}}"),
-    ("Tasks that end", "ops", "sum(rate(rabbitmq_global_messages_acknowledged_total{%s}[2m]))", "all queues"),
-    (
-        "Since a worker was heard of",
-        "s",
-        "time() - rabbitry_worker_seen_timestamp_seconds{%s}",
-        "{{service}} on {{host}}",
-    ),
-    ("Since beat sent a tick", "s", "time() - rabbitry_beat_tick_timestamp_seconds{%s}", "{{app}}"),
-    ("Disk that RabbitMQ has left", "bytes", "rabbitmq_disk_space_available_bytes{%s}", "{{host}}"),
-    ("Dead letters", "short", f"rabbitmq_detailed_queue_messages{{%s,{DEAD}}}", "{{vhost}}"),
-)
-
-
-def dashboard(stack: Mapping[str, Any]) -> Data:
-    """A dashboard to import into Grafana; it asks which Prometheus it is to read."""
-    source = {"type": "prometheus", "uid": "${source}"}
-    env = stack["env"]
-    mine = f'stack="{env}"'
-    return {
-        "title": f"Rabbitry: {env}",
-        "uid": f"rabbitry-{env}"[:40],
-        "schemaVersion": 39,
-        "refresh": "30s",
-        "time": {"from": "now-6h", "to": "now"},
-        "templating": {"list": [{"name": "source", "type": "datasource", "query": "prometheus"}]},
-        "panels": [
-            {
-                "id": number + 1,
-                "type": "timeseries",
-                "title": title,
-                "datasource": source,
-                "gridPos": {"x": 12 * (number % 2), "y": 8 * (number // 2), "w": 12, "h": 8},
-                "fieldConfig": {"defaults": {"unit": unit, "min": 0}, "overrides": []},
-                "targets": [
-                    {
-                        "refId": "A",
-                        "datasource": source,
-                        "expr": expression % mine,
-                        "legendFormat": legend,
-                    }
-                ],
-            }
-            for number, (title, unit, expression, legend) in enumerate(PANELS)
-        ],
     }

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.metrics import HELP
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import METRICS_PORT
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import prometheus
@@ -57,13 +58,24 @@ def test_rules_and_dashboard_ask_for_what_there_is() -> None:
     (group,) = files["prometheus/rules.yml"]["groups"]
     panels = files["prometheus/dashboard.json"]["panels"]
     expressions = [one["expr"] for one in group["rules"]] + [one["targets"][0]["expr"] for one in panels]
-    named = {name for one in expressions for name in METRIC.findall(one)}
+    named = {name for one in expressions for name in METRIC.findall(one.replace("_bucket", ""))}
     assert named and named <= {*BROKERS, *HELP}
     assert all('stack="local"' in one for one in expressions)
-    assert len({one["alert"] for one in group["rules"]}) == len(group["rules"]) == 10
+    assert len({one["alert"] for one in group["rules"]}) == len(group["rules"]) == 19
     (dead,) = [one for one in group["rules"] if one["alert"] == "DeadLettersPileUp"]
     assert dead["expr"].endswith('queue=~".*[.]dead"} >= 100') and dead["labels"]["severity"] == "warning"
 
 
 def test_without_metrics_there_are_no_files() -> None:
     assert prometheus.prometheus_files({**stack(), "metrics": False}) == {}
+
+
+def test_the_rules_follow_the_stack() -> None:
+    rules = prometheus.rules({**stack(), "env": "shop", "alerts": {"dead_letters": 5000}})["groups"][0][
+        "rules"
+    ]
+    (dead,) = [one for one in rules if one["alert"] == "DeadLettersPileUp"]
+    assert dead["expr"].endswith(">= 5000") and dead["annotations"]["summary"].endswith(
+        "./inv dead-letters --env shop"
+    )
+    assert set(prometheus.OF_CHECKS) <= set(checks())
