@@ -22,6 +22,7 @@ DEADLINE = 20.0
 COLLECTORS = {
     "evidence.collect": ("evidence.collect", "collect"),
     "evidence.status": ("evidence.status", "take"),
+    "evidence.tasks": ("evidence.tasks", "history"),
     "watch.report": ("watch.report", "report"),
     "watch.trial": ("watch.report", "try_targets"),
 }

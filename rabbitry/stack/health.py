@@ -13,6 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.celer
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence, with_broker
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import unreachable
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.work import Work
 
 from rabbitry.stack.model import BACKEND, BROKER, EPMD, App, Host, Stack, Worker
 
@@ -110,6 +111,26 @@ class Overview:
             else finding.wrong
         )
 
+    def judging(self, app: App) -> Evidence:
+        """The evidence of the host that judges the whole stack, or else of one with the app's record."""
+        every = sorted(self.evidence.values(), key=lambda one: not one.speaks_for(self.stack))
+        return next(
+            (one for one in every if Work.of(app, one).data), every[0] if every else Evidence("", 0.0)
+        )
+
+    def _tasks(self, app: App) -> list[dict[str, Any]]:
+        """The tasks of the last hour; `waited` and `ran` are means in seconds, or None."""
+        return [
+            {
+                "app": app.name,
+                "task": one.task,
+                **{key: getattr(one.hour, key) for key in ("succeeded", "failed", "retried", "exceptions")},
+                "waited": one.hour.mean_wait,
+                "ran": one.hour.mean_run,
+            }
+            for one in Work.of(app, self.judging(app)).tasks
+        ]
+
     def document(self) -> dict[str, Any]:
         """The document for `status --json`; times are in seconds since 1970, sizes in bytes."""
         return {
@@ -120,6 +141,7 @@ class Overview:
                 {"slug": one.slug, "host": one.host, "message": self.sentence(one), "hint": one.command}
                 for one in self.findings
             ],
+            "tasks": [one for app in self.stack.apps for one in self._tasks(app)],
             "services": [
                 {
                     "host": host.name,

@@ -17,9 +17,10 @@ from rabbitry.commands.diagnosis import doctor, status
 from rabbitry.doctor.collect import StackEvidence
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
-from rabbitry.stack.page import Page
+from rabbitry.status.page import Page
 from tests.unit.looks import BEAT, NOW, WORKER, broker, quick, settings, with_queue
 from tests.unit.stack_document import document
+from tests.unit.work import BROKEN, TASK, USUAL, entry, failed, work
 
 # The last one is of no release: it is judged because the plan has it.
 MORE = ("redis-sentinel", "rabbitry-epmd", "stack-program-web", "stack-backup", "stack-watch", "stack-mailer")
@@ -82,6 +83,26 @@ FAULTS: dict[str, tuple[dict[str, Any], list[str]]] = {
         [UNCONSUMED, "celery/worker_down"],
     ),
     "dead letters": ({"answer": with_queue("tasks.dead", ready=100)}, ["celery/dead_letters"]),
+    "new dead letters": ({"queue_history": {"new_dead_letters": {"app": 1}}}, ["celery/new_dead_letters"]),
+    "dead letters without end": (
+        {"answer": with_queue("tasks.dead", ready=100_005)},
+        ["celery/dead_letters_full"],
+    ),
+    "a task fails now and then": ({"work": work({TASK: USUAL}, [entry(every=900)])}, []),
+    "a task fails": ({"work": work({TASK: BROKEN})}, ["celery/task_failing"]),
+    "tasks wait": (
+        {"answer": broker(50), "queue_history": {"waits": {"app": {"default": 300.0}}}},
+        ["celery/tasks_waiting"],
+    ),
+    "an entry is overdue": ({"work": work({}, [entry(last=-600)])}, ["beat/entry_overdue"]),
+    "an entry fails": ({"work": work({}, [entry(every=900)], [failed()])}, ["beat/entry_failing"]),
+    "the backup's command fails": (
+        {
+            "backup": {"name": "20270115-031500", "made": NOW, "status": "1"},
+            "services": {"stack-backup": WAYS["keeps crashing"]},
+        },
+        ["backup/not_copied"],
+    ),
     "a queue is gone": (
         {"answer": {**broker(), "queues": broker()["queues"][1:]}},
         ["rabbitmq/definitions_changed"],
@@ -106,7 +127,10 @@ FAULTS: dict[str, tuple[dict[str, Any], list[str]]] = {
         {"backend": {"persistence": {"aof_last_write_status": "err"}}},
         ["redis/misconf"],
     ),
-    "redis is nearly full": ({"backend": {"memory": MEMORY}}, ["redis/out_of_memory"]),
+    "redis is nearly full": (
+        {"backend": {"memory": MEMORY, "persistence": {"rdb_changes_since_last_save": 0}}},
+        ["redis/out_of_memory"],
+    ),
 }
 
 
@@ -124,7 +148,7 @@ def test_all_views_agree(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPa
 
     overview = Overview(STACK, {"localhost": answer()})
     printed = json.loads(json.dumps(overview.document()))
-    page = str(Page("local", NOW, status.faults_of(overview), []))
+    page = str(Page(overview, status.faults_of(overview), NOW))
 
     # `doctor` has the same answers as two of its sections.
     sections = {"pulse": {"services": answer()["services"]}, "servers": answer(), "logs": {}, "processes": []}

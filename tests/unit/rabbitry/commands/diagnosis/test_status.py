@@ -8,9 +8,11 @@ from typing import Any
 
 import pytest
 
-from rabbitry.commands.diagnosis.status import age, size, tables
+from rabbitry.commands.diagnosis.status import age
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
+from rabbitry.status.services import size, tables
+from rabbitry.status.work import AppWork
 from tests.unit.stack_document import application, document, stack
 
 STACK = stack()
@@ -173,8 +175,8 @@ def test_an_application_has_the_queues_of_its_own_vhost_only() -> None:
     pulse["broker"]["delayed"] = {"shop": 0, "blog": 3}
     overview = Overview(Stack.from_data(data), {"localhost": pulse})
     assert "the vhost `shop` has no queue `default`" in [one.wrong for one in overview.findings]
-    found = tables(overview, now=1000.0)
-    assert {row[0] for row in found[2][1]} == {"blog"}
+    shop, blog = (AppWork(overview, app, 1000.0).queue_table().rows for app in overview.stack.apps)
+    assert not shop and [row.cells[0] for row in blog] == ["default", "math", "(countdown)"]
     assert overview.version(overview.stack.hosts[0], "stack-beat-blog") == "5.6.2"
 
 
@@ -191,12 +193,22 @@ def test_the_document_is_json_and_complete() -> None:
 
 
 def test_the_tables_name_state_ports_depths_and_memory() -> None:
-    services, workers, queues, servers = tables(Overview(STACK, {"localhost": _pulse()}), now=1000.0)
-    assert services[1][0] == ("localhost", "rabbitmq-server", "running", "1 min 40 s", "10", "5672", "4.0.5")
-    assert workers[1][0] == ("stack-worker-default", "localhost", "default math", "default math")
-    assert queues[1][0] == ("app", "default", "quorum", "1", "0", "1")
-    assert queues[1][-1] == ("app", "(countdown)", "", "3", "", "")
-    assert servers[1][1] == ("redis", "-", "1.0 MiB noeviction", "4 changes since the last save (ok)")
+    overview = Overview(STACK, {"localhost": _pulse()})
+    workers, services, servers = tables(overview, now=1000.0)
+    assert services.rows[0].cells == (
+        "localhost",
+        "rabbitmq-server",
+        "running",
+        "2 min",
+        "10",
+        "4.0.5",
+        "5672",
+    )
+    assert workers.rows[0].cells == ("stack-worker-default", "localhost", "default math", "default math")
+    queues = AppWork(overview, STACK.app, 1000.0).queue_table()
+    assert queues.rows[0].cells == ("default", "quorum", "1", "0", "1", "-")
+    assert queues.rows[-1].cells[:3] == ("(countdown)", "-", "3")
+    assert servers.rows[1].cells == ("redis", "-", "1.0 MiB noeviction", "4 changes to save")
 
 
 def test_the_release_in_use_is_shown_and_a_failed_one_is_not() -> None:
@@ -211,8 +223,8 @@ def test_the_release_in_use_is_shown_and_a_failed_one_is_not() -> None:
     uses = [{**use, "kept": True}, {**use, "release": "f" * 16, "failed": "it is ill", "kept": True}]
     pulse = {**_pulse(), "releases": {"app": {"uses": uses, "before": None}}}
     overview = Overview(STACK, {"localhost": pulse})
-    (head, rows), *_ = tables(overview, now=1000.0)[1:]
-    assert head[0] == "application" and rows == [("app", "localhost", "01234567", "1 min", "deploy")]
+    (row,) = tables(overview, now=1000.0)[0].rows
+    assert row.cells == ("app", "localhost", "01234567", "60 s", "deploy")
     assert overview.document()["releases"]["localhost"]["app"]["uses"] == uses
 
 

@@ -1,0 +1,184 @@
+"""The part of the page about one application: figures, charts, tasks, failures, queues and the schedule."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from itertools import pairwise
+from urllib.parse import quote
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.durations import brief
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Bucket, Counts, by_task
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record import Outcomes
+
+from rabbitry.status.charts import HOUR, MINUTE, Axis, Chart, Mark, Point, clock
+from rabbitry.status.history import History, Samples, deployments
+from rabbitry.status.markup import Html, card, joined, table, tag, with_code
+from rabbitry.status.work import AppWork, seconds, share
+
+OUTCOME = ("succeeded", "failed")
+# Queues that get a chart, the longest first.
+CHARTS = 9
+
+
+@dataclass(frozen=True)
+class AppSection:
+    """`flower` is the address of its Flower, or ""; `advice` says why queues have no history."""
+
+    work: AppWork
+    history: History
+    flower: str = ""
+    advice: str = ""
+
+    @cached_property
+    def _outcomes(self) -> Outcomes:
+        return self.history.outcomes.get(self.work.app.name, Outcomes())
+
+    @cached_property
+    def _marks(self) -> list[Mark]:
+        return deployments(self.work.overview, self.work.app.name)
+
+    @cached_property
+    def _unlabelled(self) -> list[Mark]:
+        return [replace(one, label="") for one in self._marks]
+
+    @cached_property
+    def _hour(self) -> Axis:
+        return Axis.of(_ended(self._outcomes.minutes), self.work.now)
+
+    def parts(self) -> Iterator[str]:
+        yield self._figures()
+        if self._outcomes.minutes:
+            yield tag("div", self._throughput(), *self._times(), css="charts")
+        yield self._tasks()
+        yield from self._failures()
+        schedule, queues = self.work.schedule_table(), self.work.queue_table()
+        yield tag("div", *(card(one.title, table(one)) for one in (queues, schedule) if one.rows), css="pair")
+        yield self._queue_charts()
+        hours = self._outcomes.hours
+        if hours and self.work.now - hours[0].start > 3 * HOUR:
+            points = _ended(hours)
+            chart = Chart("Tasks an hour", points, OUTCOME, Axis.of(points, self.work.now), self._marks)
+            yield card(chart.label, Html(chart.bars()), note=self._legend())
+
+    def _figures(self) -> Html:
+        work, hour = self.work, self.work.hour
+        has_failing = any(one.slug == "celery/task_failing" for one in work.overview.findings)
+        figures = (
+            (f"{hour.ended:,}", "tasks in the last hour", False),
+            (share(hour), f"failed: {hour.failed:,}", has_failing and bool(hour.failed)),
+            (seconds(hour.mean_wait), "mean wait", False),
+            (seconds(hour.mean_run), "mean run time", False),
+            (f"{work.waiting:,}", "waiting now", False),
+            *([(f"{work.dead_letters:,}", "dead letters", False)] if work.overview.stack.has_amqp else []),
+        )
+        each = (
+            tag("div", tag("b", value), tag("span", name), css="bad" * is_bad)
+            for value, name, is_bad in figures
+        )
+        return tag("div", *each, css="figures")
+
+    def _legend(self) -> Html:
+        names = (*OUTCOME, *["deployment"] * bool(self._marks))
+        return joined(*(tag("span", name, css=f"key {name}") for name in names))
+
+    def _throughput(self) -> Html:
+        chart = Chart("Tasks a minute", _ended(self._outcomes.minutes), OUTCOME, self._hour, self._marks)
+        return card(chart.label, Html(chart.bars()), note=self._legend(), css="main")
+
+    def _times(self) -> Iterator[Html]:
+        measures: dict[str, tuple[str, Callable[[Counts], float | None]]] = {
+            "Mean wait": ("wait", lambda counts: counts.mean_wait),
+            "Mean run time": ("run", lambda counts: counts.mean_run),
+        }
+        for title, (css, mean_of) in measures.items():
+            points = [
+                Point(one.start, one.seconds, (mean,), f"{clock(one.start)}: {brief(mean)}")
+                for one in self._outcomes.minutes
+                if (mean := mean_of(one.counts)) is not None
+            ]
+            chart = Chart(title, points, (css,), self._hour, self._unlabelled, _on_axis, 0.002)
+            unknown = tag("p", "Not known: the senders do not say when they sent a task.", css="dim")
+            yield card(title, Html(chart.area()) if points else unknown)
+
+    def _tasks(self) -> Html:
+        shown = self.work.task_table()
+        if not shown.rows:
+            return card(
+                shown.title,
+                tag("p", self.work.sentence(), css="dim"),
+            )
+        points: dict[str, list[Point]] = {}
+        for bucket in self._outcomes.minutes:
+            for task, counts in by_task(bucket.rows).items():
+                points.setdefault(task, []).append(
+                    Point(bucket.start, MINUTE, (counts.succeeded, counts.failed))
+                )
+        small = {
+            task: Html(Chart(f"runs of {task}", own, OUTCOME, self._hour).small())
+            for task, own in points.items()
+        }
+        return card(
+            shown.title, table(shown, {"each minute": small}), note="last hour; times are means", css="tasks"
+        )
+
+    def _failures(self) -> Iterator[Html]:
+        shown, latest = (
+            self.work.failure_table(),
+            {one.task: one.failure for one in self.work.tasks if one.failure},
+        )
+        messages = {
+            task: joined(self._link("Flower", f"task/{quote(one.id, safe='')}"), one.message)
+            for task, one in latest.items()
+        }
+        if shown.rows:
+            note = self._link("all in Flower", "tasks?state=FAILURE")
+            yield card(shown.title, table(shown, {"message": messages}), note=note, css="failures")
+
+    def _link(self, text: str, path: str) -> str:
+        return tag("a", text, href=self.flower + path) if self.flower else ""
+
+    def _queue_charts(self) -> Html:
+        if self.advice:
+            return tag("p", with_code(self.advice), css="dim")
+        rows = [row for row in self.work.queue_table().rows if row.key in self.history.queues]
+        rows.sort(key=lambda row: (not row.is_wrong, -max(one[1] for one in self.history.queues[row.key])))
+        cards = [
+            self._queue(row.cells[0], self.history.queues[row.key], row.is_wrong) for row in rows[:CHARTS]
+        ]
+        if not cards:
+            return tag(
+                "p", "The watcher has not counted the queues yet: it does that once a minute.", css="dim"
+            )
+        return tag("div", *cards, css="queues")
+
+    def _queue(self, name: str, samples: Samples, is_wrong: bool) -> Html:
+        step = min((b[0] - a[0] for a, b in pairwise(samples) if b[0] > a[0]), default=MINUTE)
+        points = [
+            Point(
+                start, step, (messages,), f"{clock(start)}: {messages:,} in the queue, consumers: {consumers}"
+            )
+            for start, messages, consumers in samples
+        ]
+        most, fewest = max(one[1] for one in samples), min(one[2] for one in samples)
+        label = f"Tasks in {name}: at most {most:,}"
+        chart = Chart(label, points, ("queue",), Axis.of(points, self.work.now), self._unlabelled)
+        note = f"at most {most:,}{'' if fewest else ', at times no consumer'}"
+        return card(f"Tasks in {name}", Html(chart.area()), note=note, css="wrong" * is_wrong)
+
+
+def _ended(buckets: Sequence[Bucket]) -> list[Point]:
+    return [
+        Point(
+            one.start,
+            one.seconds,
+            (counts.succeeded, counts.failed),
+            f"{clock(one.start)}: {counts.succeeded:,} succeeded, {counts.failed:,} failed",
+        )
+        for one, counts in ((bucket, bucket.counts) for bucket in buckets)
+    ]
+
+
+def _on_axis(value: float) -> str:
+    return f"{value * 1000:g} ms" if value < 1 else f"{value:,g} s"

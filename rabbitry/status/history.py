@@ -1,0 +1,69 @@
+"""What the page shows beside the present: outcomes by minute and hour, queues, deployments and alerts."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record import Outcomes
+
+from rabbitry.hosts import ask
+from rabbitry.hosts.releases import SHORT, ReleaseHistory
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.health import Overview
+from rabbitry.stack.model import Stack
+from rabbitry.status.charts import Mark, clock
+
+# (seconds since 1970, messages, consumers)
+Samples = Sequence[tuple[int, int, int]]
+# Alerts on the page.
+ALERTS = 10
+# Seconds within which the hosts' switches to one release are one deployment.
+ROLLOUT = 1800
+
+
+@dataclass(frozen=True)
+class History:
+    """`outcomes` are by application, `queues` by "vhost/queue"; `alerts` are (time, text), newest first."""
+
+    outcomes: Mapping[str, Outcomes] = field(default_factory=dict)
+    queues: Mapping[str, Samples] = field(default_factory=dict)
+    alerts: Sequence[tuple[float, str]] = ()
+
+    @classmethod
+    def read(cls, environment: Environment, stack: Stack) -> History:
+        """Ask the hosts; StackError if none answers."""
+        records = ask.all_hosts(environment, stack, "evidence.tasks", ("redis",))[0].values()
+        reports = ask.all_hosts(environment, stack, "watch.report", ())[0].values() if stack.watched else ()
+        queues: dict[str, list[tuple[int, int, int]]] = {}
+        for answer in reports:
+            for name, samples in answer.get("queues", {}).items():
+                # Of several brokers another one may have counted for some time.
+                queues[name] = sorted([*queues.get(name, ()), *map(tuple, samples)])
+        alerts = [(one["time"], one["text"]) for answer in reports for one in answer.get("messages", ())]
+        record = next(filter(None, records), {})
+        outcomes = {name: Outcomes.from_data(one) for name, one in record.items()}
+        return cls(outcomes, queues, sorted(alerts, reverse=True)[:ALERTS])
+
+
+def deployments(overview: Overview, app: str) -> list[Mark]:
+    """A mark for each deployment of an application, at the time of its first host."""
+    marks: list[Mark] = []
+    seen: dict[tuple[str, str, str], list[tuple[float, str]]] = {}
+    uses = [
+        (use, host)
+        for host, state in overview.states.items()
+        if app in state.get("releases", {})
+        for use in ReleaseHistory.read(state["releases"][app]).uses
+    ]
+    for use, host in sorted(uses, key=lambda one: one[0].since):
+        earlier = seen.setdefault((use.release, use.by, use.run), [])
+        if not any(other != host and use.since - since < ROLLOUT for since, other in earlier):
+            earlier.append((use.since, host))
+            release, result = use.release[:SHORT], f", taken back: {use.failed}" if use.failed else ""
+            marks.append(
+                Mark(
+                    use.since, release, f"{clock(use.since)} {use.by} of {release}{result}", bool(use.failed)
+                )
+            )
+    return marks

@@ -1,0 +1,53 @@
+"""Small parts of the page's HTML. Each function escapes the texts that it gets; `Html` is taken as it is."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from html import escape
+
+from rabbitry.status.table import Row, Table
+
+
+class Html(str):
+    """A text that is markup already."""
+
+
+def tag(name: str, *content: str, css: str = "", **attributes: str) -> Html:
+    """An element with the classes `css`; `_` in an attribute's name stands for `-`."""
+    given = {"class": css, **attributes}
+    listed = "".join(f' {key.replace("_", "-")}="{escape(value)}"' for key, value in given.items() if value)
+    return Html(f"<{name}{listed}>{joined(*content)}</{name}>")
+
+
+def joined(*content: str) -> Html:
+    return Html("".join(one if isinstance(one, Html) else escape(one) for one in content))
+
+
+def with_code(sentence: str) -> Html:
+    """A sentence in which what stands between backticks is code."""
+    parts = re.split(r"`([^`]+)`", sentence)
+    return joined(*(tag("code", part) if number % 2 else part for number, part in enumerate(parts)))
+
+
+def card(title: str, *content: str, note: str = "", css: str = "") -> Html:
+    """A section of the page; `note` stands beside its title."""
+    head = tag("header", tag("h3", title), tag("span", note, css="note") if note else "")
+    return Html(tag("section", head, *content, css=f"card {css}".strip()) + "\n")
+
+
+def table(shown: Table, more: Mapping[str, Mapping[str, str]] | None = None) -> Html:
+    """A table; `more` are further columns: {head: {key of a row: its cell}}."""
+    more = more or {}
+    head = (*shown.head, *more)
+    css = {name: "number" * (name in shown.numbers) for name in head}
+
+    def row(one: Row) -> Html:
+        cells = (*one.cells, *(column.get(one.key, "") for column in more.values()))
+        each = (
+            tag("td", cell, css=css[name], data_head=name) for name, cell in zip(head, cells, strict=True)
+        )
+        return Html(tag("tr", *each, css="wrong" * one.is_wrong) + "\n")
+
+    names = tag("thead", tag("tr", *(tag("th", name, css=css[name]) for name in head)))
+    return tag("table", names, tag("tbody", *map(row, shown.rows)))

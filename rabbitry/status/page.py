@@ -1,0 +1,102 @@
+"""The page with a stack's state, as HTML that needs no other file, no network and no JavaScript."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from rabbitry import report
+from rabbitry.errors import Fault
+from rabbitry.hosts import connect
+from rabbitry.stack.health import Overview
+from rabbitry.stack.model import App
+from rabbitry.status import services
+from rabbitry.status.app_section import AppSection
+from rabbitry.status.history import History
+from rabbitry.status.markup import Html, card, joined, table, tag, with_code
+from rabbitry.status.terminal import verdict
+from rabbitry.status.work import AppWork
+
+STYLE = Path(__file__).with_name("page.css")
+
+
+@dataclass(frozen=True)
+class Page:
+    """All that `status` prints, and its history; `now` is in seconds since 1970."""
+
+    overview: Overview
+    findings: Sequence[Fault]
+    now: float
+    history: History = field(default_factory=History)
+
+    def __str__(self) -> str:
+        title = tag("title", f"{self.overview.stack.env}: {verdict(self.findings)}")
+        body = "\n".join(
+            [self._header(), *self._findings(), *self._apps(), *self._alerts(), *self._services()]
+        )
+        return (
+            '<!doctype html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n'
+            '<meta name="viewport" content="width=device-width, initial-scale=1">\n'
+            f"{title}\n<style>\n{STYLE.read_text(encoding='utf-8')}</style>\n</head>\n"
+            f"<body>\n{body}\n</body>\n</html>\n"
+        )
+
+    def _header(self) -> Html:
+        stack = self.overview.stack
+        state = tag("span", verdict(self.findings), css=f"verdict {'bad' if self.findings else 'good'}")
+        hosts = f"{len(stack.hosts)} host{'s' * (len(stack.hosts) != 1)}"
+        link = self._flower_link(stack.app) if len(stack.apps) == 1 else ""
+        about = tag("p", tag("span", f"{hosts} · {moment(self.now)}"), link)
+        return tag("header", tag("h1", stack.env, " ", state), about, css="top")
+
+    def _flower(self, app: App) -> str:
+        """Flower's address as `up` prints it; "" without one."""
+        if app.flower is None:
+            return ""
+        place = connect.reachable(self.overview.stack, app.flower)
+        return f"http{'s' * app.flower.tls}://{place}{app.flower.path}/"
+
+    def _flower_link(self, app: App) -> str:
+        return tag("a", "Flower", href=self._flower(app), css="button") if app.flower else ""
+
+    def _findings(self) -> Iterator[str]:
+        for one in self.findings:
+            detail = (tag("code", line, css="dim") for line in one.detail)
+            hint = tag("pre", report.completed(one.hint)) if one.hint else ""
+            yield tag("section", tag("p", with_code(one.message)), *detail, hint, css="finding")
+
+    def _apps(self) -> Iterator[str]:
+        apps = self.overview.stack.apps
+        for app in apps:
+            if len(apps) > 1:
+                yield tag("h2", app.name, " ", self._flower_link(app))
+            work = AppWork(self.overview, app, self.now)
+            yield from AppSection(work, self.history, self._flower(app), self._advice()).parts()
+
+    def _advice(self) -> str:
+        stack = self.overview.stack
+        if not stack.abilities.watcher:
+            return "The queues have no charts: a stack in containers has no watcher."
+        advice = "For charts of the queues, write `stack_watch: true` in your group_vars and run `./inv up`."
+        return "" if stack.watched else report.completed(advice)
+
+    def _alerts(self) -> Iterator[str]:
+        rows = [
+            tag("li", tag("time", moment(then)), tag("p", with_code(text)))
+            for then, text in self.history.alerts
+        ]
+        if rows:
+            yield card("Alerts that were sent", tag("ul", *rows, css="alerts"))
+
+    def _services(self) -> Iterator[str]:
+        yield tag("h2", "Hosts")
+        cards = {one.title: card(one.title, table(one)) for one in services.tables(self.overview, self.now)}
+        yield cards.pop("Services", "")
+        yield tag("div", joined(*cards.values()), css="pair")
+
+
+def moment(seconds: float) -> str:
+    """A time for people: `20 December 2026, 14:03 UTC`."""
+    return time.strftime("%-d %B %Y, %H:%M UTC", time.gmtime(seconds))

@@ -1,0 +1,95 @@
+"""The tables about what runs the tasks: releases, workers, services and servers."""
+
+from __future__ import annotations
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.durations import rough
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.servers import RedisState
+
+from rabbitry.hosts.releases import SHORT, ReleaseHistory
+from rabbitry.stack.health import Overview
+from rabbitry.stack.model import BACKEND, BROKER
+from rabbitry.status.table import Row, Table
+
+
+def tables(overview: Overview, now: float) -> list[Table]:
+    """Those that have rows; `now` is in seconds since 1970."""
+    every = (_releases(overview, now), _workers(overview), _services(overview, now), _servers(overview))
+    return [one for one in every if one.rows]
+
+
+def _is_wrong(overview: Overview, host: str, service: str) -> bool:
+    return any((one.host, one.service) == (host, service) for one in overview.findings)
+
+
+def _services(overview: Overview, now: float) -> Table:
+    rows = []
+    for host in overview.stack.hosts:
+        for service in host.services:
+            state = overview.service(host.name, service.name)
+            cells = (
+                host.name,
+                service.name,
+                str(state.get("state", "unknown")),
+                rough(now - state["since"]) if state.get("since") else "-",
+                str(state.get("pid") or "-"),
+                overview.version(host, service.name) or "-",
+                " ".join(map(str, state.get("listens", []))) or "-",
+            )
+            rows.append(Row(cells, cells[2] != "running" or _is_wrong(overview, host.name, service.name)))
+    head = ("host", "service", "state", "for", "pid", "version", "ports")
+    return Table("Services", head, rows, ("for", "pid"), ("pid", "ports", "version"))
+
+
+def _releases(overview: Overview, now: float) -> Table:
+    differing = {one.subject for one in overview.findings if one.slug == "celery/releases_differ"}
+    rows = [
+        Row(
+            (name, host, use.release[:SHORT], rough(now - use.since), use.by),
+            f"application {name}" in differing,
+        )
+        for host, state in overview.states.items()
+        for name, told in state.get("releases", {}).items()
+        if (use := ReleaseHistory.read(told).current)
+    ]
+    return Table("Releases", ("application", "host", "release", "for", "by"), rows, ("for",))
+
+
+def _workers(overview: Overview) -> Table:
+    rows = [
+        Row(
+            (each.service, each.host, " ".join(of.consumes(each)) or "nothing", " ".join(each.queues)),
+            _is_wrong(overview, each.host, each.service) or each.host not in overview.states,
+        )
+        for of in map(overview.for_app, overview.stack.apps)
+        for each in of.stack.app.workers
+    ]
+    return Table("Workers", ("worker", "host", "consumes from", "declared"), rows, optional=("declared",))
+
+
+def _servers(overview: Overview) -> Table:
+    broker, backend, rows = overview.broker, overview.backend, []
+    wrong = {one.service for one in overview.findings}
+    for node in broker.get("nodes", []):
+        used = f"{size(node['mem_used'])} of {size(node['mem_limit'])}"
+        disk = f"{size(node['disk_free'])} free"
+        alarms = " ".join(broker["alarms"]) or "none"
+        cells = (
+            (node["name"], alarms, used, disk) if node.get("running", True) else (node["name"], "-", "-", "-")
+        )
+        rows.append(Row(cells, bool(broker["alarms"]) or BROKER in wrong or not node.get("running", True)))
+    if memory := backend.get("memory"):
+        limit = f" of {size(memory['maxmemory'])}" if memory["maxmemory"] else ""
+        used = f"{size(memory['used_memory'])}{limit} {memory['maxmemory_policy']}"
+        unsaved = f"{backend['persistence']['rdb_changes_since_last_save']} changes to save"
+        saved = "cannot save" if RedisState.from_quick(backend).failed_writes else unsaved
+        rows.append(Row(("redis", "-", used, saved), BACKEND in wrong))
+    return Table("Servers", ("server", "alarms", "memory", "storage"), rows)
+
+
+def size(amount: float) -> str:
+    """A number of bytes with its unit: `512 B`, `1.4 MiB`, `3.0 GiB`."""
+    for unit in ("B", "KiB", "MiB", "GiB"):
+        if amount < 1024:
+            return f"{amount:.0f} B" if unit == "B" else f"{amount:.1f} {unit}"
+        amount /= 1024
+    return f"{amount:.1f} TiB"

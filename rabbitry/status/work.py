@@ -1,0 +1,186 @@
+"""The tables about an application's work: its tasks, their failures, its queues and its schedule."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.durations import brief, rough
+from ansible_collections.rabbitry.stack.plugins.module_utils.health import work
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import (
+    ENTRY,
+    QUEUE,
+    TASK,
+    subject_of,
+)
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import INTERNAL_QUEUES
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.summary import TaskSummary
+
+from rabbitry.stack.health import Overview
+from rabbitry.stack.model import App
+from rabbitry.status.table import Row, Table
+
+OUTCOMES = {"SUCCESS": "succeeded", "FAILURE": "failed", "RETRY": "retried", "REVOKED": "expired"}
+
+
+def share(counts: Counts) -> str:
+    """The share of failures; a rare failure is not rounded to none."""
+    percent = 100 * counts.failed / counts.ended if counts.ended else 0
+    return "<0.1 %" if 0 < percent < 0.1 else f"{percent:.{int(0 < percent < 9.95)}f} %"
+
+
+def seconds(value: float | None) -> str:
+    return "-" if value is None else brief(value)
+
+
+@dataclass(frozen=True)
+class AppWork:
+    """One application of an overview at the time `now`, in seconds since 1970."""
+
+    overview: Overview
+    app: App
+    now: float
+
+    @cached_property
+    def _own(self) -> Overview:
+        return self.overview.for_app(self.app)
+
+    @cached_property
+    def _evidence(self) -> Evidence:
+        return self.overview.judging(self.app)
+
+    @cached_property
+    def record(self) -> work.Work:
+        return work.Work.of(self.app, self._evidence)
+
+    @cached_property
+    def hour(self) -> Counts:
+        """All runs of the last hour."""
+        return sum((one.hour for one in self.record.tasks), Counts())
+
+    @cached_property
+    def tasks(self) -> list[TaskSummary]:
+        """Those with a finding first, then by their failures and their runs."""
+        return sorted(
+            self.record.tasks,
+            key=lambda one: (not self._is_wrong(TASK, one.task), -one.hour.failed, -one.hour.ended),
+        )
+
+    @property
+    def waiting(self) -> int:
+        return sum(one["ready"] for one in self._queues if one["name"] != self.app.dead_letters)
+
+    @property
+    def dead_letters(self) -> int:
+        return sum(
+            one["ready"] + one["unacknowledged"]
+            for one in self._queues
+            if one["name"] == self.app.dead_letters
+        )
+
+    @cached_property
+    def _queues(self) -> list[dict[str, Any]]:
+        """The dead letters last, and without Rabbitry's own queues."""
+        queues = [
+            one for one in self._own.broker.get("queues", []) if not one["name"].startswith(INTERNAL_QUEUES)
+        ]
+        return sorted(queues, key=lambda one: one["name"] == self.app.dead_letters)
+
+    def _is_wrong(self, kind: str, name: str) -> bool:
+        subjects = (subject_of(self._own.stack, kind, name), f"{kind}{name} of {self.app.vhost}")
+        return any(one.subject in subjects for one in self.overview.findings)
+
+    def sentence(self) -> str:
+        """What became of the tasks of the last hour."""
+        if not self.app.task_outcomes:
+            return "The tasks' outcomes are not recorded: `stack_task_outcomes` is off."
+        if not self.record.data:
+            return "The tasks' outcomes are not known: Redis gave no answer."
+        if not self.hour.ended:
+            return "No task has ended in the last hour."
+        ended = f"{self.hour.ended:,} task{'s' * (self.hour.ended != 1)}"
+        failed = f"{self.hour.failed:,} failed ({share(self.hour)})" if self.hour.failed else "none failed"
+        return f"{ended} in the last hour, {failed}."
+
+    def task_table(self) -> Table:
+        rows = [
+            Row(
+                (
+                    one.task,
+                    *(f"{count:,}" for count in (one.hour.succeeded, one.hour.failed, one.hour.retried)),
+                    seconds(one.hour.mean_wait),
+                    seconds(one.hour.mean_run),
+                ),
+                self._is_wrong(TASK, one.task),
+                one.task,
+            )
+            for one in self.tasks
+        ]
+        head = ("task", "succeeded", "failed", "retried", "waited", "ran")
+        return Table("Tasks", head, rows, head[1:], ("retried",))
+
+    def failure_table(self) -> Table:
+        rows = [
+            Row(
+                (one.task, f"{rough(self.now - last.time)} ago", last.exception, last.place or "-"),
+                self._is_wrong(TASK, one.task),
+                one.task,
+            )
+            for one in self.tasks
+            if (last := one.failure)
+        ]
+        return Table(
+            "Latest failures", ("task", "last failed", "exception", "at"), rows, ("last failed",), ("at",)
+        )
+
+    def queue_table(self) -> Table:
+        waits = work.waits(self.app, self._evidence)
+        rows = [
+            Row(
+                (
+                    one["name"],
+                    one["type"] or "-",
+                    *(f"{one[key]:,}" for key in ("ready", "unacknowledged", "consumers")),
+                    seconds(waits.get(one["name"]) if one["ready"] else None),
+                ),
+                self._is_wrong(QUEUE, one["name"]) or self._is_left(one["name"], one["consumers"]),
+                f"{self.app.vhost}/{one['name']}",
+            )
+            for one in self._queues
+        ]
+        if delayed := self._own.broker.get("delayed"):
+            rows.append(Row(("(countdown)", "-", f"{delayed:,}", "-", "-", "-")))
+        head = ("queue", "type", "waiting", "taken", "consumers", "oldest")
+        return Table("Queues", head, rows, head[2:], ("type",))
+
+    def _is_left(self, queue: str, consumers: int) -> bool:
+        """Whether a queue has no consumer, and a finding is about one of its workers."""
+        workers = {one.service for one in self.app.workers if queue in one.queues}
+        return not consumers and any(one.service in workers for one in self.overview.findings)
+
+    def schedule_table(self) -> Table:
+        rows = sorted(self._entries(), key=lambda row: not row.is_wrong)
+        head = ("schedule entry", "runs", "last run", "outcome", "next run")
+        return Table("Schedule", head, rows, ("last run", "next run"), ("runs",))
+
+    def _entries(self) -> Iterator[Row]:
+        schedule = self.record.schedule
+        for entry in schedule.entries if schedule else ():
+            outcome = self.record.outcomes.get(entry.name)
+            last = "never" if entry.last_run is None else f"{rough(self.now - entry.last_run)} ago"
+            if not entry.enabled or entry.next_run is None:
+                following = "-" if entry.enabled else "disabled"
+            elif schedule and schedule.overdue(entry, self.now):
+                following = f"{rough(self.now - entry.next_run)} late"
+            else:
+                following = (
+                    f"in {rough(entry.next_run - self.now)}" if entry.next_run - self.now >= 1 else "now"
+                )
+            ended = (
+                "not sent" if entry.error else OUTCOMES.get(outcome.state, outcome.state) if outcome else "-"
+            )
+            yield Row((entry.name, entry.schedule, last, ended, following), self._is_wrong(ENTRY, entry.name))
