@@ -105,7 +105,7 @@ def watched(home: str) -> list[str]:
     lib = (
         *settings,
         *(f"rabbitry_{name}.py" for name in ("call", "limits", "loader", "patches", "prefetch", "probe")),
-        *(f"rabbitry_{name}.py" for name in ("masking", "outcomes", "record", "tally")),
+        *(f"rabbitry_{name}.py" for name in ("masking", "outcomes", "record", "tally", "tls")),
     )
     return [f"{home}/venv", f"{home}/current", *(f"{home}/lib/{name}" for name in lib)]
 

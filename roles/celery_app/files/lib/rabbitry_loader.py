@@ -20,6 +20,7 @@ from celery.app.utils import Settings
 from celery.loaders.app import AppLoader
 from celery.signals import before_task_publish
 from kombu import Exchange, Queue
+from kombu.transport import TRANSPORT_ALIASES
 
 OFFERED = "stack_settings"
 # What only classic queues have: with one of these, a queue cannot be of the stack's type.
@@ -43,6 +44,8 @@ class Loader(AppLoader):
         rabbitry_patches.patch_client()
         if records_outcomes():
             before_task_publish.connect(stamp, weak=False)
+        if TRANSPORT_ALIASES["amqps"].startswith("kombu."):
+            TRANSPORT_ALIASES["amqps"] = "rabbitry_tls:Transport"
 
     def config_from_object(self, obj: Any, silent: bool = False) -> bool:
         found: bool = super().config_from_object(obj, silent)
