@@ -13,8 +13,9 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
+
 from rabbitry import report
-from rabbitry.commands.diagnosis.status import age
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.hosts.current import current
 from rabbitry.messages import results

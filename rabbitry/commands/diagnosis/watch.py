@@ -6,8 +6,9 @@ import time
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
+
 from rabbitry import report
-from rabbitry.commands.diagnosis.status import age
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import ask
 from rabbitry.hosts.current import current

@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
+import itertools
+
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import redis
+from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.queue_history import (
     Flow,
     QueueHistory,
     read,
 )
+
+from tests.unit.stack_document import SECRETS, document
 
 PLACE = ("app", "default")
 
@@ -48,3 +54,38 @@ def test_dead_letters_are_new_for_ten_minutes_or_until_they_are_gone(tmp_path):
     new = [history.update({}, {"app": n}, now)["new_dead_letters"].get("app", 0) for now, n in counts.items()]
     assert new == [0, 0, 3, 3, 0, 1, 0, 2, 1]
     assert read(9500, tmp_path / "waiting.json") == {}, "the watcher has stopped"
+
+
+class Lists(dict):
+    """Redis' lists, the newest message first, with the commands of one transaction."""
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        pass
+
+    def call(self, command, key="", argument=""):
+        messages = self.get(key, [])
+        if command == "MULTI":
+            self.answers = []
+        elif command == "LLEN":
+            self.answers.append(len(messages))
+        elif command == "LINDEX":
+            self.answers.append(next(iter(messages), None))
+        elif command == "LPOS":
+            self.answers.append(messages.index(argument) if argument in messages else None)
+        return self.answers if command == "EXEC" else "OK"
+
+
+def test_redis_as_the_broker(tmp_path, monkeypatch):
+    plan, lists, numbers = document(), Lists(), map(str, itertools.count())
+    plan["endpoints"]["amqp"], plan["apps"][0]["broker_db"] = None, 15
+    monkeypatch.setattr(redis, "master", lambda question: lists)
+    history, waits = QueueHistory(tmp_path / "waiting.json"), []
+    queue = {"vhost": "app", "name": "default", "type": "", "ready": 30, "unacknowledged": 0}
+    for look, arrived in enumerate([30, 10, 10, 10, 10, 500]):
+        lists["default"] = [*itertools.islice(numbers, arrived), *lists.get("default", [])][:30]
+        found = history.look(Question(plan, SECRETS, "localhost"), [queue], None, 15.0 * look)
+        waits.append(found["waits"].get("app", {}).get("default", 0))
+    assert waits == [0, 15, 30, 30, 30, 0]

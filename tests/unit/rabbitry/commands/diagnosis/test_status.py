@@ -7,8 +7,8 @@ import json
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
 
-from rabbitry.commands.diagnosis.status import age
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
 from rabbitry.status.services import size, tables

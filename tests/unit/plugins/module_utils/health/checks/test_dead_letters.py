@@ -5,9 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.alert_limits import AlertLimits
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.celery_dead_letters import SLUG
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import MANY_DEAD_LETTERS as MANY
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import service
 
 from rabbitry.commands.diagnosis import doctor
@@ -16,6 +16,8 @@ from rabbitry.doctor.entries import entries
 from rabbitry.stack.environment import Environment
 from tests.unit.looks import JUDGE, broker, look, settings
 from tests.unit.stack_document import stack
+
+MANY = AlertLimits.dead_letters
 
 
 @pytest.mark.parametrize(
