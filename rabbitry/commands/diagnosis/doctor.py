@@ -14,7 +14,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catal
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import with_broker
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import Check
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import MANY_DEAD_LETTERS
 
 from rabbitry import report
 from rabbitry.doctor import collect
@@ -158,5 +157,5 @@ def _mention_dead_letters(collected: StackEvidence) -> None:
     """Name dead letters that are too few for a finding."""
     for stack in collected.stack.per_app():
         count = max((celery_dead_letters.number(stack, one) for one in collected.evidence), default=0)
-        if 0 < count < MANY_DEAD_LETTERS:
+        if 0 < count < stack.alerts.dead_letters:
             report.line(f"{celery_dead_letters.sentence(stack, count)}: ./inv dead-letters")
