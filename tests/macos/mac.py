@@ -27,8 +27,8 @@ OLD_BREW, BREW = "6.0.0", "7.0.0"
 # Every Mac has the locale en_US.UTF-8.
 PREPARE = f"""set -e
 cp -r /usr/lib/locale/C.utf8 /usr/lib/locale/en_US.utf8
-if [ -d {servers.FOLDER} ]; then
-  ln -s {servers.FOLDER} {LIBEXEC}/servers
+if [ -d "$SERVERS" ]; then
+  ln -s "$SERVERS" {LIBEXEC}/servers
 else
   apt-get install -y -qq --no-install-recommends rabbitmq-server redis-server >/dev/null 2>&1
 fi
@@ -64,19 +64,22 @@ class Mac:
         brew: str = BREW,
         clone: Callable[[Host], Checkout] = Checkout.clone_into,
         owner: int | None = None,
+        packages: tuple[str, ...] = servers.PACKAGES,
     ) -> Mac:
         """A Mac with Homebrew's Python and a clone; `clone` says of which code, `owner` is as for a Host."""
         # SYS_ADMIN lets `hostname` rename the container.
         options = ["--cap-add", "SYS_ADMIN"]
-        if not servers.why_not():
-            options += ["-v", f"{servers.FOLDER}:{servers.FOLDER}:ro"]
+        folder = str(servers.folder(packages))
+        if not servers.why_not(packages):
+            options += ["-v", f"{folder}:{folder}:ro"]
         extra = ("lsof", "procps")
         host = Host.start("trixie", "noinit", label="mac", extra=extra, owner=owner, options=options)
         try:
             mac = cls(host, PREFIXES[machine])
             host.run(["mkdir", "-p", "/usr/local/libexec"])
             host.copy_in(STANDINS, LIBEXEC)
-            host.run(PREPARE, env={"PREFIX": mac.prefix, "MACHINE": machine, "BREW": brew}, seconds=240)
+            variables = {"PREFIX": mac.prefix, "MACHINE": machine, "BREW": brew, "SERVERS": folder}
+            host.run(PREPARE, env=variables, seconds=240)
             mac.run(f"brew install python@{PYTHON}")
             mac.sit_at_screen(True)
             clone(host)

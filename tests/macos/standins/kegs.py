@@ -20,10 +20,12 @@ RELEASE = PREFIX / "Library/version"
 # A link to the servers from conda-forge; without it the kegs are made of Debian's packages.
 CONDA = Path("/usr/local/libexec/standins/servers")
 SOURCE = CONDA.resolve() if CONDA.exists() else Path("/usr")
+# Valkey takes the place of Redis where the servers have it.
+REDIS = "valkey" if (SOURCE / "bin/valkey-server").exists() else "redis"
 MINOR = f"3.{sys.version_info.minor}"
 ERLANG, PYTHON = "erlang", f"python@{MINOR}"
 NEEDS = {"rabbitmq": [ERLANG], "redis": [], ERLANG: [], PYTHON: [], "age": []}
-PACKAGES = {"rabbitmq": "rabbitmq-server", "redis": "redis-server", ERLANG: "erlang", "age": "age"}
+PACKAGES = {"rabbitmq": "rabbitmq-server", "redis": f"{REDIS}-server", ERLANG: "erlang", "age": "age"}
 RABBITMQ_ENV = f"""CONFIG_FILE={ETC}/rabbitmq/rabbitmq
 NODE_IP_ADDRESS=127.0.0.1
 NODENAME=rabbit@localhost
@@ -128,7 +130,7 @@ def rabbitmq(keg: Path) -> None:
 def redis(keg: Path) -> None:
     (keg / "bin").mkdir()
     for name in ("redis-server", "redis-cli"):
-        (keg / "bin" / name).symlink_to(SOURCE / "bin" / name)
+        (keg / "bin" / name).symlink_to(SOURCE / "bin" / name.replace("redis", REDIS))
     for folder in (VAR / "db/redis", VAR / "log", VAR / "run", ETC):
         folder.mkdir(parents=True, exist_ok=True)
     once(ETC / "redis.conf", REDIS_CONF)
