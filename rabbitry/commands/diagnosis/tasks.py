@@ -8,8 +8,9 @@ from collections.abc import Sequence
 from contextlib import ExitStack
 from dataclasses import asdict
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
+
 from rabbitry import report
-from rabbitry.commands.diagnosis.status import age
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.current import current
 from rabbitry.messages import called, results, waiting, waiting_in_redis, workers
