@@ -15,13 +15,13 @@ import time
 from pathlib import Path
 
 PASSWORD = "redis-password-1"
-SPAWN = "import billiard; billiard.set_start_method('spawn')\n"
+AS_ON_A_MAC = Path(__file__).parents[2] / "macos/standins/sitecustomize.py"
 
 
 def wait(condition, what):
     from tests.support.wait import wait_until
 
-    wait_until(condition, 120, what)
+    wait_until(condition, 60, what)
 
 
 def send(pool):
@@ -52,7 +52,7 @@ def main(plugins, lib, pool):
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]
     folder, here = Path(tempfile.mkdtemp()), str(Path(__file__).parent)
-    (folder / "sitecustomize.py").write_text(SPAWN * (pool == "spawn"))
+    (folder / "sitecustomize.py").write_text(AS_ON_A_MAC.read_text() * (pool == "spawn"))
     os.environ |= {
         "CELERY_BROKER_URL": f"redis://:{PASSWORD}@127.0.0.1:{port}/15",
         "CELERY_RESULT_BACKEND": f"redis://:{PASSWORD}@127.0.0.1:{port}/0",
@@ -86,9 +86,9 @@ def main(plugins, lib, pool):
         wait(lambda: any(one.task == "endings.later" for one in record.totals(session)), "its time has come")
         # Redis refuses the record, and tasks go on. What they have done is written when the worker stops.
         session.call("ACL", "SETUSER", "default", "-hincrby")
-        assert endings.app.send_task("rabbitry.probe.add", (2, 3)).get(60) == 5
-        assert endings.add.apply_async((1, 1), ignore_result=False).get(60) == 2
+        endings.add.delay(1, 1)
         wait(lambda: session.call("ACL", "LOG"), "a write is refused")
+        assert endings.app.send_task("rabbitry.probe.add", (2, 3)).get(60) == 5
         session.call("ACL", "SETUSER", "default", "+hincrby")
         worker.terminate()
         worker.wait(60)

@@ -12,7 +12,8 @@ from tests.support.checkout import CLONE, Checkout
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
-VERSIONS = ("5.3.6", "5.4.0", "5.5.3", "5.6.3", "5.7.0")
+# {Celery: the kombu of its time}.
+VERSIONS = {"5.3.6": "5.3.7", "5.4.0": "5.4.2", "5.5.3": "5.5.4", "5.6.3": "5.6.2", "5.7.0": "5.7.0"}
 POOLS = ("prefork", "spawn", "threads", "solo", "gevent", "eventlet")
 
 
@@ -26,7 +27,8 @@ def host():
 @pytest.fixture(scope="module", params=VERSIONS)
 def python(request, host):
     venv = f"/srv/{request.param}"
-    install = f"{venv}/bin/pip install -q 'celery[redis]=={request.param}' gevent eventlet"
+    pins = f"'celery[redis]=={request.param}' kombu=={VERSIONS[request.param]}"
+    install = f"{venv}/bin/pip install -q {pins} gevent eventlet"
     host.run(f"python3 -m venv {venv} && {install}", seconds=300)
     return f"{venv}/bin/python"
 

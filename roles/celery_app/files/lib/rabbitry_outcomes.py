@@ -1,12 +1,13 @@
 """Notes how each task ends, by Celery's signals, and hands that to the worker's main process.
 
-A task never waits for this: a child of the pool writes one line to a socket that does not block, and needs no
-thread. In the main process one thread sums the lines up (rabbitry_tally.py) and writes the sums to Redis
+A task never waits for this: a child of the pool writes an event to a socket that does not block, and needs no
+thread. In the main process one thread sums the events up (rabbitry_tally.py) and writes the sums to Redis
 (rabbitry_record.py). So what a child has noted outlives a child that is killed.
 """
 
 import json
 import logging
+import marshal
 import os
 import re
 import selectors
@@ -38,6 +39,7 @@ READING, WRITING, STOPPING = 0.1, 1.0, 2.0
 WRITING_SHARE, RAREST = 0.005, 10.0
 # What waits while the main process is busy or Redis hangs: bytes in a child, events in the main process.
 MOST_UNSENT, MOST_EVENTS = 2**20, 100_000
+NO_SIGNAL = getattr(socket, "MSG_NOSIGNAL", 0)
 LONGEST_MESSAGE, LONGEST_TRACEBACK = 2000, 12_000
 # The files of Python's library, and of the packages that run a task.
 MACHINERY = re.compile(
@@ -46,7 +48,6 @@ MACHINERY = re.compile(
 )
 
 logger = logging.getLogger(__name__)
-encode = json.JSONEncoder(check_circular=False, default=str).encode
 
 
 class Collector:
@@ -80,7 +81,7 @@ class Collector:
         if self.listener:
             selector.register(self.listener, selectors.EVENT_READ)
         while not self.stopping.is_set():
-            # An idle worker wakes once a second, and a busy one reads many lines at once.
+            # An idle worker wakes once a second, and a busy one reads many events at once.
             if selector.select(WRITING) or self.events:
                 self.read(selector)
                 self.stopping.wait(READING)
@@ -109,17 +110,22 @@ class Collector:
                 self.warn(error)
 
     def read_child(self, child: Any, unread: bytearray) -> bool:
-        """Take a child's whole lines; returns whether the child is still there."""
+        """Take a child's whole events; returns whether the child is still there."""
         is_open = False
         try:
             while data := child.recv(MOST_UNSENT):
                 unread += data
         except OSError as error:
             is_open = isinstance(error, BlockingIOError)
-        *lines, unread[:] = unread.split(b"\n")
-        for line in lines:
-            with suppress(ValueError):
-                self.events.append(json.loads(line.decode()))
+        start = 0
+        try:
+            while (end := start + 4 + int.from_bytes(unread[start : start + 4], "big")) <= len(unread):
+                self.events.append(marshal.loads(unread[start + 4 : end]))
+                start = end
+        except (ValueError, EOFError, TypeError) as error:
+            self.warn(error)
+            return False
+        del unread[:start]
         return is_open
 
     def write(self) -> None:
@@ -157,8 +163,11 @@ class Collector:
                 Path(self.scratch).rmdir()
 
 
-class Line:
-    """A child's connection to the main process. What the socket does not take goes with the next event."""
+class Channel:
+    """A child's connection to the main process. What the socket does not take goes with the next event.
+
+    An event is its length in four bytes and its `marshal`, which takes a fifth of the time of JSON.
+    """
 
     def __init__(self) -> None:
         self.socket: socket.socket | None = None
@@ -166,10 +175,20 @@ class Line:
 
     def send(self, event: tuple[Any, ...]) -> None:
         if len(self.unsent) < MOST_UNSENT:
-            self.unsent += f"{encode(event)}\n".encode()
-        with suppress(OSError):
+            try:
+                data = marshal.dumps(event)
+            except ValueError:
+                # A name may be an Enum, or an identifier a UUID.
+                data = marshal.dumps(json.loads(json.dumps(event, default=str)))
+            self.unsent += len(data).to_bytes(4, "big") + data
+        try:
             self.socket = self.socket or self.connect()
-            del self.unsent[: self.socket.send(self.unsent, getattr(socket, "MSG_NOSIGNAL", 0))]
+            del self.unsent[: self.socket.send(self.unsent, NO_SIGNAL)]
+        except BlockingIOError:
+            pass
+        except (OSError, KeyError):
+            # Nobody listens, and a new connection must not begin within an event.
+            self.socket, self.unsent = None, bytearray()
 
     @staticmethod
     def connect() -> socket.socket:
@@ -179,14 +198,14 @@ class Line:
             # macOS has 8 KB by default.
             connection.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, MOST_UNSENT)
             connection.connect(os.environ[ADDRESS])
-        except OSError:
+        except BaseException:
             connection.close()
             raise
         return connection
 
 
 collector: Collector | None = None
-line = Line()
+channel = Channel()
 # {(task, exception): when its traceback was last noted}.
 described: dict[tuple[str, str], float] = {}
 # The tasks whose end the pool has reported. Celery 5.7 reports a hard time limit twice.
@@ -197,15 +216,15 @@ def post(*event: Any) -> None:
     """Hand on the arguments of `Tally.add`."""
     if collector and collector.pid == os.getpid():
         collector.events.append(event)
-    elif ADDRESS in os.environ:
-        line.send(event)
+    else:
+        channel.send(event)
 
 
 def cause_of(task: str, error: BaseException) -> dict[str, str]:
     """An exception's name and text; once a second for each task and exception also its traceback."""
     name, now = type(error).__name__, time.monotonic()
     try:
-        cause = {"exception": name, "message": str(error)[:LONGEST_MESSAGE]}
+        cause = {"exception": name, "message": f"{error!s:.{LONGEST_MESSAGE}}"}
     except Exception:
         cause = {"exception": name, "message": ""}
     if now - described.get((task, name), -WRITING) < WRITING:
@@ -284,7 +303,8 @@ def fail(sender: Any, task_id: str, exception: BaseException, **_: object) -> No
 def receive(request: Any, **_: object) -> None:
     if ended_by_pool and request.id in ended_by_pool:
         ended_by_pool.remove(request.id)
-    if collector and not request.task.name.startswith(PROBES):
+    is_needed = collector and (collector.tally.keeps_arguments or rabbitry_call.ENTRY in request.request_dict)
+    if is_needed and not request.task.name.startswith(PROBES):
         retries = request.request_dict.get("retries") or 0
         hold(collector, request.task.name, request.id, retries, request.message)
 

@@ -138,7 +138,7 @@ class Tally:
             self.held.pop(identifier, None)
             if held.entry:
                 self.end_entry(plain(held.entry), identifier, now, state, cause)
-            if self.keeps_arguments and state == states.FAILURE and cause:
+            if self.keeps_arguments and held.message and state == states.FAILURE and cause:
                 self.keep((name, self.exception(name, cause), plain(str(identifier))), now, held)
 
     def new_name(self, task: str) -> str:
