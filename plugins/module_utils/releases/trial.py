@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import socket
 import time
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 
 from ..masking import masked
@@ -17,9 +17,10 @@ from ..services.readiness import Fault
 from .history import Release
 from .worker_check import Remote, Unanswered
 
-# Seconds: a task flows if a run has ended within the first. The others are the longest wait for enough runs
-# of such tasks, and for a task that looks worse.
-FLOWING, WATCH, WATCH_IN_DOUBT = 15.0, 10.0, 30.0
+# A task flows if a run has ended within so many seconds.
+FLOWING = 15.0
+# Seconds of waiting for a first run, for enough runs of each task that flows, and for one that looks worse.
+QUIET, WATCH, WATCH_IN_DOUBT = 3.0, 10.0, 30.0
 ENOUGH = 20
 POLL = 0.25
 LINES = 15
@@ -46,7 +47,7 @@ class Trial:
         self.earlier: list[Row] = []
         self.past = Past({})
         self.elsewhere: dict[str, Counts] = {}
-        self.expected: set[str] = set()
+        self.rates: dict[str, float] = {}
 
     def begin(self, old: Release, new: Release, refused: Collection[Release] = ()) -> None:
         """Read the past, before a worker of the new pair starts. `refused` pairs were taken back."""
@@ -64,20 +65,32 @@ class Trial:
             self.elsewhere = {} if new in refused else _of(new, _since(minutes, 600))
 
     def expect(self, service: Service) -> None:
-        """Note which tasks flow through a worker that is about to be replaced."""
+        """Note which tasks flow through a worker that is about to be replaced, and how many a second."""
+        self.rates = {}
         with self._reading():
-            totals = record.totals(self.remote) if self.compares else ()
-            self.expected = {one.task for one in totals if one.last > time.time() - FLOWING}
-            if self.expected and (begun := self.remote.begun(service)) is not None:
-                self.expected &= begun
+            if not self.compares:
+                return
+            now = time.time()
+            recent = by_task(rows_of(record.buckets(self.remote, record.MINUTE, now, 2)))
+            flowing = {one.task for one in record.totals(self.remote) if one.last > now - FLOWING}
+            if flowing and (begun := self.remote.begun(service)) is not None:
+                flowing &= begun
+            seconds = record.MINUTE + now % record.MINUTE
+            self.rates = {task: _runs(recent, task) / seconds for task in flowing}
 
     def watch(self, service: Service) -> None:
         """Return when a new worker's tasks have done as well as before, at once without any; or TasksFail."""
         with self._reading():
             if not self.compares:
                 return
-            flowing = self.expected | (self.remote.begun(service) or set())
-            awaited = [task for task in flowing if not task.startswith(FOREIGN)]
+            begun = {task for task in self.remote.begun(service) or () if not task.startswith(FOREIGN)}
+            wanted = {
+                task: max(task in begun, min(ENOUGH, int(self.rates.get(task, 0) * WATCH)))
+                for task in {*begun, *self.rates}
+                if not task.startswith(FOREIGN)
+            }
+            # The tasks may have stopped coming.
+            for_first = WATCH if begun else min(WATCH, max(QUIET, 3 / (sum(self.rates.values()) or 1)))
             began = time.monotonic()
             while True:
                 rows = self._rows()
@@ -88,9 +101,12 @@ class Trial:
                     fault = self._fault(service, worse)
                     self.remote.cancel(service)
                     raise TasksFail(fault)
-                seen = (now.get(task, Counts()) + self.elsewhere.get(task, Counts()) for task in awaited)
-                is_known = all(one.ended >= ENOUGH for one in seen)
-                patience = WATCH_IN_DOUBT if past.has_doubts(now) else 0 if is_known else WATCH
+                if past.has_doubts(now):
+                    patience = WATCH_IN_DOUBT
+                elif all(_runs(now, task) + _runs(self.elsewhere, task) >= n for task, n in wanted.items()):
+                    return
+                else:
+                    patience = WATCH if any(_runs(now, task) for task in now) else for_first
                 if time.monotonic() - began >= patience:
                     return
                 time.sleep(POLL)
@@ -156,6 +172,10 @@ class Trial:
                 f"the outcomes of the new release's tasks were not read on {socket.gethostname()}: {why}"
             )
             self.notes.append({"message": message, "hint": "./inv tasks --failed"})
+
+
+def _runs(counts: Mapping[str, Counts], task: str) -> int:
+    return counts[task].ended + counts[task].retried if task in counts else 0
 
 
 def _since(buckets: Sequence[Bucket], seconds: float) -> list[Row]:

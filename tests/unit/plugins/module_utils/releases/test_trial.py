@@ -105,19 +105,28 @@ def test_a_good_release_is_watched_once_and_only_until_enough_tasks_have_run(str
     assert stream.now - START == 1 and stream.machine.starts() == ["one", "two"]
 
 
-@pytest.mark.parametrize(("ago", "tasks"), [(20, {"shop.work"}), (0, {"rabbitry.probe.add"})])
-def test_nothing_is_awaited_where_no_task_flows_through_the_worker(stream, ago, tasks):
-    stream.count(A, ago, succeeded=1000)
+@pytest.mark.parametrize(
+    ("ago", "runs", "tasks"), [(20, 1000, {"shop.work"}), (0, 2, {"shop.work"}), (0, 1000, {"shop.mail"})]
+)
+def test_nothing_is_awaited_where_no_task_flows_through_the_worker(stream, ago, runs, tasks):
+    stream.count(A, ago, succeeded=runs)
     stream.tasks = tasks
     stream.deploy()
     assert stream.now == START
 
 
 def test_a_slow_stream_is_watched_longer_after_a_first_failure(stream):
-    stream.count(A, succeeded=1000)
+    stream.count(A, 3600, succeeded=1000)
+    stream.count(A, succeeded=10)
     stream.each = lambda: {"failed": 1} if (stream.now - START) % 6 == 0 else {}
     stream.refusal()
     assert stream.now - START == 24
+
+
+def test_a_burst_that_is_over_is_awaited_only_briefly(stream):
+    stream.count(A, 5, succeeded=1000)
+    stream.deploy()
+    assert stream.now - START == 2 * trial.QUIET
 
 
 def test_the_failures_of_an_earlier_try_do_not_count_against_the_same_release(stream):
@@ -129,8 +138,7 @@ def test_the_failures_of_an_earlier_try_do_not_count_against_the_same_release(st
 
 
 def test_a_release_that_was_taken_back_does_not_make_failures_usual(stream):
-    stream.each, stream.tasks = lambda: {"failed": 5}, {"shop.work"}
-    stream.count(A, succeeded=0)
+    stream.each, stream.begun = lambda: {"failed": 5}, lambda _: {"shop.work"}
     assert "(it is new)" in str(stream.refusal())
     stream.machine.hand.calls.clear()
     assert "(it is new)" in str(stream.refusal(C, "2"))
