@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import SmokeTask
 
 from rabbitry.hosts import connect
 from rabbitry.hosts.connection import Connection
@@ -31,6 +32,7 @@ ORDER = (
     "test_redis",
     "test_failover",
     "test_tasks",
+    "test_application",
     "test_backlog",
     "test_flower",
     "test_beat",
@@ -84,6 +86,15 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
         names = [f"{worker.service} from queue {queue} on {worker.host}" for _, worker, queue in triples]
         values = [(one, (worker, queue)) for one, worker, queue in triples]
         metafunc.parametrize(("stack", "consumption"), values, ids=names)
+    elif "own_task" in metafunc.fixturenames:
+        metafunc.parametrize(
+            ("stack", "own_task"),
+            [
+                pytest.param(one, task, id=task.name)
+                for one in stack.per_app()
+                for task in one.app.smoke_tasks
+            ],
+        )
     elif len(stack.apps) > 1 and not (marker and marker.kwargs.get("shared")):
         each = [one for one in stack.per_app() if _has(one, metafunc.fixturenames)]
         metafunc.parametrize("stack", each, ids=[one.app.name for one in each])
@@ -124,6 +135,9 @@ def _guarded(item: pytest.Function, call: Any) -> None:
             raise Broken(f"not tried: {fault.cause}", service=fault.service, hint=fault.hint)
     # Some promises wait for tasks twice.
     slack = 2 * config.stash[SLACK].get(name, 0.0)
+    if isinstance(own := item.funcargs.get("own_task"), SmokeTask):
+        slack += own.timeout
+        overall.extend(own.timeout)
     seconds = min(settings.get("deadline", DEADLINE) + slack, overall.left)
     try:
         within(seconds, call, "the promise")
@@ -201,10 +215,16 @@ def clients(stack: Stack, tasks_by_app: dict[str, SmokeTasks]) -> Clients:
 
 
 @pytest.fixture(scope="session")
-def connections(request: pytest.FixtureRequest) -> list[Connection]:
-    """The connections to the stack's hosts. Promises only `peek`, which needs no inventory or password."""
+def environment(request: pytest.FixtureRequest) -> Environment:
+    """The environment of the stack's state, without an inventory."""
     state = Path(request.config.getoption("state")).absolute()
-    return connect.to_all(Environment(state.name, state, state.parent.parent), _stack(request.config))
+    return Environment(state.name, state, state.parent.parent)
+
+
+@pytest.fixture(scope="session")
+def connections(request: pytest.FixtureRequest, environment: Environment) -> list[Connection]:
+    """The connections to the stack's hosts. Promises only `peek`, which needs no inventory or password."""
+    return connect.to_all(environment, _stack(request.config))
 
 
 @pytest.fixture

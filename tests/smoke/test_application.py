@@ -1,0 +1,35 @@
+"""Promises of the application: the tasks that the inventory names in `stack_app_smoke_tasks`."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.masking import masked
+from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import SmokeTask
+
+from rabbitry.calls import ending
+from rabbitry.calls.application import Application, Request
+from rabbitry.errors import StackError
+from rabbitry.probes.clients import Clients
+from rabbitry.probes.promise import Broken
+from rabbitry.stack.environment import Environment
+
+pytestmark = pytest.mark.promise(deadline=15.0, needs=("broker", "publishing", "redis"))
+
+
+def test_the_smoke_task_succeeds(own_task: SmokeTask, clients: Clients, environment: Environment) -> None:
+    application, name = Application(environment, clients), own_task.name
+    request = Request(
+        task=name, args=[*own_task.args], kwargs={**(own_task.kwargs or {})}, queue=own_task.queue
+    )
+    try:
+        if name not in {one.name for one in application.listing.tasks}:
+            raise Broken(f"the application has no task `{name}`", hint="./inv call   # lists its tasks")
+        sent = application.send(request)
+    except StackError as error:
+        raise Broken(error.message, hint=error.hint) from error
+    outcome, fault = ending.wait(application, sent, ending.Wish(timeout=own_task.timeout), lambda _: None)
+    if fault:
+        raise Broken(fault.message, hint=fault.hint)
+    if outcome.state != "SUCCESS":
+        why = masked(outcome.error or outcome.state, clients.secrets.values())
+        raise Broken(f"`{name}` failed: {why}", hint=f"./inv tasks {sent.id}")
