@@ -1,21 +1,25 @@
-"""The verb `tasks`: finds tasks, revokes them, sends them again, and empties queues."""
+"""The verb `tasks`: finds tasks, shows failed ones, revokes them, sends them again, and empties queues."""
 
 from __future__ import annotations
 
 import shlex
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from dataclasses import asdict
+from functools import partial
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.kept import listed
 
 from rabbitry import report
+from rabbitry.commands.diagnosis import failed_tasks
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.current import current
-from rabbitry.messages import called, results, waiting, waiting_in_redis, workers
+from rabbitry.messages import called, redis_session, results, waiting, waiting_in_redis, workers
 from rabbitry.messages.access import opened, telling
 from rabbitry.messages.dead_letters import DeadLetter, DeadLetters, Refused, taken
+from rabbitry.messages.failed import sender
 from rabbitry.messages.found import DELAYED, DELAYS, RUNNING, SCHEDULED, Found
 from rabbitry.messages.search import DEPTH, Search
 from rabbitry.probes import redis_queues
@@ -36,6 +40,7 @@ def tasks(
     *,
     app: str = "",
     depth: str = "",
+    failed: bool = False,
     revoke: bool = False,
     terminate: bool = False,
     again: bool = False,
@@ -48,19 +53,25 @@ def tasks(
     --name: a task's identifier or a part of its name; it can also stand without the option
     --app: only this application, of several
     --depth: how many of the oldest messages in each queue of RabbitMQ are searched; 5000 without it
+    --failed: group the failures of the last days by task and exception; a name chooses among them
     --revoke: let workers throw the tasks with these identifiers away instead of running them
     --terminate: with --revoke, also end those that run
-    --again: send these tasks again, if a dead letter or a result still has their arguments
+    --again: send these tasks again, if a dead letter or a result still has their arguments; with --failed,
+      the failed tasks that `stack_keep_failed_arguments` has kept
     --empty: delete the messages of this queue, after a question
     --yes: do not ask
     --json: print what was found as JSON
     """
-    actions = {"revoke": revoke, "again": again, "empty": empty}
+    actions = {"failed": failed, "revoke": revoke, "again": again and not failed, "empty": empty}
     # The name of a queue may have blanks.
     names = [name] if name and empty else name.split()
     check(names, [f"--{each}" for each, given in actions.items() if given], terminate)
     if depth and not (depth.isdecimal() and int(depth)):
         raise StackError(f"`--depth` must be a number above 0, not `{depth}`", f"{COMMAND} --help")
+    if failed and again:
+        return failed_tasks.send_again(environment, names, app=app, yes=yes)
+    if failed:
+        return failed_tasks.show(environment, names, app=app, as_json=as_json)
     if revoke:
         return revoke_tasks(environment, name.split(), app=app, terminate=terminate)
     if again:
@@ -76,7 +87,7 @@ def check(names: Sequence[str], actions: Sequence[str], terminate: bool) -> None
         raise StackError(f"`{actions[0]}` and `{actions[1]}` exclude each other", f"{COMMAND} --help")
     if terminate and actions != ["--revoke"]:
         raise StackError("`--terminate` only belongs to `--revoke`", f"{COMMAND} --revoke --terminate ID")
-    if actions and not names:
+    if actions and not names and actions != ["--failed"]:
         what = "queue" if actions == ["--empty"] else "task"
         raise StackError(f"`{actions[0]}` does not say which {what}", f"{COMMAND} --help")
     if len(names) > 1 and not actions:
@@ -223,11 +234,13 @@ def send_again(environment: Environment, ids: Sequence[str], *, app: str = "") -
             for clients in applications
             if results.is_repeatable(clients, record := results.record(clients, one))
         }
-        if lost := [one for one in ids if one not in letters and one not in ended]:
+        kept = _kept(held, applications, set(ids) - set(letters))
+        if lost := [one for one in ids if one not in {*letters, *ended, *kept}]:
             raise StackError.of(
                 Fault(
                     f"nothing has the arguments of the task `{one}`: it is no dead letter, and there is no"
-                    " record of its end that has them (Celery writes them with `result_extended = True`)",
+                    " record of its end that has them (Celery writes them with `result_extended = True`, and"
+                    " `stack_keep_failed_arguments` keeps those of failed tasks)",
                     f"{COMMAND} {one}",
                 )
                 for one in lost
@@ -237,6 +250,12 @@ def send_again(environment: Environment, ids: Sequence[str], *, app: str = "") -
             clients.check_alarms()
         refused = []
         for one in dict.fromkeys(ids):
+            if one in kept:
+                try:
+                    report.line(f"{one} was sent again" + ("" if kept[one]() else " by somebody else"))
+                except Refused as error:
+                    refused.append(Fault(f"the task `{one}` was not sent: {error}", f"{COMMAND} --failed"))
+                continue
             if one not in letters:
                 new, queue = results.repeat(*ended[one])
                 report.line(f"{one} is in queue {queue} again, as {new}")
@@ -251,6 +270,17 @@ def send_again(environment: Environment, ids: Sequence[str], *, app: str = "") -
     if refused:
         raise StackError.of(refused)
     return 0
+
+
+def _kept(held: ExitStack, applications: Sequence[Clients], ids: set[str]) -> dict[str, Callable[[], bool]]:
+    """{identifier: what sends it again} for those of `ids` that workers have kept when they failed."""
+    senders: dict[str, Callable[[], bool]] = {}
+    for clients in applications:
+        if ids and clients.stack.app.keep_failed_arguments:
+            redis = held.enter_context(redis_session.opened(clients))
+            send = held.enter_context(sender(clients, redis))
+            senders |= {one.id: partial(send, one) for one in listed(redis) if one.id in ids}
+    return senders
 
 
 def _dead_letters(

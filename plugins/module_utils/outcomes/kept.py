@@ -1,0 +1,43 @@
+"""The messages of failed tasks, which workers keep in Redis with `stack_keep_failed_arguments`."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from .record import PREFIX, Reader
+
+MESSAGES, TIMES = PREFIX + "messages", PREFIX + "messages:times"
+
+
+@dataclass(frozen=True)
+class Kept:
+    """A failed task whose message is kept; `size` is that of its JSON."""
+
+    task: str
+    exception: str
+    id: str
+    size: str
+
+    @property
+    def field(self) -> str:
+        return f"{self.task}\t{self.exception}\t{self.id}\t{self.size}"
+
+
+def listed(redis: Reader) -> list[Kept]:
+    """Those in the selected database, the oldest first."""
+    fields = redis.call("ZRANGE", TIMES, "0", "-1")
+    parts = (str(one).split("\t") for one in (fields if isinstance(fields, list) else ()))
+    return [Kept(*one) for one in parts if len(one) == 4]
+
+
+def take(redis: Reader, kept: Kept) -> tuple[str, str] | None:
+    """Remove a message; returns its JSON and its time, or None if somebody else has taken it."""
+    text, moment = redis.call("HGET", MESSAGES, kept.field), redis.call("ZSCORE", TIMES, kept.field)
+    redis.call("ZREM", TIMES, kept.field)
+    return (str(text), str(moment or 0)) if redis.call("HDEL", MESSAGES, kept.field) else None
+
+
+def put_back(redis: Reader, kept: Kept, text: str, moment: str) -> None:
+    """Undo `take`."""
+    redis.call("HSET", MESSAGES, kept.field, text)
+    redis.call("ZADD", TIMES, moment, kept.field)

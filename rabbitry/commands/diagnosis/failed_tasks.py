@@ -1,0 +1,124 @@
+"""`tasks --failed`: prints the failures that the workers have recorded, or sends the failed tasks again."""
+
+from __future__ import annotations
+
+import shlex
+import time
+from collections.abc import Sequence
+from contextlib import ExitStack
+from dataclasses import asdict
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record
+
+from rabbitry import report
+from rabbitry.errors import StackError
+from rabbitry.hosts.current import current
+from rabbitry.messages import failed, redis_session
+from rabbitry.messages.access import opened, telling
+from rabbitry.messages.dead_letters import Refused
+from rabbitry.messages.failed import Group
+from rabbitry.stack.environment import Environment
+
+COMMAND = "./inv tasks --failed"
+DAYS = record.KEPT[record.DAY]
+# How many of the latest groups are printed with their traceback.
+TRACEBACKS = 3
+# RabbitMQ has these tasks among its dead letters, so workers do not keep them.
+DEAD = ("NotRegistered", "Reject")
+KEEP = "write `stack_keep_failed_arguments: true`; then: ./inv up   # keeps those that fail from then on"
+
+
+def show(environment: Environment, wanted: Sequence[str], *, app: str = "", as_json: bool = False) -> int:
+    """Print the failures by task and exception, the latest first."""
+    stack, now = current(environment), time.time()
+    groups: list[Group] = []
+    with opened(environment, stack, app) as applications:
+        for clients in applications:
+            if not clients.stack.app.task_outcomes:
+                message = f"the workers of `{clients.stack.app.name}` do not record the outcomes of tasks"
+                report.note(f"{message}: `stack_task_outcomes` is false")
+            with redis_session.opened(clients) as redis:
+                groups += failed.groups(redis, clients.stack.app.name, wanted, now)
+    groups.sort(key=lambda one: (-(one.latest.time if one.latest else 0), -one.failed, one.task))
+    if as_json:
+        report.document(failures=[asdict(one) for one in groups], days=DAYS)
+    elif groups:
+        _print(groups, now, several=len(applications) > 1)
+        _note_next_steps(groups, _command(wanted, app), has_dead_letters=stack.has_amqp)
+    else:
+        which = f" `{' '.join(wanted)}`" if wanted else ""
+        report.line(f"no failure of a task{which} was recorded in the last {DAYS} days")
+    return 0
+
+
+def _print(groups: Sequence[Group], now: float, *, several: bool) -> None:
+    columns = slice(0 if several else 1, None if any(one.kept for one in groups) else -1)
+    rows = [
+        (
+            *(one.app, one.task, one.exception, f"{one.failed:,} of {one.ended:,}"),
+            f"{age(now - one.latest.time)} ago" if one.latest else "-",
+            f"{one.kept:,}",
+        )[columns]
+        for one in groups
+    ]
+    report.table(rows, ("application", "task", "exception", f"in {DAYS} days", "latest", "kept")[columns])
+    for one in groups[:TRACEBACKS]:
+        if latest := one.latest:
+            release = latest.release and f", release {latest.release}"
+            report.line(f"\n{report.paint(report.plain(one.task), 'red')}")
+            report.foreign(f"{latest.id} on {latest.worker}{release}")
+            report.foreign(one.traceback.rstrip() or latest.summary)
+
+
+def _note_next_steps(groups: Sequence[Group], command: str, *, has_dead_letters: bool) -> None:
+    lines = []
+    if len(groups) > TRACEBACKS:
+        chosen = shlex.join([f"{groups[TRACEBACKS].task} {groups[TRACEBACKS].exception}"])
+        lines.append(f"another traceback: {COMMAND} {chosen}")
+    if any(one.kept for one in groups):
+        lines.append(f"to send the kept ones again: {command} --again")
+    if has_dead_letters and any(one.exception in DEAD for one in groups):
+        lines.append("unregistered and rejected tasks are dead letters: ./inv dead-letters")
+    if lines:
+        report.note("\n" + "\n".join(lines))
+
+
+def _command(wanted: Sequence[str], app: str) -> str:
+    words = [*([" ".join(wanted)] if wanted else []), *(["--app", app] if app else [])]
+    return f"{COMMAND} {shlex.join(words)}".strip()
+
+
+def send_again(environment: Environment, wanted: Sequence[str], *, app: str = "", yes: bool = False) -> int:
+    """Send the chosen failed tasks again, the oldest first, after a question that names their number."""
+    stack, command = current(environment), _command(wanted, app)
+    with ExitStack() as held:
+        places = []
+        for clients in held.enter_context(opened(environment, stack, app)):
+            redis = held.enter_context(redis_session.opened(clients))
+            chosen = [one for one in kept.listed(redis) if failed.is_chosen(one.task, one.exception, wanted)]
+            places.append((clients, redis, chosen))
+        total, sent = sum(len(chosen) for _, _, chosen in places), 0
+        if not total:
+            keeps = any(clients.stack.app.keep_failed_arguments for clients, _, _ in places)
+            which = f" `{' '.join(wanted)}`" if wanted else ""
+            raise StackError(f"no failed task{which} is kept with its arguments", COMMAND if keeps else KEEP)
+        if not yes and not report.confirm(f"Send {_tasks(total)} again?"):
+            raise StackError(f"nothing was sent: {_tasks(total)} would run", f"{command} --again --yes")
+        try:
+            for clients, redis, chosen in places:
+                with failed.sender(clients, redis) as send, telling() as tell:
+                    for one in chosen:
+                        sent += send(one)
+                        tell(f"Sent again: {sent:,} of {total:,}")
+        except Refused as error:
+            raise StackError(
+                f"`{one.task}` ({one.id}) was not sent, and stays kept: {error}", command
+            ) from error
+        finally:
+            report.line(f"sent again: {sent:,} of {_tasks(total)}")
+    return 0
+
+
+def _tasks(number: int) -> str:
+    return f"{number:,} failed task{'s' * (number != 1)}"

@@ -1,0 +1,125 @@
+"""Groups an application's failed tasks by name and exception, and sends their kept messages again."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import time
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import by_task, rows_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.kept import Kept
+
+from rabbitry.messages.dead_letters import OF_BROKER, Refused
+from rabbitry.messages.signals import undisturbed
+from rabbitry.probes.clients import Clients
+from rabbitry.probes.tasks import PUBLISH_TIMEOUT
+
+
+@dataclass(frozen=True, kw_only=True)
+class Group:
+    """The failures of one task with one exception in the record's days, of `ended` runs of that task.
+
+    `kept` of them can be sent again. `latest` is None where newer failures have taken its place.
+    """
+
+    app: str
+    task: str
+    exception: str
+    failed: int
+    ended: int
+    kept: int
+    latest: record.Failure | None
+    traceback: str
+
+
+def is_chosen(task: str, exception: str, wanted: Sequence[str]) -> bool:
+    """Whether each word is a part of the task's name, or the exception's name."""
+    return all(word in task or word == exception for word in wanted)
+
+
+def groups(redis: record.Reader, app: str, wanted: Sequence[str], now: float) -> list[Group]:
+    """The chosen groups in the selected database."""
+    counts = by_task(rows_of(record.buckets(redis, record.DAY, now, record.KEPT[record.DAY])))
+    latest = {(one.task, one.exception): one for one in reversed(record.failures(redis))}
+    sizes = Counter((one.task, one.exception) for one in kept.listed(redis))
+    return [
+        Group(
+            app=app,
+            task=task,
+            exception=exception,
+            failed=failed,
+            ended=of_task.ended,
+            kept=sizes[task, exception],
+            latest=(failure := latest.get((task, exception))),
+            traceback=record.traceback_of(redis, failure) if failure else "",
+        )
+        for task, of_task in counts.items()
+        for exception, failed in of_task.exceptions.items()
+        if is_chosen(task, exception, wanted)
+    ]
+
+
+def as_new(document: Mapping[str, Any]) -> dict[str, Any]:
+    """The arguments of kombu's `publish` for a kept message: the same task, with all of its retries left."""
+    headers = {name: value for name, value in document["headers"].items() if not OF_BROKER.fullmatch(name)}
+    # The worker has kept the body without its compression.
+    headers.pop("compression", None)
+    fresh = {"retries": 0, "eta": None, "expires": None, "rabbitry_sent": time.time()}
+    return {
+        "body": base64.b64decode(document["body"]),
+        "headers": headers | {name: value for name, value in fresh.items() if name in headers},
+        "correlation_id": headers.get("id"),
+        "delivery_mode": 2,
+        **{name: document[name] for name in ("content_type", "content_encoding", "exchange", "routing_key")},
+        **document["properties"],
+    }
+
+
+@contextlib.contextmanager
+def sender(clients: Clients, redis: record.Reader) -> Iterator[Callable[[Kept], bool]]:
+    """Yield what sends a kept message the way that it came, as a retry does, and removes it from Redis.
+
+    That returns False for one that is gone. Refused says why the broker did not take it; then it stays.
+    """
+    from amqp.exceptions import MessageNacked, NotFound
+    from kombu import Exchange, Producer
+    from kombu.utils import json
+
+    returned: list[object] = []
+
+    def publish(document: Mapping[str, Any]) -> None:
+        # Redis has no exchanges: each client must know their types.
+        exchange = Exchange(document["exchange"], document["exchange_type"])
+        options = {"mandatory": True, "timeout": PUBLISH_TIMEOUT, "confirm_timeout": PUBLISH_TIMEOUT}
+        try:
+            producer.publish(**as_new(document), **(options if has_amqp else {"declare": [exchange]}))
+        except MessageNacked as error:
+            raise Refused("its queue takes no more messages") from error
+        except NotFound as error:
+            raise Refused(f"the exchange `{exchange.name}` does not exist any more") from error
+        if returned:
+            returned.clear()
+            raise Refused(f"no queue takes its routing key `{document['routing_key']}` any more")
+
+    def send(one: Kept) -> bool:
+        with undisturbed():
+            if taken := kept.take(redis, one):
+                try:
+                    publish(json.loads(taken[0]))
+                except BaseException:
+                    kept.put_back(redis, one, *taken)
+                    raise
+        return bool(taken)
+
+    has_amqp = clients.stack.has_amqp
+    # During an alarm the broker takes messages, but does not confirm them.
+    clients.check_alarms()
+    with clients.celery.connection_for_write() as connection:
+        on_return = (lambda *error: returned.append(error)) if has_amqp else None
+        producer = Producer(connection.channel(), on_return=on_return)
+        yield send

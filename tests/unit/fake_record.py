@@ -1,0 +1,73 @@
+"""Hashes and sorted sets as Redis has them, for redis-py's methods and for the readers of module_utils."""
+
+from __future__ import annotations
+
+
+class FakeRedis:
+    """`data` has a dictionary for each key; `expiring` are the keys with an expiry."""
+
+    def __init__(self):
+        self.data, self.expiring, self.is_down = {}, set(), False
+
+    def pipeline(self):
+        return Pipeline(self)
+
+    def hset(self, key, field, value):
+        self.data.setdefault(key, {})[field] = value.decode() if isinstance(value, bytes) else value
+
+    def hget(self, key, field):
+        return self.data.get(key, {}).get(field)
+
+    def hincrby(self, key, field, number):
+        self.hset(key, field, int(self.hget(key, field) or 0) + number)
+
+    def hdel(self, key, *fields):
+        return sum(self.data.get(key, {}).pop(one, None) is not None for one in fields)
+
+    def hlen(self, key):
+        return len(self.data.get(key, {}))
+
+    zscore, zrem = hget, hdel
+
+    def zadd(self, key, scores):
+        self.data.setdefault(key, {}).update(scores)
+
+    def zrange(self, key, first, last):
+        scores = self.data.get(key, {})
+        return sorted(scores, key=lambda one: (scores[one], one))[int(first) : int(last) + 1 or None]
+
+    def zrevrange(self, key, first, last):
+        return self.zrange(key, 0, -1)[::-1][first : last + 1]
+
+    def zrangebyscore(self, key, least, most):
+        return [one for one in self.zrange(key, 0, -1) if least <= self.data[key][one] <= most]
+
+    def expire(self, key, _):
+        self.expiring |= {key} & self.data.keys()
+
+    def call(self, command, *words):
+        if command == "ZADD":
+            return self.zadd(words[0], {words[2]: float(words[1])})
+        return None if command == "SELECT" else getattr(self, command.lower())(*words)
+
+    def pairs(self, _, key):
+        return {field: str(value) for field, value in self.data.get(key, {}).items()}
+
+
+class Pipeline:
+    """A transaction: nothing happens before `execute`."""
+
+    def __init__(self, redis):
+        self.redis, self.commands = redis, []
+
+    def __getattr__(self, name):
+        def queue(*arguments):
+            self.commands.append((getattr(self.redis, name), arguments))
+            return self
+
+        return queue
+
+    def execute(self, raise_on_error=True):
+        if self.redis.is_down:
+            raise ConnectionError
+        return [command(*arguments) for command, arguments in self.commands]

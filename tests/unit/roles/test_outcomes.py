@@ -1,0 +1,189 @@
+"""What a worker writes of its tasks is what the reader finds, and it stays within its limits."""
+
+from __future__ import annotations
+
+import importlib
+import json
+import socket
+import subprocess
+import sys
+import time
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts, by_task, rows_of
+
+from rabbitry.messages import failed
+from rabbitry.stack.environment import ROOT
+from tests.unit.fake_record import FakeRedis
+
+LIB = ROOT / "roles/celery_app/files/lib"
+
+
+@pytest.fixture
+def worker(monkeypatch):
+    """The tally of a worker, and `write`, which moves it to `redis`."""
+    monkeypatch.syspath_prepend(LIB)
+    monkeypatch.setattr(sys, "dont_write_bytecode", True)
+    monkeypatch.setenv("RABBITRY_IMAGE", "a1")
+    monkeypatch.setenv("RABBITRY_KEEP_FAILED_ARGUMENTS", "yes")
+    monkeypatch.setenv("CELERY_BROKER_URL", "amqp://app:p%40ssword-1@db1/app")
+    monkeypatch.setenv("SHOP_API_KEY", "0123456789abcdef")
+    monkeypatch.setenv("AUTH_ENABLED", "true")
+    module, writer = map(importlib.import_module, ("rabbitry_tally", "rabbitry_record"))
+    tally, redis = module.Tally("one@web1", {"tasks": "topic"}), FakeRedis()
+
+    def fail(task="shop.work", exception="KeyError", text="no", identifier="7c1e", body=None):
+        if body is not None:
+            headers = {"id": identifier, "retries": 3, "eta": "2020", "x-death": [], "compression": "gzip"}
+            message = SimpleNamespace(body=body, headers=headers, properties={"priority": 4})
+            vars(message).update(content_type="application/x-python-serialize", content_encoding="binary")
+            message.delivery_info = {"exchange": "tasks", "routing_key": "math"}
+            tally.hold(identifier, module.Held(task, 3, "", message))
+        cause = {"exception": exception, "message": text, "traceback": f"Traceback\n{text}"}
+        tally.add(task, identifier, 3, "FAILURE", None, 0.25, cause)
+
+    write = lambda: writer.write(redis, tally)  # noqa: E731
+    return SimpleNamespace(module=module, writer=writer, tally=tally, redis=redis, fail=fail, write=write)
+
+
+def days(worker):
+    return by_task(rows_of(record.read(worker.redis, 0, time.time()).days))
+
+
+def test_both_sides_have_the_same_format(worker):
+    ours = worker.writer.PREFIX, worker.writer.KEPT, worker.module.BOUNDS
+    assert ours == (record.PREFIX, record.KEPT, record.BOUNDS)
+
+
+def test_counts_add_up_over_writes_and_all_keys_expire(worker):
+    for waited in (0.5, None):
+        worker.tally.add("shop.work", "1", 0, "SUCCESS", waited, 2.0, None)
+        worker.tally.add("shop.work", "2", 0, "RETRY", None, 4000.0, None)
+        worker.fail()
+        worker.write()
+    assert days(worker) == {"shop.work": Counts(2, 2, {"KeyError": 2}, 1, 0.5, 6, 8004.5)}
+    found = record.read(worker.redis, 0, time.time())
+    (total,) = found.totals
+    assert (total.counts.failed, total.counts.runs) == (2, 6) and total.last > time.time() - 60
+    assert total.runs_within == (0, 0, 2, 2, 4, 4, 4, 4, 4) and total.waits_within[1:3] == (0, 1)
+    assert {row.release for row in rows_of(found.minutes)} == {"a1"}
+    assert worker.redis.data.keys() == worker.redis.expiring
+
+
+def test_what_redis_refuses_is_written_later_and_once(worker):
+    worker.fail()
+    worker.redis.is_down = True
+    with pytest.raises(ConnectionError):
+        worker.write()
+    worker.redis.is_down = False
+    worker.fail()
+    worker.write()
+    worker.write()
+    assert days(worker)["shop.work"].failed == 2
+
+
+def test_secrets_are_masked_before_they_are_stored(worker):
+    worker.fail(text=f"p@ssword-1 0123456789abcdef token=abc is true \udc80 {'k' * 5000}")
+    worker.write()
+    (failure,) = record.failures(worker.redis)
+    assert failure.message == "*** *** token=*** is true \udc80 …"
+    assert record.traceback_of(worker.redis, failure) == "Traceback\n*** *** token=*** is true ? …"
+
+
+def test_names_exceptions_and_tracebacks_are_limited(worker):
+    for number in range(600):
+        worker.fail(f"task\t{number}")
+    for number in range(30):
+        worker.fail("task\t0", f"Error{number}")
+    worker.write()
+    counts = days(worker)
+    assert len(counts) == 501 and counts["(other)"].failed == 100 and len(counts["task?0"].exceptions) == 11
+    assert len(record.failures(worker.redis)) == len(worker.redis.data[record.PREFIX + "failures:tracebacks"])
+    assert len(record.failures(worker.redis)) == 200
+    assert len({worker.tally.unknown(f"made-up-{number}") for number in range(100)}) == 21
+
+
+def test_an_entry_counts_its_failures_since_its_last_success(worker):
+    def run(*states):
+        for state in states:
+            worker.tally.hold("1", worker.module.Held("shop.work", 0, "nightly"))
+            cause = None if state == "SUCCESS" else {"exception": "OSError", "message": "a\nb"}
+            worker.tally.add("shop.work", "1", 0, state, None, 1.0, cause)
+        worker.write()
+        (entry,) = record.entries(worker.redis)
+        return entry.state, entry.error, entry.failures_in_a_row
+
+    assert run("FAILURE", "RETRY") == ("RETRY", "OSError: a b", 1)
+    assert run("REVOKED")[2] == 2
+    assert run("FAILURE", "SUCCESS", "FAILURE")[2] == 1
+    assert run("SUCCESS") == ("SUCCESS", "", 0) and not worker.tally.held
+
+
+def test_a_kept_message_is_sent_as_it_came_but_with_its_retries_and_at_once(worker):
+    worker.fail(body=b"\x80\x04")
+    worker.write()
+    (one,) = kept.listed(worker.redis)
+    (group,) = failed.groups(worker.redis, "app", ["work", "KeyError"], time.time())
+    assert (group.failed, group.kept, group.traceback) == (1, 1, "Traceback\nno")
+    assert not failed.groups(worker.redis, "app", ["Key"], time.time())
+    taken = kept.take(worker.redis, one)
+    assert failed.as_new(json.loads(taken[0])) == {
+        "body": b"\x80\x04",
+        "headers": {"id": "7c1e", "retries": 0, "eta": None},
+        "correlation_id": "7c1e",
+        "delivery_mode": 2,
+        "content_type": "application/x-python-serialize",
+        "content_encoding": "binary",
+        "exchange": "tasks",
+        "routing_key": "math",
+        "priority": 4,
+    }
+    assert kept.take(worker.redis, one) is None and not kept.listed(worker.redis)
+    kept.put_back(worker.redis, one, *taken)
+    assert kept.listed(worker.redis) == [one]
+
+
+def test_only_the_latest_messages_are_kept_and_no_large_ones_or_dead_letters(worker, monkeypatch):
+    monkeypatch.setattr(worker.writer, "MOST_BYTES_OF_MESSAGES", 30_000)
+    for number in range(5):
+        worker.fail(identifier=str(number), body=b"x" * 9000)
+    worker.fail(identifier="large", body=b"x" * 70_000)
+    worker.fail(identifier="dead", exception="NotRegistered", body=b"x")
+    worker.write()
+    assert [one.id for one in kept.listed(worker.redis)] == ["3", "4"]
+    assert len(worker.redis.data[kept.MESSAGES]) == 2
+
+
+def test_no_message_is_kept_unasked(worker):
+    worker.tally.keeps_arguments = False
+    worker.fail(body=b"x")
+    worker.write()
+    assert kept.MESSAGES not in worker.redis.data
+
+
+CHILD = """
+import rabbitry_outcomes as ours
+ours.post(type("Name", (str,), {})("shop.work"), "7c1e", 0, "SUCCESS", None, None, None)
+for _ in range(30_000):
+    ours.post("shop.work", "7c1e" * 9, 0, "SUCCESS", 0.1, 0.1, None)
+assert len(ours.channel.unsent) < 2 * ours.MOST_UNSENT
+"""
+
+
+@pytest.mark.parametrize("listens", [True, False])
+def test_a_child_goes_on_when_the_main_process_reads_nothing_or_has_no_socket(listens, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    with socket.socket(socket.AF_UNIX) as listener:
+        if listens:
+            listener.bind("socket")
+            listener.listen()
+        known = {"PYTHONPATH": str(LIB), "PYTHONDONTWRITEBYTECODE": "1", "RABBITRY_OUTCOMES_SOCKET": "socket"}
+        subprocess.run([sys.executable, "-c", CHILD], env=known, check=True, timeout=120)
+
+
+def test_workers_mask_as_the_rest_of_the_stack_does():
+    advice = "cp plugins/module_utils/masking.py roles/celery_app/files/lib/rabbitry_masking.py"
+    original = (ROOT / "plugins/module_utils/masking.py").read_text()
+    assert (LIB / "rabbitry_masking.py").read_text() == original, advice
