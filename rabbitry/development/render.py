@@ -13,7 +13,7 @@ import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FOLDER, Entry, Trouble
 
 from rabbitry import report
-from rabbitry.development import filters, inventory_variables, verbs
+from rabbitry.development import filters, inventory_variables, ports, verbs
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import ROOT
@@ -68,6 +68,8 @@ def outdated(root: Path = ROOT) -> dict[Path, str]:
         wanted[root / inventory_variables.PAGE] = inventory_variables.page(root)
         wanted[root / verbs.PAGE] = verbs.page()
         wanted |= filters.pages(root)
+    if (root / ports.PAGE).exists():
+        wanted[root / ports.PAGE] = _with_block(root / ports.PAGE, ports.table())
     return {
         path: text for path, text in wanted.items() if not path.exists() or path.read_text("utf-8") != text
     }
@@ -121,11 +123,15 @@ def _rendered(readme: Path) -> str:
             f"`{readme}` has no lines `{START}` and `{END}`",
             f"printf '# {name}\\n\\n{START}\\n{END}\\n' >{readme}",
         )
-    before, _, rest = readme.read_text(encoding="utf-8").partition(START)
-    after = rest.partition(END)[2]
     specs = yaml.safe_load((readme.parent / "meta" / "argument_specs.yml").read_text(encoding="utf-8"))
     options = specs["argument_specs"]["main"].get("options", {})
-    return f"{before}{START}\n{block(options)}\n\n{OWN_MODULES}\n{END}{after}"
+    return _with_block(readme, f"{block(options)}\n\n{OWN_MODULES}")
+
+
+def _with_block(page: Path, text: str) -> str:
+    """The page with this text between its two marks."""
+    before, _, rest = page.read_text(encoding="utf-8").partition(START)
+    return f"{before}{START}\n{text}\n{END}{rest.partition(END)[2]}"
 
 
 def _rows(options: Mapping[str, Mapping[str, Any]], above: str) -> list[str]:

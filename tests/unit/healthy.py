@@ -113,6 +113,7 @@ WANTED = Wanted(
 )
 SEEN: dict[str, Any] = {
     "ahead": [0.0, 0.1],
+    "ports": {"open": [], "has_address": False},
     "os": {"system": "Linux", "id": "debian", "version": "13", "name": "Debian GNU/Linux 13 (trixie)"},
     "layout": LINUX.facts(),
     "uid": 0,

@@ -26,6 +26,8 @@ stack_broker_url: ""
 stack_broker_api_url: ""
 # redis://redis.example.org:6379/0; the number is that of the first database.
 stack_backend_url: ""
+# Where that Redis has the tasks, with `stack_broker: redis`. `separate`: in database 15 and downwards. `shared`: beside the results.
+stack_broker_database: separate
 # With amqps:// and rediss://, the file of this machine with the CA that signed their certificates. Empty: one that the hosts trust.
 stack_managed_ca: ""
 
@@ -34,6 +36,9 @@ stack_managed_ca: ""
 stack_bind: 127.0.0.1
 # Where the other hosts find this one; a private network's address, say.
 stack_address: "{{ ansible_host | default(inventory_hostname) }}"
+# `guarded`: ports without a login listen on `stack_address`, not on all addresses; Flower's /metrics asks for the password;
+# RabbitMQ offers no anonymous login. `open`: none of these. Empty: a service keeps what it has, and a new one is guarded.
+stack_ports: ""
 stack_amqp_port: 5672
 stack_management_port: 15672
 stack_redis_port: 6379

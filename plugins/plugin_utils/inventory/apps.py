@@ -76,6 +76,7 @@ def applications(stack: Mapping[str, Any]) -> list[dict[str, Any]]:
         return []
     single_app = {key: stack.get(variable) for key, variable in DECISIONS.items()}
     single_app["db"] = managed_server(str(stack.get("stack_backend_url") or ""))["db"]
+    single_app["broker_database"] = stack.get("stack_broker_database")
     return apps(entries, single_app, facts=application_facts.read(str(stack.get("stack_state_dir") or "")))
 
 

@@ -37,6 +37,10 @@ def check_broker_kind(
         # True is equal to 1.
         if missing and (stack.get(name) is True or stack.get(name) not in NEEDS_NOTHING):
             yield Fault(f"`{name}` needs {what}: {broker['lacks'][missing[0]]}", f"remove `{name}`{other}")
+    is_shared = stack.get("stack_broker_database") == "shared"
+    if is_shared and not (kind == brokers.REDIS and stack.get("stack_backend_url")):
+        message = "`stack_broker_database` is `shared`, and no Redis of `stack_backend_url` carries the tasks"
+        yield Fault(message, "remove `stack_broker_database`")
     if kind == brokers.RABBITMQ:
         return
     if stack.get("stack_runs_on") == "compose":
@@ -51,7 +55,7 @@ def check_broker_kind(
         )
     most = (brokers.LAST_DATABASE + 1) // 2
     for app in apps:
-        if app["db"] >= most:
+        if app["db"] >= most and not is_shared:
             yield Fault(
                 f"the application `{app['label']}` has the Redis database {app['db']}, and from {most} on "
                 f"they are for tasks, because `stack_broker` is `{kind}`",

@@ -23,6 +23,8 @@ from ansible.template import trust_as_template
 
 from ...module_utils import files
 from ...module_utils.errors import HintedError
+from ...module_utils.evidence.guarded_ports import open_roles
+from ...module_utils.layout import LINUX
 from ...module_utils.projects import VARIABLE
 from .. import passwords
 from ..certificates import wiring as certificates
@@ -285,6 +287,8 @@ class _Gatherer:
             newer_packages=probed.get("newer", ()),
             engine_open_files=int(probed.get("engine", {}).get("files") or 0),
             broker_image=brokers.get(project, "") if brokers else "",
+            open_roles=probed.get("ports", {}).get("open", Host.open_roles),
+            has_address=probed.get("ports", {}).get("has_address", False),
         )
 
     def controller(self, decisions: Decisions) -> Controller:
@@ -309,6 +313,7 @@ class _Gatherer:
             user_passwords=self.generate(rabbitmq_entries.password_terms(decisions.stack_users, secrets)),
             in_use=json.loads(in_use) if in_use else {},
             application_facts=application_facts.read(decisions.stack_state_dir),
+            open_roles=open_roles(Path(decisions.stack_state_dir).glob("compose/files/*"), LINUX),
         )
 
     def generate(self, terms: Sequence[str]) -> list[str]:

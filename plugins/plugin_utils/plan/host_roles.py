@@ -21,7 +21,6 @@ class Watch:
     program: str
     option: str
     python: str
-    bind: str
 
 
 def watch(servers: Servers, accounts: Accounts) -> Watch:
@@ -36,7 +35,6 @@ def watch(servers: Servers, accounts: Accounts) -> Watch:
         program="./inv" if servers.inputs.controller.is_checkout else "rabbitry",
         option="" if decisions.stack_env == "local" else f" --env {decisions.stack_env}",
         python=_python(servers),
-        bind=LOOPBACK if watcher_address(servers) == LOOPBACK else decisions.stack_bind,
     )
 
 

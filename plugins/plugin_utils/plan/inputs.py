@@ -33,10 +33,13 @@ class Decisions:
     stack_broker_url: str
     stack_broker_api_url: str
     stack_backend_url: str
+    stack_broker_database: str
     stack_managed_ca: str
 
     stack_bind: str
     stack_address: str
+    stack_ports: str
+    """`guarded`, `open`, or "" for what each service has."""
     stack_amqp_port: int
     stack_management_port: int
     stack_redis_port: int
@@ -118,6 +121,10 @@ class Host:
     """How many open files Docker can give to a container; 0 if that is not known."""
     broker_image: str = ""
     """The image of the broker's container; "" while the stack has none."""
+    open_roles: Sequence[str] = ("rabbitmq", "flower", "watch")
+    """The roles that were set up here with open ports."""
+    has_address: bool = False
+    """Whether a service can listen on `stack_address`."""
 
     @property
     def is_local(self) -> bool:
@@ -151,6 +158,8 @@ class Stored:
     in_use: Mapping[str, str] = field(default_factory=dict)
     """The passwords that the services got from the last run, and its `stack_tls` if that used TLS."""
     application_facts: Mapping[str, Entry] = field(default_factory=dict)
+    open_roles: Sequence[str] = ()
+    """The roles whose containers were set up with open ports."""
     certificate: Mapping[str, str] = field(default_factory=dict)
     """{certificate, key, ca} of the host, if it needs one."""
     trusted: str = ""

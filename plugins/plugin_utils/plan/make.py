@@ -12,6 +12,7 @@ from .accounts import Accounts, accounts
 from .application_roles import ApplicationRoles, application_roles, surroundings
 from .containers import Containers, containers
 from .inputs import Inputs
+from .ports import Ports, ports
 from .servers import Servers
 
 
@@ -46,6 +47,7 @@ class Plan:
     watch: host_roles.Watch
     monitoring: host_roles.Monitoring
     backup: host_roles.Backup
+    ports: Ports
 
     groups: list[str]
     """The host's groups, without `brokers` when the stack runs no RabbitMQ."""
@@ -67,6 +69,7 @@ def plan(inputs: Inputs, current: str = "") -> Plan:
     servers, decisions, stored = Servers(inputs), inputs.decisions, inputs.stored
     home = decisions.stack_home or inputs.host.layout["home"]
     only = {**decisions.only_app, "db": servers.managed_backend["db"]}
+    only["broker_database"] = decisions.stack_broker_database
     made = stored.app_passwords, home, stored.secret_keys
     apps = applications.apps(
         decisions.stack_apps, only, *made, stored.application_facts, surroundings(servers)
@@ -82,6 +85,7 @@ def plan(inputs: Inputs, current: str = "") -> Plan:
         watch=host_roles.watch(servers, logins),
         monitoring=monitoring,
         backup=backup,
+        ports=ports(servers),
         groups=servers.host_groups,
         root=str(inputs.controller.root),
         home=home,

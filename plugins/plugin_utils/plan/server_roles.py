@@ -33,7 +33,6 @@ class Rabbitmq:
     management_tls_port: int
     certificate: Mapping[str, str]
     node_name: str
-    distribution_bind: str
     cluster_nodes: list[str]
     cookie: str
     consumer_timeout: int
@@ -76,7 +75,6 @@ def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbi
         management_tls_port=decisions.stack_management_tls_port if speaks else 0,
         certificate=servers.inputs.stored.certificate,
         node_name=servers.broker_nodes[0] if servers.is_contained else own_node,
-        distribution_bind=servers.bind if servers.is_contained or servers.is_clustered else "127.0.0.1",
         cluster_nodes=servers.broker_nodes if servers.is_clustered else [],
         cookie=decisions.stack_erlang_cookie,
         consumer_timeout=applications.apps_consumer_timeout(apps),

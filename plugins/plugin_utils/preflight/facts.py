@@ -27,6 +27,7 @@ KEPT = (
     "cpus",
     "host_name",
     "packages",
+    "ports",
     "ahead",
 )
 # The `os_family` of a stack in containers, by which roles choose the paths in the official images.

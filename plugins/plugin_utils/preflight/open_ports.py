@@ -3,79 +3,75 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from typing import Any
 
 from ..fault import Fault
 from ..inventory.apps import applications
-from ..schema.stack import DISTRIBUTION_PORT, EPMD_PORT
-from ..stack import prometheus
+from ..schema.ports import FLOWER, PORTS, SENTINEL, WATCHER, Port
 from . import encryption
 from .ports import is_loopback
 
 Values = Mapping[str, Any]
-NO_TLS, NO_LOGIN, NEITHER = "no TLS", "no login", "no login, no TLS"
-HINT = (
-    "let a firewall admit only the stack's hosts and clients; docs/hosts.md, Ports, says who needs which port"
+HINT = "let a firewall admit only the stack's hosts and clients; docs/ports.md says who needs which port"
+# These two have no host's name, so that twenty hosts make one note.
+WATCHERS = "the watchers answer Prometheus on port {} beyond their hosts: {}"
+UNGUARDED = Fault(
+    "the stack keeps its open ports: those without a login listen at `stack_bind`, Flower's /metrics asks "
+    "for no password, and RabbitMQ 4 offers an anonymous login",
+    "write `stack_ports: guarded`, at which ./inv up restarts RabbitMQ and Flower, or `stack_ports: open`",
 )
-
-
-@dataclass(frozen=True)
-class Exposed:
-    """A port that `lacks` a login or TLS; `bind` is the role's variable with its address."""
-
-    number: Any
-    purpose: str
-    lacks: str
-    bind: str
 
 
 def notes(stack: Values, roles: Values, groups: Sequence[str], host: str, backends: int) -> list[Fault]:
     """The notes for a host in these groups; `roles` are the roles' variables, `backends` a number."""
     is_contained = stack.get("stack_runs_on") == "compose"
     by_address: dict[str, list[str]] = {}
-    for port in _exposed(stack, roles, groups, backends, is_contained):
+    found = []
+    for port in PORTS:
+        is_here = port.group in ("", *groups) and (not port.needs or stack.get(port.needs))
+        if not is_here or (is_contained and not port.is_published) or (port is SENTINEL and backends < 2):
+            continue
         # In containers, `stack_bind` is where Docker publishes the ports.
-        address = str((stack.get("stack_bind") if is_contained else roles.get(port.bind)) or "0.0.0.0")
-        if not is_loopback(address):
-            by_address.setdefault(address, []).append(f"{port.number} ({port.purpose}: {port.lacks})")
-    found = [
+        address = str((stack.get("stack_bind") if is_contained else _address(port, roles)) or "0.0.0.0")
+        for number, lacks in () if is_loopback(address) else _lacking(port, stack, roles):
+            if port is WATCHER:
+                found.append(Fault(WATCHERS.format(number, lacks), HINT))
+            else:
+                by_address.setdefault(address, []).append(f"{number} ({port.what}: {lacks})")
+    of_host = [
         Fault(f"host {host} listens at {address} on ports that need a trusted network", HINT, tuple(ports))
         for address, ports in by_address.items()
     ]
-    if stack.get("stack_watch") and not is_contained and not is_loopback(roles.get("watch_bind") or "::1"):
-        # Without the host's name, so that twenty hosts make one note.
-        number = stack.get("stack_watch_port")
-        found.append(
-            Fault(f"the watchers answer Prometheus on port {number} at `stack_bind`: {NEITHER}", HINT)
-        )
-    return found
+    return [*of_host, *found, *([UNGUARDED] if _keeps_open_ports(stack, roles, groups) else [])]
 
 
-def _exposed(
-    stack: Values, roles: Values, groups: Sequence[str], backends: int, is_contained: bool
-) -> Iterator[Exposed]:
+def _address(port: Port, roles: Values) -> Any:
+    """An empty `rabbitmq_metrics_bind` is the broker's address."""
+    return roles.get(port.bind) or (roles.get("rabbitmq_bind") if port.group == "brokers" else "")
+
+
+def _lacking(port: Port, stack: Values, roles: Values) -> Iterator[tuple[Any, str]]:
+    """(number, what it lacks) of each open port of this kind that has no login or no TLS."""
     mode = encryption.mode(stack)
-    is_plain = mode != "only"
-    if "brokers" in groups and is_plain:
-        yield Exposed(stack.get("stack_amqp_port"), "AMQP", NO_TLS, "rabbitmq_bind")
-        yield Exposed(stack.get("stack_management_port"), "the management API", NO_TLS, "rabbitmq_bind")
-    if "brokers" in groups and not is_contained:
-        bind = "rabbitmq_distribution_bind"
-        yield Exposed(EPMD_PORT, "Erlang's port mapper", NEITHER, bind)
-        if not stack.get("stack_cluster_tls"):
-            number = roles.get("rabbitmq_distribution_port", DISTRIBUTION_PORT)
-            lacks = "no TLS without `stack_cluster_tls`, and whoever has the cookie can run code"
-            yield Exposed(number, "Erlang distribution", lacks, bind)
-        if stack.get("stack_metrics") and is_plain:
-            yield Exposed(prometheus.RABBITMQ_PORT, "RabbitMQ's metrics", NEITHER, "rabbitmq_bind")
-        if stack.get("stack_metrics") and mode != "off":
-            yield Exposed(prometheus.RABBITMQ_TLS_PORT, "RabbitMQ's metrics", NO_LOGIN, "rabbitmq_bind")
-    if "backends" in groups and is_plain:
-        yield Exposed(stack.get("stack_redis_port"), "Redis", NO_TLS, "redis_bind")
-        if backends > 1:
-            yield Exposed(stack.get("stack_sentinel_port"), "Sentinel", NO_TLS, "redis_bind")
-    for app in applications(stack) if "dashboard" in groups else ():
-        if app.get("flower") is not False:
-            lacks = f"{NO_TLS}, " * is_plain + "no login for /metrics"
-            yield Exposed(app.get("flower_port"), "Flower", lacks, "flower_bind")
+    no_login = [] if port.login else ["no login"]
+    numbers = [stack.get(port.variable) or roles.get(port.variable) or port.number]
+    if port is FLOWER:
+        numbers = [app.get("flower_port") for app in applications(stack) if app.get("flower") is not False]
+        no_login = [] if roles.get("flower_metrics_login") else ["no login for /metrics"]
+    variable, value = port.encrypted_by or ("", "")
+    no_tls = [] if stack.get(variable) == value else ["no TLS"]
+    if (no_login or no_tls) and not (port.tls_number and mode == "only"):
+        yield from ((number, ", ".join([*no_login, *no_tls])) for number in numbers)
+    if no_login and port.tls_number and mode != "off":
+        yield stack.get(port.tls_variable, port.tls_number), no_login[0]
+
+
+def _keeps_open_ports(stack: Values, roles: Values, groups: Sequence[str]) -> bool:
+    """Whether other hosts reach a service that is not guarded, and the inventory has not decided so."""
+    has_flower = "dashboard" in groups and any(app.get("flower") is not False for app in applications(stack))
+    is_open = ("brokers" in groups and roles.get("rabbitmq_anonymous_login")) or (
+        has_flower and not roles.get("flower_metrics_login")
+    )
+    return bool(
+        is_open and not stack.get("stack_ports") and not is_loopback(stack.get("stack_bind") or "::1")
+    )

@@ -164,6 +164,7 @@ def probe_arguments(
         "packages": [*PACKAGES, *(["valkey-server"] if stack.get("stack_redis_package") else [])],
         "disks": [str(stack["stack_home"])] if stack.get("stack_home") else [],
         "peers": between_hosts.peers(target.host, target.groups, target.addresses, stack),
+        "address": str(stack.get("stack_address") or "") if stack.get("stack_bind") == "0.0.0.0" else "",
         "upgrades": target.upgrades,
         "closing": encryption.closing(stack, target.groups),
         "applications": application.asked(

@@ -83,6 +83,11 @@ def _server(description: str) -> Option:
 MANAGED = {
     "stack_broker_url": _server("a RabbitMQ that somebody else runs, in the place of the group `brokers`"),
     "stack_broker_api_url": _server("its management API, where there is one"),
+    "stack_broker_database": Option(
+        "whether tasks have a database of their own in that Redis, or share the one of the results",
+        choices=("separate", "shared"),
+        example="shared",
+    ),
     "stack_managed_ca": Option(
         "the file of this machine with the CA of these servers; empty is what the hosts trust",
         type="path",
@@ -114,6 +119,12 @@ STACK = (
         ),
         "stack_bind": Option("the address that everything listens on", form="address", example="127.0.0.1"),
         "stack_address": Option("where other hosts find this one", form="address", example="10.0.0.5"),
+        "stack_ports": Option(
+            "whether the ports without a login are guarded; empty is what each service has",
+            choices=("guarded", "open"),
+            empty=True,
+            example="guarded",
+        ),
         "stack_amqp_port": port("the broker's port for AMQP", 5672),
         "stack_management_port": port("the broker's port for the management API", 15672),
         "stack_redis_port": port("the port of Redis", 6379),

@@ -126,6 +126,7 @@ def _named(
     app = {
         "label": name,
         "db": int(one.get("db") or 0) + number,
+        "broker_database": one.get("broker_database"),
         "home": f"{home}/apps/{name}",
         "source": "",
         "module": name.replace("-", "_"),
@@ -164,7 +165,8 @@ def _named(
 def completed(app: Mapping[str, Any], facts: Mapping[str, Any], around: Surroundings) -> App:
     """The application as fitting.py fits it to its code, with `changes`: the rows of changes.py."""
     result = fitted(app, facts, around)
-    result["broker_db"] = LAST_DATABASE - int(app["db"])
+    is_shared = app.get("broker_database") == "shared"
+    result["broker_db"] = int(app["db"]) if is_shared else LAST_DATABASE - int(app["db"])
     # Flower reads this variable itself, so requests to Flower need the same prefix.
     prefix = str((app.get("environment") or {}).get("FLOWER_URL_PREFIX", "")).strip("/")
     result["flower_url_prefix"] = app.get("flower_url_prefix") or (f"/{prefix}" if prefix else "")

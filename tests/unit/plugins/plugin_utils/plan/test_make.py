@@ -47,11 +47,11 @@ def test_clients_of_a_cluster_know_all_servers_and_wait_for_none() -> None:
 
 def test_a_node_of_a_cluster_listens_for_the_others_and_tries_itself_first() -> None:
     plan = planned(CLUSTER, "q2", stack_bind="0.0.0.0")
-    assert (plan.rabbitmq.node_name, plan.rabbitmq.distribution_bind) == ("rabbit@q2.lan", "0.0.0.0")
+    assert (plan.rabbitmq.node_name, plan.ports.rabbitmq_distribution_bind) == ("rabbit@q2.lan", "0.0.0.0")
     assert plan.rabbitmq.cluster_nodes == [f"rabbit@q{n}.lan" for n in (1, 2, 3)]
     assert places(plan.by_app["app"].celery_app.broker_url)[0] == "amqp://q2.lan:5672"
     assert plan.redis.address == "q2.lan"
-    assert planned(stack_bind="0.0.0.0").rabbitmq.distribution_bind == "127.0.0.1"
+    assert planned(stack_bind="0.0.0.0").ports.rabbitmq_distribution_bind == "127.0.0.1"
 
 
 @pytest.mark.parametrize(
@@ -124,7 +124,7 @@ def test_only_a_host_with_a_broker_gets_the_administrators_password() -> None:
 
 def test_the_watcher_listens_beyond_its_host_only_for_a_prometheus_elsewhere() -> None:
     groups = {**CLUSTER, "monitoring": ["w1"]}
-    binds = {on: planned(groups, on, stack_bind="0.0.0.0").watch.bind for on in ("w1", "w2")}
+    binds = {on: planned(groups, on, stack_bind="0.0.0.0").ports.watch_bind for on in ("w1", "w2")}
     assert binds == {"w1": "127.0.0.1", "w2": "0.0.0.0"}
 
 
@@ -181,3 +181,12 @@ def test_the_first_broker_saves_the_servers_and_hosts_of_applications_their_data
 
 def test_an_inventory_that_only_names_a_leaving_host_has_a_plan() -> None:
     assert not planned({"workers": ["w2"]}, "w2").broker.is_own_rabbitmq
+
+
+@pytest.mark.parametrize(("choice", "databases"), [("separate", ["/15", "/14"]), ("shared", ["/0", "/1"])])
+def test_tasks_can_share_the_database_of_the_results(choice: str, databases: list[str]) -> None:
+    managed = {"stack_broker": "redis", "stack_backend_url": "redis://cache", "stack_broker_database": choice}
+    apps = [{"name": name, "password": "x"} for name in ("shop", "mails")]
+    plan = planned({"workers": ["web1"]}, stack_apps=apps, **managed)
+    urls = [one.celery_app.broker_url for one in plan.by_app.values()]
+    assert [url.partition(":6379")[2] for url in urls] == databases

@@ -5,10 +5,11 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.open_ports import notes
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.open_ports import UNGUARDED, notes
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.ports import PORTS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import STACK
 
-from tests.support.repository import text
+from tests.unit.healthy import HEALTHY
 
 DEFAULTS = {
     "stack_amqp_port": 5672,
@@ -25,6 +26,7 @@ LOOPBACK = dict.fromkeys(
 )
 ONE = LOOPBACK | dict.fromkeys(("rabbitmq_bind", "redis_bind", "flower_bind"), "10.0.0.5")
 CLUSTER = ONE | {"rabbitmq_distribution_bind": "10.0.0.5"}
+GUARDED = {"flower_metrics_login": True, "rabbitmq_anonymous_login": False}
 CONTAINED = dict.fromkeys(LOOPBACK, "0.0.0.0")
 
 
@@ -36,6 +38,8 @@ CONTAINED = dict.fromkeys(LOOPBACK, "0.0.0.0")
         ({}, CLUSTER, ["workers"], []),
         ({"stack_tls": "only", "stack_flower_enabled": False}, ONE, ALL, []),
         ({"stack_tls": "only", "stack_metrics": True}, CLUSTER, ALL, [4369, 25672, 15691, 5555]),
+        ({"stack_tls": "only"}, ONE | GUARDED, ALL, []),
+        ({"stack_metrics": True}, LOOPBACK | {"rabbitmq_metrics_bind": "q1"}, ALL, [15692]),
         ({"stack_tls": "only", "stack_cluster_tls": True}, CLUSTER, ["brokers"], [4369]),
         ({"stack_tls": "both", "stack_metrics": True}, ONE, ["brokers"], [5672, 15672, 15692, 15691]),
         ({"stack_runs_on": "compose", "stack_bind": "127.0.0.1"}, CONTAINED, ALL, []),
@@ -45,7 +49,7 @@ CONTAINED = dict.fromkeys(LOOPBACK, "0.0.0.0")
 def test_the_open_ports_are_named(stack: dict[str, Any], roles: Any, groups: Any, ports: list[int]) -> None:
     found = notes(DEFAULTS | stack, roles, groups, "web1", 3)
     assert [int(line.split()[0]) for one in found for line in one.log] == ports
-    assert len(found) == bool(ports)
+    assert len([one for one in found if one != UNGUARDED]) == bool(ports)
 
 
 def test_all_watchers_make_one_note() -> None:
@@ -54,8 +58,22 @@ def test_all_watchers_make_one_note() -> None:
     assert "port 9672" in note.message
 
 
-def test_the_manual_has_every_port() -> None:
-    table = text("docs/hosts.md").partition("## Ports")[2].partition("\n## ")[0]
-    variables = [name for name in STACK if name.endswith("_port")]
-    assert variables and [name for name in variables if name not in table and "tls" not in name] == []
-    assert all(str(port) in table for port in (4369, 25672, 15691, 15692, 9090))
+@pytest.mark.parametrize(
+    ("stack", "roles", "is_told"),
+    [
+        ({}, {"rabbitmq_anonymous_login": True}, True),
+        ({}, {"flower_metrics_login": False}, True),
+        ({}, {}, False),
+        ({"stack_ports": "open"}, {"rabbitmq_anonymous_login": True}, False),
+        ({"stack_bind": "127.0.0.1"}, {"rabbitmq_anonymous_login": True}, False),
+    ],
+)
+def test_a_stack_that_keeps_its_open_ports_is_told(stack, roles, is_told):
+    found = notes(DEFAULTS | {"stack_bind": "0.0.0.0"} | stack, ONE | GUARDED | roles, ALL, "web1", 1)
+    assert (UNGUARDED in found) is is_told
+
+
+def test_the_table_has_every_port_with_its_default() -> None:
+    listed = {port.variable: port.number for port in PORTS} | {p.tls_variable: p.tls_number for p in PORTS}
+    defaults = {name: HEALTHY[name] for name in STACK if name.endswith("_port")}
+    assert defaults and defaults.items() <= listed.items()

@@ -1,0 +1,48 @@
+"""Where the ports without a login listen, and which of them get one: `stack_ports`."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from .host_roles import LOOPBACK, watcher_address
+from .servers import Servers
+
+EVERYWHERE = "0.0.0.0"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Ports:
+    """A field is a role's variable."""
+
+    rabbitmq_distribution_bind: str
+    rabbitmq_metrics_bind: str
+    rabbitmq_anonymous_login: bool
+    flower_metrics_login: bool
+    watch_bind: str
+
+
+def ports(servers: Servers) -> Ports:
+    has_peers = servers.is_contained or servers.is_clustered
+    of_broker = _bind(servers, "rabbitmq")
+    return Ports(
+        rabbitmq_distribution_bind=of_broker if has_peers else LOOPBACK,
+        rabbitmq_metrics_bind="" if of_broker == servers.bind else of_broker,
+        rabbitmq_anonymous_login=not _is_guarded(servers, "rabbitmq"),
+        flower_metrics_login=_is_guarded(servers, "flower"),
+        watch_bind=LOOPBACK if watcher_address(servers) == LOOPBACK else _bind(servers, "watch"),
+    )
+
+
+def _is_guarded(servers: Servers, role: str) -> bool:
+    """Unless the inventory decides, a service keeps what it has, and a new one is guarded."""
+    asked, inputs = servers.decisions.stack_ports, servers.inputs
+    open_roles = inputs.stored.open_roles if servers.is_contained else inputs.host.open_roles
+    return asked == "guarded" if asked else role not in open_roles
+
+
+def _bind(servers: Servers, role: str) -> str:
+    """The host's `stack_address` in the place of all addresses, where that is how the stack reaches it."""
+    can_limit = servers.inputs.host.has_address and len(servers.hosts) > 1 and not servers.is_contained
+    if servers.bind == EVERYWHERE and can_limit and _is_guarded(servers, role):
+        return servers.decisions.stack_address
+    return servers.bind

@@ -1,0 +1,140 @@
+"""Every port of a stack with its login and TLS, for the table in docs/ports.md and the notes of `up`."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from .stack import DISTRIBUTION_PORT, EPMD_PORT, METRICS_PORT
+
+PASSWORD = "password"
+BIND = "`stack_bind`"
+GUARDED = "`stack_address` if [guarded](#guarded-ports), else `stack_bind`"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Port:
+    """One port, or a plain one and the one beside it that `stack_tls` opens.
+
+    `number` is the default of `variable`. `group` has the hosts that listen ("" is all), if the variable
+    `needs` is true. `bind` is the role's variable with the address, and `at` says it for the manual. `login`
+    is "" for none. `encrypted_by` is the (variable, value) with which this same port speaks TLS.
+    """
+
+    what: str
+    number: int
+    variable: str = ""
+    tls_number: int = 0
+    tls_variable: str = ""
+    encrypted_by: tuple[str, object] | None = None
+    group: str = ""
+    needs: str = ""
+    bind: str
+    at: str = BIND
+    login: str = PASSWORD
+    is_published: bool = False
+    """Whether a stack in containers has it on the machine."""
+    needed_by: str
+
+
+SENTINEL = Port(
+    what="Sentinel",
+    number=26379,
+    variable="stack_sentinel_port",
+    tls_number=26380,
+    tls_variable="stack_sentinel_tls_port",
+    group="backends",
+    bind="redis_bind",
+    at=f"with several backends: {BIND}",
+    needed_by="the stack's hosts, readers of results",
+)
+FLOWER = Port(
+    what="Flower",
+    number=5555,
+    variable="stack_flower_port",
+    encrypted_by=("stack_tls", "only"),
+    group="dashboard",
+    bind="flower_bind",
+    login="password; for `/metrics` only if guarded",
+    is_published=True,
+    needed_by="administrators",
+)
+WATCHER = Port(
+    what="the watcher's metrics",
+    number=9672,
+    variable="stack_watch_port",
+    needs="stack_watch",
+    bind="watch_bind",
+    at=f"loopback; for a Prometheus on another host {GUARDED}",
+    login="",
+    needed_by="Prometheus",
+)
+PORTS = (
+    Port(
+        what="AMQP",
+        number=5672,
+        variable="stack_amqp_port",
+        tls_number=5671,
+        tls_variable="stack_amqp_tls_port",
+        group="brokers",
+        bind="rabbitmq_bind",
+        is_published=True,
+        needed_by="workers, beat, Flower, senders of tasks",
+    ),
+    Port(
+        what="the management API",
+        number=15672,
+        variable="stack_management_port",
+        tls_number=15671,
+        tls_variable="stack_management_tls_port",
+        group="brokers",
+        bind="rabbitmq_bind",
+        is_published=True,
+        needed_by="the stack's hosts, administrators",
+    ),
+    Port(
+        what="Erlang's port mapper",
+        number=EPMD_PORT,
+        group="brokers",
+        bind="rabbitmq_distribution_bind",
+        at=f"loopback; in a cluster also {GUARDED}",
+        login="",
+        needed_by="the other brokers",
+    ),
+    Port(
+        what="Erlang distribution, where whoever has the cookie can run code",
+        number=DISTRIBUTION_PORT,
+        variable="rabbitmq_distribution_port",
+        encrypted_by=("stack_cluster_tls", True),
+        group="brokers",
+        bind="rabbitmq_distribution_bind",
+        at=f"loopback; in a cluster {GUARDED}",
+        login="the cookie",
+        needed_by="the other brokers",
+    ),
+    Port(
+        what="RabbitMQ's metrics",
+        number=METRICS_PORT,
+        tls_number=15691,
+        group="brokers",
+        needs="stack_metrics",
+        bind="rabbitmq_metrics_bind",
+        at=GUARDED,
+        login="",
+        needed_by="Prometheus",
+    ),
+    Port(
+        what="Redis",
+        number=6379,
+        variable="stack_redis_port",
+        tls_number=6380,
+        tls_variable="stack_redis_tls_port",
+        group="backends",
+        bind="redis_bind",
+        login="one password for all applications, with all rights",
+        is_published=True,
+        needed_by="the stack's hosts, readers of results",
+    ),
+    SENTINEL,
+    FLOWER,
+    WATCHER,
+)
