@@ -23,7 +23,7 @@ class Containers:
     """Those that compose.yaml uses."""
 
 
-def containers(servers: Servers, apps: Iterable[App] = ()) -> Containers:
+def containers(servers: Servers, apps: Iterable[App]) -> Containers:
     decisions, controller = servers.decisions, servers.inputs.controller
     compose = controller.root / "compose"
     # Docker gives no container more open files than it has itself.
