@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from ..alert_limits import AlertLimits
-
 # Seconds that a finding must last before the watcher alerts. A stalled worker's alert takes three minutes at
 # most: its ready file counts as old after 30 s, and the watcher looks every 15 s.
 AT_ONCE, SHORT, STALLED, LONG = 0.0, 60.0, 120.0, 300.0
@@ -17,7 +15,6 @@ START_TIME = 20.0
 TASK_MARGIN = 60.0
 # Seconds without a tick of a single beat, which sends one every five.
 TICK_AGE = 60.0
-MANY_DEAD_LETTERS = AlertLimits.dead_letters
 # The default of `stack_dead_letter_limit`, and the seconds for which a dead letter counts as new.
 KEPT_DEAD_LETTERS, NEW_DEAD_LETTER = 100_000, 600.0
 # RabbitMQ's disk is nearly full when less than this multiple of its alarm's limit is free.

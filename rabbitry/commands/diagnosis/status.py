@@ -6,8 +6,6 @@ import shlex
 import time
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age as age
-
 from rabbitry import report
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.ask import host_states
