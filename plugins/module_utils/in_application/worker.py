@@ -162,7 +162,11 @@ class Workers:
         )
         while not (end := client.hget(key, "end")) and time.monotonic() < deadline:
             time.sleep(0.05)
-        return {**json.loads(end), "value": None} if end else {}
+        tally = import_module("rabbitry_tally")
+        texts = (
+            {name: json.loads(end).get(name, "") for name in ("state", "error", "traceback")} if end else {}
+        )
+        return {name: tally.without_secrets(text, tally.secrets()) for name, text in texts.items()}
 
     def finish_alone(self) -> None:
         """End each worker that no longer consumes once it is idle, and then the temporary ones.

@@ -43,6 +43,8 @@ class Failed:
     service: Service
     fault: Fault
     mute: bool
+    reason: str = ""
+    """What the history, which every account can read, has in place of the fault's message."""
 
 
 class Rolling:
@@ -267,7 +269,7 @@ class Rollout:
                 one for one in services if error.fault.service in (one.name, temporary_of(one).name)
             )
             self.rolling.handover.remove_temporary(service)
-            return Failed(service, error.fault, mute=False)
+            return Failed(service, error.fault, mute=False, reason=str(error))
         finally:
             self.rolling.trial = None
 
@@ -309,7 +311,7 @@ class Rollout:
         current = deployments.current
         if self.by == UP or current is None or (current.by, current.run) != (self.by, self.run):
             raise DeploymentError(fault.message, fault.hint, fault.log)
-        deployments.fail(fault.message)
+        deployments.fail(failed.reason or fault.message)
         previous = deployments.current.pair if deployments.current else Release("", "")
         is_other_release = previous.release != pair.release
         new = f"release `{pair.release}`" if is_other_release else f"environment `{pair.venv}`"

@@ -30,10 +30,10 @@ HINT = "./inv tasks --failed   # `./inv deploy --despite-failures` keeps such a 
 
 
 class TasksFail(Exception):
-    """The new release must be taken back."""
+    """The new release must be taken back. Unlike the fault, `reason` has no text of the application's."""
 
-    def __init__(self, fault: Fault) -> None:
-        super().__init__(fault.message)
+    def __init__(self, reason: str, fault: Fault) -> None:
+        super().__init__(reason)
         self.fault = fault
 
 
@@ -98,9 +98,9 @@ class Trial:
                 # Old workers that fail at the same time show a cause outside of the release.
                 past = Past(self.past.usual, [*self.past.lately, self._added(self.old, rows)])
                 if worse := past.regressions(now):
-                    fault = self._fault(service, worse)
+                    error = self._explained(service, worse)
                     self.remote.cancel(service)
-                    raise TasksFail(fault)
+                    raise error
                 if past.has_doubts(now):
                     patience = WATCH_IN_DOUBT
                 elif all(_runs(now, task) + _runs(self.elsewhere, task) >= n for task, n in wanted.items()):
@@ -115,14 +115,15 @@ class Trial:
         """Send the inventory's tasks one after another; TasksFail for the first that does not succeed."""
         for task in self.smoke_tasks:
             try:
-                end = masked(self.remote.run(task), ())
+                end = self.remote.run(task)
             except (Unanswered, TimeoutError) as error:
                 end = {"state": "FAILURE", "error": masked(f"it could not be sent: {error}", ())}
             if end.get("state") == "SUCCESS":
                 continue
             what = f"failed: {end.get('error') or end['state']}" if end else f"took over {task.timeout} s"
             lines = end.get("traceback", "").splitlines()[-LINES:]
-            raise TasksFail(Fault(service.name, f"the smoke task `{task.name}` {what}", HINT, lines))
+            name = f"the smoke task `{task.name}`"
+            raise TasksFail(f"{name} did not succeed", Fault(service.name, f"{name} {what}", HINT, lines))
 
     def harm(self) -> str:
         """How many tasks have failed under the new pair, once its workers have ended; "" for none."""
@@ -142,7 +143,7 @@ class Trial:
         earlier = _of(pair, self.earlier)
         return {task: counts - earlier.get(task, Counts()) for task, counts in _of(pair, rows).items()}
 
-    def _fault(self, service: Service, worse: Sequence[Worse]) -> Fault:
+    def _explained(self, service: Service, worse: Sequence[Worse]) -> TasksFail:
         task, before, now = worse[0].task, worse[0].before, worse[0].now
         kind = record.FAILURES if now.failed >= now.retried else record.RETRIES
         if kind == record.FAILURES:
@@ -152,13 +153,14 @@ class Trial:
             message = f"`{task}` was retried {now.retried:,} times and never succeeded"
         found = [one for one in record.failures(self.remote, kind) if one.task == task]
         found = [one for one in found if one.release == self.new.release]
-        lines = []
+        reason, lines = message, []
         if failure := max(found, key=lambda one: now.exceptions.get(one.exception, 0), default=None):
+            reason += f" with {failure.exception}"
             message += f" with {failure.summary}" + (failure.place and f", at {failure.place}")
             lines = record.traceback_of(self.remote, failure, kind).splitlines()[-LINES:]
         if others := [f"`{one.task}`" for one in worse[1:]]:
             message += f"; also worse: {', '.join(others[:5])}" + " and more" * (len(others) > 5)
-        return Fault(service.name, message, HINT, lines)
+        return TasksFail(reason, Fault(service.name, message, HINT, lines))
 
     @contextmanager
     def _reading(self) -> Iterator[None]:

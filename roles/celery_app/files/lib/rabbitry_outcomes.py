@@ -135,7 +135,8 @@ class Collector:
         try:
             if (client := rabbitry_call.client(self.app)) is None:
                 self.tally.clear()
-            else:
+            # An hour of sums is not packed again and again for a Redis that is down.
+            elif not self.has_failed or client.ping():
                 rabbitry_record.write(client, self.tally)
             self.has_failed = False
         except Exception as error:

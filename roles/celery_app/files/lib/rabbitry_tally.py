@@ -70,6 +70,10 @@ def secrets() -> set[str]:
     return found
 
 
+def without_secrets(text: str, known: set[str]) -> str:
+    return str(masked(ENDLESS.sub("…", text), known))
+
+
 def plain(name: str) -> str:
     """A name as part of a field in Redis."""
     return "".join(one if one.isprintable() else "?" for one in name[:LONGEST_NAME])
@@ -206,7 +210,7 @@ class Tally:
         self.messages[key] = now, json.dumps(document)
 
     def masked(self, text: str) -> str:
-        return str(masked(ENDLESS.sub("…", text), self.secrets))
+        return without_secrets(text, self.secrets)
 
     def shown(self, task: str, exception: str, sample: dict[str, Any]) -> tuple[dict[str, Any], str]:
         """(a sample as it is stored, its traceback), without secrets."""

@@ -95,7 +95,7 @@ def test_a_release_whose_tasks_fail_is_taken_back_after_the_first_worker(stream)
     )
     assert error.log == ["Traceback", "NameError"] and "--despite-failures" in error.hint
     assert stream.machine.starts() == ["one", "one"]
-    assert History(stream.machine.home).refused.keys() == {B}
+    assert History(stream.machine.home).refused[B].failed.endswith("(before: 20 of 1,000) with NameError")
 
 
 def test_a_good_release_is_watched_once_and_only_until_enough_tasks_have_run(stream):
