@@ -10,8 +10,8 @@ from typing import Any, NamedTuple
 
 from ..redis.client import NotReady, Refused, Session, command
 
-# Keys that are not saved: those of health checks, and the record and the lock of the active beat.
-TEMPORARY = ("rabbitry:healthy", "rabbitry:written", "rabbitry:schedule", "redbeat::lock")
+# Not saved: the keys of health checks and watchers, and the record and the lock of the active beat.
+TEMPORARY = ("rabbitry:healthy", "rabbitry:written", "rabbitry:hosts", "rabbitry:schedule", "redbeat::lock")
 BYTES = "surrogateescape"
 BATCH = 1000
 # Bytes of values that are asked for at once: Redis holds answers in its memory until they are read.
