@@ -67,7 +67,7 @@ class AppWork:
         """Those with a finding first, then by their failures and their runs."""
         return sorted(
             self.record.tasks,
-            key=lambda one: (not self._is_wrong(TASK, one.task), -one.hour.failed, -one.hour.ended),
+            key=lambda one: (not self._is_failing(one.task), -one.hour.failed, -one.hour.ended),
         )
 
     @property
@@ -94,6 +94,13 @@ class AppWork:
         subjects = (subject_of(self._own.stack, kind, name), f"{kind}{name} of {self.app.vhost}")
         return any(one.subject in subjects for one in self.overview.findings)
 
+    def _is_failing(self, task: str) -> bool:
+        """Whether a finding is about a task, or about an entry of the schedule that sends it."""
+        entries = self.record.schedule.entries if self.record.schedule else ()
+        return self._is_wrong(TASK, task) or any(
+            self._is_wrong(ENTRY, one.name) for one in entries if one.task == task
+        )
+
     def sentence(self) -> str:
         """What became of the tasks of the last hour."""
         if not self.app.task_outcomes:
@@ -115,7 +122,7 @@ class AppWork:
                     seconds(one.hour.mean_wait),
                     seconds(one.hour.mean_run),
                 ),
-                self._is_wrong(TASK, one.task),
+                self._is_failing(one.task),
                 one.task,
             )
             for one in self.tasks
@@ -127,7 +134,7 @@ class AppWork:
         rows = [
             Row(
                 (one.task, f"{rough(self.now - last.time)} ago", last.exception, last.place or "-"),
-                self._is_wrong(TASK, one.task),
+                self._is_failing(one.task),
                 one.task,
             )
             for one in self.tasks

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import math
 import shlex
+from collections import Counter
 
 from ...durations import age
 from ...model import Stack
-from ...outcomes.record import EntryOutcome
+from ...outcomes.record import HOUR
 from ...redis.schedule import Entry, Schedule
 from ..evidence import Evidence
 from ..finding import ENTRY, Finding, subject_of
@@ -46,30 +48,38 @@ def entry_overdue(stack: Stack, evidence: Evidence) -> list[Finding]:
     return found[:MOST_FINDINGS]
 
 
-def failing_entries(stack: Stack, evidence: Evidence) -> list[tuple[Entry, EntryOutcome]]:
-    """The entries whose last runs have failed. Of one that runs rarely, a single failure counts."""
-    outcomes, found = Work.of(stack.app, evidence).outcomes, []
+def _gap(entry: Entry) -> float:
+    """The seconds from an entry's last run to its next; infinite without one of them."""
+    if entry.last_run is None or entry.next_run is None:
+        return math.inf
+    return max(1.0, entry.next_run - entry.last_run)
+
+
+def runs_an_hour(stack: Stack, evidence: Evidence) -> Counter[str]:
+    """{task: about how many of its runs the schedule sends in an hour}."""
+    runs: Counter[str] = Counter()
     for entry in _judged(stack, _schedule(stack, evidence)):
-        if entry.next_run is not None and (outcome := outcomes.get(entry.name)):
-            is_rare = entry.next_run - (entry.last_run or outcome.time) >= RARE_ENTRY
-            if outcome.failures_in_a_row >= (1 if is_rare else stack.alerts.schedule_failures):
-                found.append((entry, outcome))
-    return found
+        runs[entry.task] += math.ceil(HOUR / _gap(entry))
+    return runs
 
 
 def entry_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
-    """The last runs of an entry of the schedule have failed or expired."""
-    found = []
-    for entry, outcome in failing_entries(stack, evidence)[:MOST_FINDINGS]:
-        count, exception = outcome.failures_in_a_row, outcome.error.partition(":")[0]
+    """The last runs of an entry of the schedule have failed or expired; of a rare entry, the last one."""
+    outcomes, found = Work.of(stack.app, evidence).outcomes, []
+    for entry in _judged(stack, _schedule(stack, evidence)):
+        outcome, least = outcomes.get(entry.name), stack.alerts.schedule_failures
+        if entry.next_run is None or outcome is None:
+            continue
+        if (count := outcome.failures_in_a_row) < (1 if _gap(entry) >= RARE_ENTRY else least):
+            continue
         runs = "its last run" if count == 1 else f"its last {count:,} runs"
-        how = f": {exception}" if exception else ""
+        exception = f": {outcome.error.partition(':')[0]}" if outcome.error else ""
         found.append(
             Finding(
-                f"the entry `{entry.name}` of the schedule failed in {runs}{how}",
+                f"the entry `{entry.name}` of the schedule failed in {runs}{exception}",
                 (outcome.error,),
                 subject=subject_of(stack, ENTRY, entry.name),
                 command=f"./inv tasks --failed {shlex.quote(entry.task)}",
             )
         )
-    return found
+    return found[:MOST_FINDINGS]

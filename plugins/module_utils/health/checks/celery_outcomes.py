@@ -12,7 +12,7 @@ from .. import work
 from ..evidence import Evidence
 from ..finding import QUEUE, TASK, Finding, subject_of
 from ..limits import AT_ONCE, MOST_FINDINGS, SHORT
-from .beat_entries import failing_entries
+from .beat_entries import runs_an_hour
 
 
 def task_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
@@ -20,13 +20,13 @@ def task_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
     if not evidence.speaks_for(stack):
         return []
     in_use, least = set(work.releases(stack.app, evidence).values()), stack.alerts.failure_rise_percent / 100
-    scheduled = failing_entries(stack, evidence)
+    scheduled = runs_an_hour(stack, evidence)
     found = []
     for task in work.Work.of(stack.app, evidence).tasks:
-        risen = None if stack.alerts.ignores(task.task) else rise(task.periods, in_use, least)
-        # Where the schedule sends most of the runs that fail, the entry has the finding.
-        by_beat = sum(outcome.failures_in_a_row for entry, outcome in scheduled if entry.task == task.task)
-        if risen and risen.now.failed > 2 * by_beat:
+        # Where the schedule sends most of the runs, the checks of its entries judge them.
+        if task.hour.ended <= 2 * scheduled[task.task] or stack.alerts.ignores(task.task):
+            continue
+        if risen := rise(task.periods, in_use, least):
             found.append((risen.now.failed, _failing(stack, task, risen)))
     return [one for _, one in sorted(found, key=lambda one: -one[0])[:MOST_FINDINGS]]
 

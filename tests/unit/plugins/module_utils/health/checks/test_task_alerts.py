@@ -42,6 +42,11 @@ def test_a_release_that_was_taken_back_is_no_finding():
 def test_a_scheduled_task_that_fails_has_one_finding():
     record = work({"shop.sync": [*[(3, 0)] * 50, (0, 3), (0, 3)]}, [entry()], [failed(times=6)])
     assert said(work=record) == ["the entry `sync` of the schedule failed in its last 6 runs: OSError"]
+    record = work({"shop.sync": [*[(3, 0)] * 50, (0, 3), (0, 3), (1, 2)]}, [entry()], [failed(times=0)])
+    assert said(work=record) == [], "its first success ends it"
+    assert said(work=work({"shop.sync": BROKEN}, [entry()], written=NOW)), (
+        "most of its runs are not the schedule's"
+    )
 
 
 @pytest.mark.parametrize(
