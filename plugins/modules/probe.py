@@ -127,6 +127,10 @@ options:
           username: {description: A user; by default C(default)., type: str, default: ""}
           password: {description: The password; without one there is no login., type: str, default: ""}
           databases: {description: Databases to write to., type: list, elements: int, default: []}
+          tasks_database: {description: The one of these with tasks., type: int, default: 0}
+          uses: {description: Uses whose commands are tried., type: list, elements: str, default: []}
+          result_prefix: {description: What the keys of results begin with., type: str, default: ""}
+          tasks_prefix: {description: What the keys of queues begin with., type: str, default: ""}
       ca: {description: Their CAs as PEM; by default the system's., type: str, default: ""}
   upgrades:
     description:

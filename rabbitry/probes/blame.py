@@ -22,10 +22,10 @@ CLOSED_AT_ONCE = {"pika.StreamLostError", "pika.IncompatibleProtocolError", "bui
 def explain(error: BaseException, stack: Stack) -> Broken:
     """The Broken promise that any exception of a probe stands for."""
     for link in _chain(error):
-        if isinstance(link, Broken):
-            return link
-        broken = _known_error(link, stack)
+        broken = link if isinstance(link, Broken) else _known_error(link, stack)
         if broken is not None:
+            if broken.service in stack.managed and broken.hint.startswith("./inv logs"):
+                broken.hint = "./inv up   # says what the server's administrator must do"
             return broken
     lines = str(error).strip().splitlines()
     return Broken(lines[0] if lines else type(error).__name__)
@@ -56,7 +56,7 @@ def _known_error(error: BaseException, stack: Stack) -> Broken | None:
     if isinstance(error, Refused):
         return Broken(str(error), service=RABBITMQ, hint="./inv up")
     if "ACCESS_REFUSED" in text:
-        if "Login was refused" in text:
+        if "Login was refused" in text or "pika.ProbableAuthenticationError" in kinds:
             return Broken(
                 f"{RABBITMQ} refuses the password of user `{user}`", service=RABBITMQ, hint="./inv up"
             )
@@ -131,6 +131,8 @@ def count(clients: Clients, queue: str) -> tuple[int, int]:
     try:
         if not clients.stack.has_amqp:
             consumers = redis_queues.consumers(clients.queues(), clients.stack.app.broker_db)
+            if consumers is None:
+                consumers = len(services_of(clients.stack, queue))
             return consumers, redis_queues.length(clients, queue)
         connection = clients.amqp()
         try:

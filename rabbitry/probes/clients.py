@@ -282,7 +282,8 @@ class Clients:
         response = get(place, f"/api/{path}", account.username, self.password(account), context)
         if response.status not in expect:
             raise Refused("the management API", f"/api/{path}", response.status, account.username)
-        return response.json()
+        # A route that does not exist has no JSON.
+        return {} if response.status == 404 else response.json()
 
     def flower(self, path: str, *, login: bool = True) -> Response:
         """GET a page of Flower, with its password or without a login."""
@@ -298,11 +299,11 @@ class Clients:
     def check_alarms(self) -> None:
         """Raise Alarm when the broker reports an alarm, during which it blocks every publisher.
 
-        Redis has none: it refuses what it has no room for at once.
+        Redis has none: it refuses what it has no room for at once. LavinMQ does not tell.
         """
         if self.stack.endpoints.management is None:
             return
-        alarms = self.management("health/checks/alarms", expect=(200, 503)).get("alarms", [])
+        alarms = self.management("health/checks/alarms", expect=(200, 404, 503)).get("alarms", [])
         if alarms:
             names = " and ".join(sorted({str(alarm["resource"]).replace("_", " ") for alarm in alarms}))
             raise Alarm(

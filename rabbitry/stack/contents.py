@@ -64,5 +64,5 @@ def messages(overview: Overview) -> str:
 def keys(overview: Overview) -> str:
     """The number of keys in Redis."""
     if "keys" not in overview.backend:
-        return "an unknown number: Redis does not answer"
+        return "an unknown number: Redis does not " + ("tell" if "left_out" in overview.backend else "answer")
     return f"{overview.backend['keys']:,} in Redis, such as results of tasks"

@@ -126,7 +126,8 @@ def test_a_wrong_password_and_the_guest_account_are_refused(clients: Clients, st
 def test_the_monitoring_user_reads_the_management_api(clients: Clients, stack: Stack) -> None:
     with blaming("rabbitmq-server", stack.where(stack.endpoints.management)):
         overview = clients.management("overview")
-    assert overview.get("rabbitmq_version"), "the management API does not name the broker's version"
+    version = overview.get("rabbitmq_version") or overview.get("lavinmq_version")
+    assert version, "the management API does not name the broker's version"
     assert until(lambda: clients.management("nodes"), Deadline(2)), "the management API lists no node"
 
 

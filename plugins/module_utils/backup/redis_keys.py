@@ -77,16 +77,21 @@ def master(redis: Redis) -> Pipelined:
 
 def databases(session: Session, redis: Redis) -> dict[int, int]:
     """{database: its number of keys} of those that belong in the backup."""
-    sizes = {
-        int(name[2:]): int(facts.partition(",")[0].removeprefix("keys="))
-        for name, facts in session.info("keyspace").items()
-        if name.startswith("db")
-    }
-    return {
-        number: sizes[number]
-        for number in sorted(sizes)
-        if number not in redis.without and (redis.only is None or number in redis.only)
-    }
+    if redis.only is None:
+        sizes = {
+            int(name[2:]): int(facts.partition(",")[0].removeprefix("keys="))
+            for name, facts in session.info("keyspace").items()
+            if name.startswith("db")
+        }
+    else:
+        # The account of a managed Redis may not run INFO.
+        sizes = {number: _size(session, number) for number in redis.only}
+    return {number: size for number, size in sorted(sizes.items()) if size and number not in redis.without}
+
+
+def _size(session: Session, database: int) -> int:
+    session.call("SELECT", str(database))
+    return int(str(session.call("DBSIZE")))
 
 
 def batches(session: Pipelined, database: int) -> Iterator[list[bytes]]:

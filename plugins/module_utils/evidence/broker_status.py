@@ -18,6 +18,7 @@ from .question import Question
 
 TIMEOUT = 2.0
 DELAYED = "celery_delayed_"
+PRODUCTS = ("rabbitmq", "erlang", "lavinmq")
 # Of a quorum queue: the nodes that it is on.
 MEMBERS = ("leader", "members", "online")
 
@@ -56,7 +57,9 @@ def broker(
 
     try:
         overview, nodes = get("overview"), get("nodes")
-        alarms = get("health/checks/alarms", 503).get("alarms", [])
+        # LavinMQ has no health checks.
+        health = get("health/checks/alarms", 503, 404)
+        alarms = health.get("alarms", []) if isinstance(health, dict) else []
         queues, consumers = [], []
         for vhost in vhosts:
             path = quote(vhost, safe="")
@@ -68,7 +71,7 @@ def broker(
     finally:
         api.close()
     return {
-        "versions": {"rabbitmq": overview["rabbitmq_version"], "erlang": overview["erlang_version"]},
+        "versions": {name: overview[key] for name in PRODUCTS if (key := f"{name}_version") in overview},
         "alarms": sorted({alarm["resource"].replace("_", " ") for alarm in alarms}),
         "nodes": [_node(node) for node in nodes],
         "queues": shown,
@@ -167,7 +170,12 @@ def managed_broker(question: Question) -> dict[str, Any]:
     if management:
         try:
             answer = broker_at(management, question)
-            return {name: value for name, value in answer.items() if name != "consumers"}
+            del answer["consumers"]
+            # LavinMQ tells its memory and disk to administrators only.
+            return {
+                **answer,
+                "nodes": [one for one in answer["nodes"] if one["mem_limit"] or not one["running"]],
+            }
         except NoAnswer as error:
             reason = str(error)
     try:

@@ -6,10 +6,13 @@ import socket
 import ssl
 import uuid
 from collections.abc import Mapping, Sequence
+from functools import partial
 from typing import Any
 
-from ..rabbitmq.amqp import AmqpError, Connection
+from .. import tls
+from ..rabbitmq.amqp import REFUSED, AmqpError, Connection
 from ..redis import client
+from . import managed_redis
 
 TIMEOUT = 4.0
 # Reasons of a node that is not there.
@@ -22,8 +25,9 @@ def look(asked: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return what fails, [{"server", "address", "why", "text", "username", "vhost"}]; [] when nothing does.
 
     `asked` is {"rabbitmq": {"hosts", "port", "tls", "logins": [{"username", "password", "vhost"}]}, "redis":
-    {"hosts", "port", "tls", "username", "password", "databases"}, "ca": CAs as PEM, "" for the system's}.
-    `why` is `name`, `refused`, `silent`, `certificate`, `login`, `vhost` or `right`, or else `answer`.
+    {"hosts", "port", "tls", "username", "password", and what `managed_redis.look` takes}, "ca": CAs as PEM,
+    "" for the system's}. `why` is `name`, `refused`, `silent`, `certificate`, `chain` (only some clients
+    refuse the certificate), `login`, `vhost`, `limit`, `right`, one of `managed_redis.look`, or `answer`.
     """
     found: list[dict[str, Any]] = []
     for server, ways in (("rabbitmq", _rabbitmq), ("redis", _redis)):
@@ -32,7 +36,9 @@ def look(asked: Mapping[str, Any]) -> list[dict[str, Any]]:
         for host in place["hosts"]:
             context = ssl.create_default_context(cadata=asked["ca"] or None) if place["tls"] else None
             address = {"server": server, "address": f"{host}:{place['port']}", "username": "", "vhost": ""}
-            faults = ways(host, int(place["port"]), place, context)
+            faults = [*ways(host, int(place["port"]), place, context)]
+            if context and not any(one["why"] in (*AWAY, "certificate") for one in faults):
+                faults += _for_other_clients(server, host, int(place["port"]), context)
             by_node.append([{**address, **fault} for fault in faults])
         # Of several nodes some may be down; one that answers tells what is wrong with the accounts.
         answering = [faults for faults in by_node if not any(one["why"] in AWAY for one in faults)]
@@ -40,14 +46,28 @@ def look(asked: Mapping[str, Any]) -> list[dict[str, Any]]:
     return found
 
 
+def _for_other_clients(server: str, host: str, port: int, context: ssl.SSLContext) -> list[dict[str, str]]:
+    """Why clients that check a chain in the other way than this Python refuse the server's certificate."""
+    flags = tls.OLDER if context.verify_flags & ssl.VERIFY_X509_STRICT else tls.NEWEST
+    try:
+        tls.connect(host, port, TIMEOUT, tls.with_flags(context, flags)).close()
+    except ssl.SSLCertVerificationError as error:
+        is_certain = server == "rabbitmq" and flags == tls.OLDER
+        return [{"why": "certificate" if is_certain else "chain", "text": error.verify_message}]
+    except OSError:
+        """It has answered a moment ago."""
+    return []
+
+
 def _rabbitmq(
     host: str, port: int, place: Mapping[str, Any], context: ssl.SSLContext | None
 ) -> Sequence[dict[str, str]]:
     faults = []
     for login in place["logins"]:
-        named = {"username": login["username"], "vhost": login["vhost"]}
+        named, is_logged_in = {"username": login["username"], "vhost": login["vhost"]}, False
         try:
             with Connection(host, port, **login, timeout=TIMEOUT, context=context) as broker:
+                is_logged_in = True
                 for name in CONTROL:
                     # It goes with the connection.
                     broker.declare_queue(
@@ -55,37 +75,36 @@ def _rabbitmq(
                         exclusive=True,
                     )
         except AmqpError as error:
-            faults.append({**named, "why": _of_amqp(error), "text": str(error)})
+            faults.append({**named, "why": _of_amqp(error, is_logged_in), "text": str(error)})
         except OSError as error:
             return [{**named, **_of_connection(error)}]
     return faults
 
 
-def _of_amqp(error: AmqpError) -> str:
+def _of_amqp(error: AmqpError, is_logged_in: bool) -> str:
+    """The reason by the code and the moment, since RabbitMQ and LavinMQ have different texts."""
     text = str(error)
-    if "Login was refused" in text:
-        return "login"
-    if "vhost" in text and text.startswith("NOT_ALLOWED"):
-        return "vhost"
-    return "right" if "ACCESS_REFUSED" in text else "answer"
+    if "limit" in text and "is reached" in text:
+        return "limit"
+    if error.code == REFUSED:
+        return "right" if is_logged_in else "login"
+    return "vhost" if text.startswith("NOT_ALLOWED") and ("vhost" in text or "access" in text) else "answer"
 
 
 def _redis(
     host: str, port: int, place: Mapping[str, Any], context: ssl.SSLContext | None
 ) -> Sequence[dict[str, str]]:
     named = {"username": place["username"]}
+    connect = partial(client.Session, host, port, place["password"], context, place["username"])
     try:
-        with client.Session(host, port, place["password"], context, place["username"]) as redis:
-            for database in place["databases"]:
-                redis.call("SELECT", str(database))
-                redis.call("SET", f"rabbitry:check:{uuid.uuid4().hex}", "", "EX", "1")
+        return [{**named, **one} for one in managed_redis.look(connect, place)]
     except client.Refused as error:
         whys = {"WRONGPASS": "login", "NOAUTH": "login", "NOPERM": "right", client.CERTIFICATE: "certificate"}
         text = getattr(error.__cause__, "verify_message", "") or str(error)
-        return [{**named, "why": whys.get(error.code, "answer"), "text": text}]
+        why = "limit" if "max number of clients" in text else whys.get(error.code, "answer")
+        return [{**named, "why": why, "text": text}]
     except client.NotReady as error:
         return [{**named, **_of_connection(error.__cause__ or error)}]
-    return []
 
 
 def _of_connection(error: BaseException) -> dict[str, str]:

@@ -37,7 +37,16 @@ PLACE: dict[str, dict[str, Any]] = {
 }
 LOGIN = {"username": {"type": "str"}, "password": SECRET, "vhost": {"type": "str"}}
 RABBITMQ = {**PLACE, "logins": {"type": "list", "elements": "dict", "options": LOGIN}}
-REDIS = {**PLACE, "username": TEXT, "password": SECRET, "databases": NUMBERS}
+REDIS = {
+    **PLACE,
+    "username": TEXT,
+    "password": SECRET,
+    "databases": NUMBERS,
+    "tasks_database": {"type": "int", "default": 0},
+    "uses": TEXTS,
+    "result_prefix": TEXT,
+    "tasks_prefix": TEXT,
+}
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "servers": {**TEXTS, "choices": ["rabbitmq", "redis"]},
     "packages": {**TEXTS, "default": ["rabbitmq-server", "redis-server", "valkey-server", "erlang-base"]},

@@ -46,7 +46,13 @@ def backend(
     """Redis by INFO: version, memory (bytes) and its policy, state of the persistence, clients, keys."""
     try:
         with _QuickSession(host, port, password, context, username) as session:
-            info = session.info()
+            try:
+                info = session.info()
+            except Refused as error:
+                if error.code not in ("NOPERM", "ERR"):
+                    raise
+                # The account of a managed Redis may not ask.
+                return {"versions": {}, "left_out": str(error)}
     except Refused as error:
         raise NoAnswer(str(error), code=error.code) from error
     except NotReady as error:

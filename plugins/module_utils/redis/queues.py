@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import Any
 
 from ..model_settings import Client
-from .client import Session
+from .client import Refused, Session
 
 # Where ticks of beat wait, which every worker takes.
 TICKS = "rabbitry.ticks"
@@ -18,15 +18,26 @@ MOST_READ = 5000
 
 
 def answer(redis: Session, apps: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
-    """{"queues", "delayed", "consumers"} of the applications, as evidence/status.py has them of RabbitMQ."""
-    clients = [_pairs(line) for line in str(redis.call("CLIENT", "LIST")).splitlines()]
-    found: dict[str, Any] = {"queues": [], "delayed": {}, "consumers": []}
+    """{"queues", "delayed", "consumers"} of the applications, as evidence/status.py has them of RabbitMQ.
+
+    Where Redis does not list its clients, "left_out" stands for "consumers", and declared workers count.
+    """
+    found: dict[str, Any] = {"queues": [], "delayed": {}}
+    try:
+        clients = [_pairs(line) for line in str(redis.call("CLIENT", "LIST")).splitlines()]
+        found["consumers"] = []
+    except Refused:
+        clients = None
+        found["left_out"] = "Redis refuses CLIENT LIST, so the consumers shown are the inventory's workers"
     for app in apps:
         redis.call("SELECT", str(app["broker_db"]))
-        consumers = list(_consumers(app, clients))
+        if clients is None:
+            consumers = [{"queue": name} for one in app["workers"] for name in (*one["queues"], TICKS)]
+        else:
+            consumers = list(_consumers(app, clients))
+            found["consumers"] += consumers
         keys = Client(**app.get("client", {}))
         held, delayed = _held(redis, keys.held)
-        found["consumers"] += consumers
         found["delayed"][app["vhost"]] = delayed
         found["queues"] += [
             {

@@ -138,10 +138,12 @@ def judge_files(stack: Values, groups: Groups, host: str) -> list[Fault]:
     return [Fault(f"the certificate `{source['certificate']}` for host {host} {why}", hint)]
 
 
-def judge_handshake(seen: Values, stack: Values, groups: Groups, host: str) -> tuple[list[Fault], list[str]]:
+def judge_handshake(
+    stack: Values, groups: Groups, host: str, python: str, *, exists: bool
+) -> tuple[list[Fault], list[str]]:
     """(faults, warnings) when clients refuse a company's certificate in which `judge_files` finds nothing.
 
-    An existing stack is only warned of clients that it does not have. `seen` is what the probe found.
+    A stack that `exists` is only warned of clients that it does not have. `python` is the host's version.
     """
     source = stack.get("stack_tls_source")
     serves = any(host in groups.get(one, []) for one in SERVING)
@@ -152,7 +154,7 @@ def judge_handshake(seen: Values, stack: Values, groups: Groups, host: str) -> t
 
     address = str(stack.get("stack_address") or host)
     newest, older = (refusal(source, address, flags) for flags in (tls.NEWEST, tls.OLDER))
-    is_newest = tuple(map(int, seen["python"]["version"].split(".")[:2])) >= (3, 13)
+    is_newest = tuple(map(int, python.split(".")[:2])) >= (3, 13)
     if newest and older:
         who, is_used, hint = "every client", True, "have it issued again, for a server"
     elif newest:
@@ -167,7 +169,7 @@ def judge_handshake(seen: Values, stack: Values, groups: Groups, host: str) -> t
     message = (
         f"the certificate `{source['certificate']}` for host {host} is refused by {who}: {newest or older}"
     )
-    if seen["ours"] and not is_used:
+    if exists and not is_used:
         return [], [f"{message}; {hint}"]
     check = ["openssl", "verify", "-x509_strict", "-purpose", "sslserver", "-CAfile", source["ca"]]
     check += ["-untrusted", source["certificate"], source["certificate"]]

@@ -11,6 +11,7 @@ from ..fault import Fault
 from ..stack.apps import app_logins
 from ..stack.brokers import RABBITMQ, REDIS, kind_of
 from ..stack.managed_addresses import managed_ca, managed_server
+from . import managed_redis
 
 Values = Mapping[str, Any]
 NAMES = {RABBITMQ: "RabbitMQ", REDIS: "Redis"}
@@ -18,8 +19,11 @@ VARIABLES = {RABBITMQ: "stack_broker_url", REDIS: "stack_backend_url"}
 FOR_THEM = "   # for the administrator of {}"
 
 
-def asked(stack: Values, apps: Sequence[Values]) -> dict[str, Any]:
-    """The argument `managed` of the module `probe`; {} when the stack has servers of its own."""
+def asked(stack: Values, apps: Sequence[Values], beats: int = 1) -> dict[str, Any]:
+    """The argument `managed` of the module `probe`; {} when the stack has servers of its own.
+
+    `beats` is the number of hosts with beat.
+    """
     broker, backend = (managed_server(str(stack.get(name) or "")) for name in VARIABLES.values())
     servers: dict[str, Any] = {}
     if broker["hosts"]:
@@ -28,19 +32,27 @@ def asked(stack: Values, apps: Sequence[Values]) -> dict[str, Any]:
         )
         servers[RABBITMQ] = {**{key: broker[key] for key in ("hosts", "port", "tls")}, "logins": logins}
     if backend["hosts"]:
-        carries_tasks = kind_of(stack) == REDIS
         servers[REDIS] = {
             **{key: backend[key] for key in ("hosts", "port", "tls")},
             "username": backend["user"],
             "password": str(stack.get("stack_redis_password") or "") if backend["login"] else "",
-            "databases": [app[key] for app in apps for key in ("db", *["broker_db"] * carries_tasks)],
+            **managed_redis.needs(apps, carries_tasks=kind_of(stack) == REDIS, beats=beats),
         }
     return {**servers, "ca": managed_ca(str(stack.get("stack_managed_ca") or ""))} if servers else {}
 
 
-def judge(seen: Sequence[Values], host: str) -> list[Fault]:
-    """A fault for each login that failed on `host`, by the answer of the module `probe`."""
-    return [_fault(one, host) for one in seen]
+def judge(
+    seen: Sequence[Values], question: Values, host: str, *, exists: bool
+) -> tuple[list[Fault], list[Fault]]:
+    """(faults, notes) for what the module `probe` has `seen` on `host`; `question` is the result of `asked`.
+
+    A stack that `exists` is not refused for what it has worked with so far.
+    """
+    of_redis = [one for one in seen if one["why"] in managed_redis.WHYS]
+    faults, notes = managed_redis.judge(of_redis, question.get(REDIS, {}), exists=exists)
+    for one in (one for one in seen if one not in of_redis):
+        (notes if one["why"] == "chain" else faults).append(_fault(one, host))
+    return faults, notes
 
 
 def _fault(one: Values, host: str) -> Fault:
@@ -63,6 +75,12 @@ def _fault(one: Values, host: str) -> Fault:
         case "certificate":
             message = f"host {host} does not trust the certificate of {server} at {address}: {text}"
             return Fault(message, "write the file with their CA as `stack_managed_ca`")
+        case "chain":
+            message = f"other versions of Python refuse the certificate of {server} at {address}: {text}"
+            return Fault(message, f"write the root CA as `stack_managed_ca`, or have it issued again{theirs}")
+        case "limit":
+            message = f"{server} at {address} has reached a limit: {text}"
+            return Fault(message, f"raise the limit, or end clients that are not needed{theirs}")
         case "login":
             message = f"{server} at {address} refuses the password of user `{user or 'default'}`"
             change = f", or: rabbitmqctl change_password {account}{theirs}" * (one["server"] == RABBITMQ)

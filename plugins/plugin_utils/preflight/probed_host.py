@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
 from typing import Any
 
 from ...module_utils.groups import APPLICATION, APPLICATION_GROUPS
-from .. import fingerprint
+from .. import fingerprint, passwords
 from ..collection import checksum
 from ..fault import Fault
 from ..source.application import Application
@@ -61,9 +63,9 @@ class ProbedHost:
         faults = list(between_hosts.judge_peers(facts["peers"], host))
         faults += encryption.judge_plain(facts, stack, host)
         faults += encryption.judge_nodes(facts, stack, host, self.target.groups.get("brokers", []))
-        faults += encryption.judge_handshake(facts, stack, self.target.groups, host)[0]
+        faults += self._of_handshake[0]
         faults += broker_change.judge_tasks_left(facts, stack, host)
-        faults += managed_logins.judge(facts["managed"], host)
+        faults += self._of_managed_servers()[0]
         if not self.engine:
             faults += judge_valkey(facts, host, groups, str(stack.get("stack_redis_package") or ""))
         for app in (one for one in self.apps if one["label"] not in self.kept):
@@ -83,14 +85,30 @@ class ProbedHost:
         return [
             *between_hosts.judge_brokers(groups.get("brokers", []), host),
             *encryption.unencrypted(self.stack, groups, host),
-            *encryption.judge_handshake(self.facts, self.stack, groups, host)[1],
+            *self._of_handshake[1],
         ]
 
     def notes(self) -> list[Vars]:
-        """What a run that has work says about the host's open ports; a run without work may stay short."""
+        """What a run says about open ports and managed servers; a run without work may stay short."""
         target, backends = self.target, len(self.target.groups.get("backends", []))
         found = open_ports.notes(self.stack, self.role_variables[0], target.own_groups, target.host, backends)
-        return [one.as_dict() for one in found]
+        return [one.as_dict() for one in (*found, *self._of_managed_servers()[1])]
+
+    @property
+    def _exists(self) -> bool:
+        """Whether the stack was set up before, on this host or on others."""
+        return bool(self.facts["ours"]) or not passwords.is_new(Path(str(self.stack["stack_state_dir"])))
+
+    @cached_property
+    def _of_handshake(self) -> tuple[list[Fault], list[str]]:
+        target, python = self.target, self.facts["python"]["version"]
+        return encryption.judge_handshake(self.stack, target.groups, target.host, python, exists=self._exists)
+
+    def _of_managed_servers(self) -> tuple[list[Fault], list[Fault]]:
+        if not self.facts["managed"]:
+            return [], []
+        question = managed_logins.asked(self.stack, self.apps, len(self.target.groups.get("scheduler", [])))
+        return managed_logins.judge(self.facts["managed"], question, self.target.host, exists=self._exists)
 
     def digest(self) -> str:
         """The digest of everything that decides what the roles do on this host."""

@@ -178,7 +178,7 @@ def probe_arguments(
         "brokers": broker_change.asked(stack, applications(stack)),
     }
     if set(target.own_groups) & set(APPLICATION_GROUPS):
-        arguments["managed"] = managed_logins.asked(stack, applications(stack)) or None
+        arguments["managed"] = managed_logins.asked(stack, apps, beats) or None
         arguments["databases"] = database.asked(apps, runs_on)
         with_mirror = [app for app in apps if app.get("python_mirror")]
         arguments["mirrors"] = [{"name": app["label"], "url": app["python_mirror"]} for app in with_mirror]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
-from urllib.parse import SplitResult, unquote, urlsplit
+from urllib.parse import SplitResult, parse_qsl, unquote, urlsplit
 
 Server = dict[str, Any]
 
@@ -15,6 +15,10 @@ SCHEMES: dict[str, dict[str, int]] = {
     "stack_broker_api_url": {"http": 80, "https": 443},
     "stack_backend_url": {"redis": 6379, "rediss": 6379},
 }
+# What providers and Celery's own manual write in the place of these schemes.
+ALIASES = {"pyamqp": "amqp", "valkey": "redis", "valkeys": "rediss"}
+# Options in providers' addresses of Redis with TLS that ask for what every client of the stack does.
+CHECKS = {"ssl_cert_reqs": ("required", "cert_required"), "ssl_check_hostname": ("true",), "ssl": ("true",)}
 ENCRYPTED = ("amqps", "https", "rediss")
 # {variable: the group whose hosts run such a server when it is the stack's own}
 GROUPS = {"stack_broker_url": "brokers", "stack_backend_url": "backends"}
@@ -28,7 +32,7 @@ NONE: Server = {
     "vhost": "",
     "db": 0,
 }
-ENCODED = "write `@`, `:`, `/`, `#` and `?` of a password as %40, %3A, %2F, %23 and %3F"
+ENCODED = "write `@`, `:`, `/`, `#`, `?` and `;` of a password as %40, %3A, %2F, %23, %3F and %3B"
 
 
 def managed_server(url: str) -> Server:
@@ -64,6 +68,9 @@ def parse(url: str, variable: str = "") -> Server:
 
 
 def _node(url: str, schemes: Mapping[str, int]) -> Server:
+    scheme, separator, rest = url.partition("://")
+    # The address of the management API is often copied from a browser.
+    url = ALIASES.get(scheme, scheme) + separator + rest.removesuffix("#/")
     try:
         parts = urlsplit(url)
         port = parts.port
@@ -74,7 +81,7 @@ def _node(url: str, schemes: Mapping[str, int]) -> Server:
         raise ValueError("must begin with " + " or ".join(f"`{name}://`" for name in schemes))
     if not parts.hostname:
         raise ValueError("names no host")
-    if parts.query or parts.fragment or "@" in parts.path:
+    if parts.fragment or "@" in parts.path + parts.query:
         raise ValueError(f"has a part behind `?`, `#` or `@` that is no address: {ENCODED}")
     return {
         **NONE,
@@ -85,7 +92,26 @@ def _node(url: str, schemes: Mapping[str, int]) -> Server:
         "user": unquote(parts.username or ""),
         "password": unquote(parts.password or ""),
         **_place(parts),
+        **_options(parts),
     }
+
+
+def _options(parts: SplitResult) -> Server:
+    """What the options behind `?` say; ValueError for one that the stack would not pass on to its clients."""
+    found: Server = {}
+    for name, value in parse_qsl(parts.query, keep_blank_values=True):
+        if name == "db" and parts.scheme.startswith("redis") and value.isdecimal():
+            found["db"] = int(value)
+        elif name not in (*CHECKS, "ssl_ca_certs") or not parts.scheme.startswith("redis"):
+            # Its name is not shown: it may be a part of a password.
+            raise ValueError("has an option behind `?`, which belongs in the application's settings")
+        elif name == "ssl_ca_certs":
+            raise ValueError("has the option `ssl_ca_certs`: the file of the CA is `stack_managed_ca`")
+        elif value.lower() not in CHECKS[name]:
+            raise ValueError(f"has `{name}={value}`, but clients check certificates, by `stack_managed_ca`")
+        elif parts.scheme != "rediss":
+            raise ValueError(f"has the option `{name}`, and TLS needs `rediss://`")
+    return found
 
 
 def _place(parts: SplitResult) -> Server:

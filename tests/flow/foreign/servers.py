@@ -60,6 +60,10 @@ class Company:
         """Run rabbitmqctl as the broker's administrator; returns what it prints."""
         return self.servers.run(["rabbitmqctl", "-q", *words]).out
 
+    def redis(self, *words: str) -> str:
+        """Run redis-cli as the administrator of Redis; returns what it prints."""
+        return self.servers.run(["redis-cli", "-a", REDIS_PASSWORD, *words]).out
+
     def decide(self, **variables: object) -> None:
         """Write the inventory of a stack without the groups `brokers` and `backends`."""
         text = self.checkout.host.run(["git", "show", "HEAD:inventory/local.yml"], cwd=CLONE).out

@@ -36,6 +36,14 @@ def test_an_account_without_rights_stops_up_with_the_command_that_helps(used: Co
     assert not used.checkout.host.exists("/opt/rabbitry")
 
 
+def test_a_redis_that_drops_tasks_is_refused(used: Company) -> None:
+    used.decide(stack_broker="redis", stack_backend_url=CACHE)
+    used.redis("config", "set", "maxmemory-policy", "allkeys-lru")
+    refused = used.checkout.inv("up", seconds=500, check=False)
+    used.redis("config", "set", "maxmemory-policy", "noeviction")
+    assert refused.rc == 1 and "it drops tasks and results when it is full" in " ".join(refused.err.split())
+
+
 def test_with_all_rights_the_whole_stack_works(used: Company) -> None:
     api = "http://company:15672"
     used.decide(stack_broker_url=broker("shop"), stack_broker_api_url=api, stack_backend_url=CACHE)
@@ -106,4 +114,19 @@ def test_nothing_of_theirs_is_stopped_or_removed(used: Company) -> None:
         assert refused.rc == 1 and "somebody else runs the broker" in refused.err, verb
     used.checkout.inv("destroy", "--yes", seconds=300)
     assert "default" in used.ctl("list_queues", "-p", "own", "name")
-    assert used.servers.run(f"redis-cli -a {REDIS_PASSWORD} ping", check=False).out.strip() == "PONG"
+    assert used.redis("ping").strip() == "PONG"
+
+
+def test_one_database_and_narrow_rights_carry_the_tasks(used: Company) -> None:
+    used.redis("acl", "setuser", "narrow", "on", ">narrow-one", "~*", "&*", "+@all", "-@dangerous")
+    url = "redis://narrow:narrow-one@company"
+    workers = [{"name": "default", "quiet": True}]
+    used.decide(
+        stack_broker="redis", stack_backend_url=url, stack_broker_database="shared", stack_workers=workers
+    )
+    assert "CLIENT LIST" in used.checkout.inv("up", seconds=600).err
+    for verb in ("smoke", "status", "doctor", "tasks", "schedule", "backup"):
+        used.checkout.inv(verb, seconds=180)
+    assert "db15" not in used.redis("info", "keyspace")
+    used.servers.run(["redis-cli", "-a", REDIS_PASSWORD, "shutdown", "nosave"])
+    assert "redis/server_down" in used.checkout.inv("doctor", seconds=180, check=False).out

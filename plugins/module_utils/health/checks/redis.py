@@ -8,7 +8,7 @@ import re
 from ...model import Stack
 from ..evidence import Evidence
 from ..finding import Finding
-from ..limits import LONG, NEARLY_FULL, STALLED
+from ..limits import LONG, NEARLY_FULL, NEVER, STALLED
 from ..servers import WRITES
 from .service import down, hung, service_of, silent
 
@@ -181,6 +181,11 @@ def out_of_memory(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def eviction(stack: Stack, evidence: Evidence) -> Finding | None:
     """Redis may evict keys, such as results of tasks, when its memory is full."""
+    if REDIS in stack.managed and evidence.redis.maxmemory_policy.startswith("allkeys"):
+        lost = "results" if stack.has_amqp else "tasks and results"
+        wrong = f"Redis may throw {lost} away: maxmemory-policy is `{evidence.redis.maxmemory_policy}`"
+        # `doctor` and `status` name it; a provider's standing setting is nothing to wake anybody for.
+        return Finding(wrong, harmless=True, by_hand=True, patience=NEVER)
     answer = evidence.answers("redis")
     policy = answer.get("settings", {}).get("maxmemory-policy", "noeviction")
     # A policy that the inventory declares is no trouble; `smoke` warns of its risk.

@@ -17,8 +17,9 @@ def reasons(monkeypatch: pytest.MonkeyPatch, errors: dict[str, Exception | None]
 
     class Connection:
         def __init__(self, host: str, *_: Any, **__: Any) -> None:
-            if error := errors[host]:
-                raise error
+            self.error = errors[host]
+            if self.error and "queue" not in str(self.error):
+                raise self.error
 
         def __enter__(self) -> Connection:
             return self
@@ -28,6 +29,8 @@ def reasons(monkeypatch: pytest.MonkeyPatch, errors: dict[str, Exception | None]
 
         def declare_queue(self, entry: dict[str, Any], exclusive: bool) -> None:
             assert exclusive
+            if self.error:
+                raise self.error
 
     monkeypatch.setattr(managed_logins, "Connection", Connection)
     place = {"hosts": list(errors), "port": 5672, "tls": False, "logins": [LOGIN]}
@@ -43,6 +46,13 @@ def reasons(monkeypatch: pytest.MonkeyPatch, errors: dict[str, Exception | None]
         (AmqpError(403, "ACCESS_REFUSED - Login was refused using PLAIN"), "login"),
         (AmqpError(530, "NOT_ALLOWED - vhost shop not found"), "vhost"),
         (AmqpError(403, "ACCESS_REFUSED - configure access to queue 'x' refused"), "right"),
+        (
+            AmqpError(530, "NOT_ALLOWED - access to vhost 'shop' refused: connection limit (20) is reached"),
+            "limit",
+        ),
+        # LavinMQ's texts.
+        (AmqpError(403, "ACCESS_REFUSED - "), "login"),
+        (AmqpError(530, "NOT_ALLOWED - 'shop' doesn't have access to 'shop'"), "vhost"),
     ],
 )
 def test_each_error_has_its_reason(monkeypatch: pytest.MonkeyPatch, error: Exception, reason: str) -> None:

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import TRANSPORT_OPTIONS, Client
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import queues
+from ansible_collections.rabbitry.stack.plugins.module_utils.redis.client import Refused
 
 APP = {
     "vhost": "app",
@@ -108,3 +109,15 @@ def test_an_application_names_its_keys_itself() -> None:
     keys = Client(global_keyprefix="shop:", sep=":", priority_steps=(0, 1))
     assert (keys.lists("a:b"), keys.held) == (["shop:a:b", "shop:a:b:1"], "shop:unacked")
     assert {keys.queue_of(key) for key in keys.lists("a:b")} == {"a:b"}
+
+
+def test_where_redis_lists_no_clients_the_declared_workers_count() -> None:
+    class Narrow(Server):
+        def call(self, *words: str) -> Any:
+            if words[0] == "CLIENT":
+                raise Refused("NOPERM", "NOPERM")
+            return super().call(*words)
+
+    found = queues.answer(Narrow(), [APP])  # type: ignore[arg-type]
+    assert [(one["ready"], one["consumers"]) for one in found["queues"]] == [(0, 0), (2, 1), (0, 1)]
+    assert "consumers" not in found and "CLIENT LIST" in found["left_out"]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.managed_addresses import parse
 
 from tests.unit.healthy import EVERYWHERE, faults_of
 
@@ -45,6 +46,18 @@ def test_a_group_beside_the_address_is_refused() -> None:
     ("changes", "message"),
     [
         ({"stack_broker_url": "amqp://a:s3/cret@mq"}, "`stack_broker_url` has no valid port or host"),
+        ({"stack_broker_url": "amqp://a:1?s3cret=x@mq"}, "as %40, %3A"),
+        (
+            {"stack_broker_url": "amqp://app:s3cret@mq/app?heartbeat=30"},
+            "belongs in the application's settings",
+        ),
+        (
+            {"stack_backend_url": "rediss://:s3cret@cache?ssl_cert_reqs=none"},
+            "but clients check certificates",
+        ),
+        ({"stack_backend_url": "rediss://cache?ssl_ca_certs=/ca.crt"}, "the CA is `stack_managed_ca`"),
+        ({"stack_backend_url": "redis://cache?ssl=true"}, "TLS needs `rediss://`"),
+        ({"stack_broker_database": "shared"}, "no Redis of `stack_backend_url` carries the tasks"),
         ({"stack_vhost": "other"}, "`stack_vhost` is `other`, and `stack_broker_url` names `app`"),
         ({"stack_user": "other"}, "`stack_user` is `other`, and `stack_broker_url` names `app`"),
         ({"stack_broker": "redis"}, "`stack_broker_url` is set, and `stack_broker` is `redis`"),
@@ -73,3 +86,17 @@ def test_an_api_without_its_broker_is_refused() -> None:
 def test_redis_of_somebody_else_s_can_carry_the_tasks() -> None:
     only = {"stack_broker": "redis", "stack_backend_url": "redis://cache/2", "stack_backup": {}}
     assert messages({**OBJECTS, "stack_policies": [], **only}) == []
+
+
+@pytest.mark.parametrize(
+    ("written", "plain"),
+    [
+        ("rediss://:pw@eu1.upstash.io:6379?ssl_cert_reqs=required", "rediss://:pw@eu1.upstash.io/0"),
+        ("rediss://cache/2?ssl_cert_reqs=CERT_REQUIRED&ssl_check_hostname=True", "rediss://cache/2"),
+        ("valkeys://default:pw@cache:12691?db=3", "rediss://default:pw@cache:12691/3"),
+        ("pyamqp://me:pw@mq//", "amqp://me:pw@mq"),
+        ("https://mq.example.org/#/", "https://mq.example.org"),
+    ],
+)
+def test_an_address_is_taken_as_its_provider_writes_it(written: str, plain: str) -> None:
+    assert parse(written) == parse(plain)

@@ -50,9 +50,8 @@ def test_only_a_stack_that_works_gets_by_with_a_warning(
 ):
     files = {"certificate": f"{leaf}.crt", "key": f"{leaf}.key", "ca": f"{ca}.crt"}
     stack = {"stack_tls": "only", "stack_tls_source": {key: str(folder / one) for key, one in files.items()}}
-    seen = {"python": {"version": python}, "ours": ["redis-server"] * exists}
     assert encryption.judge_files(stack, groups, "db") == []
-    faults, warnings = encryption.judge_handshake(seen, stack, groups, "db")
+    faults, warnings = encryption.judge_handshake(stack, groups, "db", python, exists=exists)
     said = {"refused": [one.message for one in faults], "warned": warnings}
     assert {kind: len(texts) for kind, texts in said.items() if texts} == ({verdict: 1} if verdict else {})
     assert says in "".join(said.get(verdict, ""))

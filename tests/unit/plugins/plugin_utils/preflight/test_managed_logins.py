@@ -34,6 +34,7 @@ def test_a_host_logs_in_as_each_application() -> None:
         ("refused", "", "RabbitMQ at mq:5672 refuses connections from host web1", "nc -vz mq 5672"),
         ("silent", "timed out", "RabbitMQ at mq:5672 does not answer (timed out) to host web1", "nc -vz mq"),
         ("certificate", "self-signed", "host web1 does not trust the certificate", "`stack_managed_ca`"),
+        ("limit", "connection limit (20) is reached", "has reached a limit: connection", "raise the limit"),
         ("login", "", "refuses the password of user `shop`", "rabbitmqctl change_password shop"),
         (
             "vhost",
@@ -51,7 +52,7 @@ def test_a_host_logs_in_as_each_application() -> None:
 )
 def test_each_fault_has_a_command_for_who_can_mend_it(why: str, text: str, message: str, hint: str) -> None:
     seen = {"server": "rabbitmq", "address": "mq:5672", "username": "shop", "vhost": "a b"}
-    (fault,) = judge([{**seen, "why": why, "text": text}], "web1")
+    (fault,), _ = judge([{**seen, "why": why, "text": text}], {}, "web1", exists=True)
     assert message in fault.message and hint in fault.hint
 
 

@@ -42,7 +42,7 @@ def test_an_address_has_all_that_a_client_needs(url: str, parts: dict[str, objec
         ("amqp://shop:se/cret@mq/x", "write `@`, `:`, `/`"),
         ("amqp://shop/cret@mq/x", "write `@`, `:`, `/`"),
         ("amqp://shop:se#cret@mq/x", "write `@`, `:`, `/`"),
-        ("amqp://shop:cret@mq/x?heartbeat=5", "write `@`, `:`, `/`"),
+        ("amqp://shop:cret@mq/x?heartbeat=5", "belongs in the application"),
         ("amqp://s:cret@a:1/x;amqp://s:cret@b:2/x", "differ in their port"),
     ],
 )

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import Judge
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import LONG, NEVER, STALLED
 
 from rabbitry.doctor.entries import entries
 from rabbitry.stack.model import Stack
@@ -32,3 +34,22 @@ def test_who_mends_a_refused_login_is_not_this_stack() -> None:
     assert found == {
         "rabbitmq/bad_credentials": "./inv up   # says what the administrator of RabbitMQ must do"
     }
+
+
+@pytest.mark.parametrize(
+    ("servers", "expected"),
+    [
+        ({"backend": {"fault": "redis-server refuses connections"}}, {"redis/server_down": STALLED}),
+        ({"broker": {"fault": "RabbitMQ at mq:5672 gives no answer"}}, {"rabbitmq/node_down": LONG}),
+        ({"backend": {"memory": {"maxmemory_policy": "allkeys-lru"}}}, {"redis/eviction": NEVER}),
+        ({"backend": {"memory": {"maxmemory_policy": "volatile-lru"}}}, {}),
+        ({"backend": {"versions": {}, "left_out": "NOPERM"}}, {}),
+    ],
+)
+def test_a_look_of_the_watcher_sees_their_troubles(
+    servers: dict[str, Any], expected: dict[str, float]
+) -> None:
+    mine = {slug: one for slug, one in checks().items() if slug.startswith(("rabbitmq/", "redis/"))}
+    look = Evidence("localhost", 0.0, {"servers": servers})
+    found = Judge(Stack.from_data(DOCUMENT), mine, entries()).findings([look])
+    assert {one.slug: one.patience for one in found} == expected

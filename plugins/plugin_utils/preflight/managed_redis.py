@@ -1,0 +1,120 @@
+"""Decides what a stack needs of somebody else's Redis, and judges what that Redis is found to lack."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ..fault import Fault
+
+Values = Mapping[str, Any]
+# What cannot be done without each use of module_utils/evidence/managed_redis.py. The stack needs the first.
+NEEDED = {
+    "results": "store results",
+    "chords": "end chords",
+    "tasks": "carry tasks",
+    "ticks": "tell whether beat runs",
+    "beats": "let several beats take turns",
+}
+DISPENSABLE = {
+    "outcomes": "the record of tasks, for `status`, `tasks --failed`, alerts and `deploy`",
+    "calls": "`call`",
+    "search": "the search of `tasks`",
+    "backup": "its keys in `backup`",
+    "restore": "its keys in `restore`",
+    "figures": "its memory in `status`, and the check of its `maxmemory-policy`",
+    "consumers": "the check that workers wait for tasks",
+}
+WHYS = ("database", "eviction", "cluster", "command")
+NO_CLUSTER = "write the address of a Redis without cluster mode as `stack_backend_url`"
+
+
+def needs(apps: Sequence[Values], *, carries_tasks: bool, beats: int) -> dict[str, Any]:
+    """The arguments of the probe that say what to try; `beats` is the number of hosts with beat."""
+    first = apps[0] if apps else {}
+    has_results = any(app.get("results") == "redis" for app in apps)
+    has_beat = beats > 0 and any(app.get("beat") for app in apps)
+    used = {
+        **dict.fromkeys(("results", "chords"), has_results),
+        **dict.fromkeys(("tasks", "consumers"), carries_tasks),
+        "ticks": has_beat,
+        "beats": has_beat and beats > 1,
+        "outcomes": any(app.get("task_outcomes") for app in apps),
+    }
+    databases = (app[key] for app in apps for key in ("db", *["broker_db"] * carries_tasks))
+    return {
+        "databases": list(dict.fromkeys(databases)),
+        "tasks_database": first.get("broker_db", 0),
+        "uses": [use for use in (*NEEDED, *DISPENSABLE) if used.get(use, True)],
+        "result_prefix": first.get("client", {}).get("result_prefix", ""),
+        "tasks_prefix": first.get("client", {}).get("global_keyprefix", ""),
+    }
+
+
+def judge(seen: Sequence[Values], asked: Values, *, exists: bool) -> tuple[list[Fault], list[Fault]]:
+    """(faults, notes) for what the probe has `seen` when it was `asked` with the result of `needs`.
+
+    A stack that `exists` has worked with this Redis so far, and is only refused for what stops every task.
+    """
+    faults: list[Fault] = []
+    notes: list[Fault] = []
+    unfit = notes if exists else faults
+    is_cluster_broker = any(one["why"] == "cluster" and one["use"] == "tasks" for one in seen)
+    for one in seen:
+        if one["why"] == "database" and not is_cluster_broker:
+            faults.append(_without_database(one, asked))
+        elif one["why"] == "eviction":
+            drops_tasks = "tasks" in asked["uses"] and one["text"].startswith("allkeys")
+            (unfit if drops_tasks else notes).append(_evicting(one, drops_tasks))
+    if needed := [one for one in seen if one.get("use") in NEEDED]:
+        (faults if is_cluster_broker else unfit).append(_unable(needed))
+    if (left_out := [one for one in seen if one.get("use") in DISPENSABLE]) and not faults:
+        lines = tuple(f"{DISPENSABLE[one['use']]}: {_lacks(one)}" for one in left_out)
+        message = f"the stack works without what Redis at {left_out[0]['address']} refuses"
+        notes.append(Fault(message, _remedy(left_out), lines))
+    return faults, notes
+
+
+def _without_database(one: Values, asked: Values) -> Fault:
+    hint = "end `stack_backend_url` with `/0`; each further application needs a further database"
+    if int(one["database"]) == asked["tasks_database"] != asked["databases"][0] and "tasks" in asked["uses"]:
+        hint = "write `stack_broker_database: shared`"
+    return Fault(f"the stack needs the database {one['database']}, and {one['text']}", hint)
+
+
+def _evicting(one: Values, drops_tasks: bool) -> Fault:
+    lost = "tasks and results" if drops_tasks else "results"
+    theirs = f"   # for the administrator of Redis at {one['address']}"
+    return Fault(
+        f"Redis at {one['address']} has `maxmemory-policy {one['text']}`: it drops {lost} when it is full",
+        f"redis-cli CONFIG SET maxmemory-policy noeviction{theirs}",
+    )
+
+
+def _unable(refused: Sequence[Values]) -> Fault:
+    what = " or ".join(NEEDED[one["use"]] for one in refused)
+    lines = tuple(dict.fromkeys(one["text"] for one in refused))
+    return Fault(
+        f"Redis at {refused[0]['address']} cannot {what}: {_lacks(*refused)}", _remedy(refused), lines
+    )
+
+
+def _lacks(*refused: Values) -> str:
+    if any(one["why"] == "cluster" for one in refused):
+        return "it is in cluster mode"
+    return "it refuses " + ", ".join(name.upper().replace("|", " ") for name in _commands(refused))
+
+
+def _commands(refused: Sequence[Values]) -> list[str]:
+    return list(dict.fromkeys(name for one in refused for name in one["commands"].split()))
+
+
+def _remedy(refused: Sequence[Values]) -> str:
+    if any(one["why"] == "cluster" for one in refused):
+        return NO_CLUSTER
+    rights = [f"+{name}" for name in _commands(refused)]
+    if any("to access" in one["text"] for one in refused):
+        rights = ["~*", "&*", *rights]
+    words = ["redis-cli", "ACL", "SETUSER", refused[0]["username"] or "default", *rights]
+    return f"{shlex.join(words)}   # for the administrator of Redis at {refused[0]['address']}"
