@@ -9,7 +9,7 @@ from typing import Any
 from ...model import BROKER, Stack
 from ..evidence import Evidence
 from ..finding import Finding
-from ..limits import LONG, NEVER
+from ..limits import LONG, NEVER, STALLED
 from .service import down, hung, silent
 
 UNAUTHORIZED = 401
@@ -70,13 +70,15 @@ def _out_of_reach(stack: Stack, evidence: Evidence, fault: str) -> Finding:
     """No broker answers a host that has none itself; of several such hosts only the first one alerts."""
     brokers = {one.amqp.on for one in stack.brokers}
     asking = [one.host for one in stack.app.workers if one.host not in brokers] if brokers else []
+    # The stack's own brokers are reported by their own hosts first.
+    patience = LONG if brokers else STALLED
     return Finding(
         f"no broker answers: {fault}",
         subject="brokers",
         unless=(BROKER,),
         command="./inv logs rabbitmq" if brokers else "",
         by_hand=True,
-        patience=LONG if asking[:1] in ([], [evidence.host]) else NEVER,
+        patience=patience if asking[:1] in ([], [evidence.host]) else NEVER,
     )
 
 

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import Judge
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import LONG, NEVER, STALLED
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import NEVER, STALLED
 
 from rabbitry.doctor.entries import entries
 from rabbitry.stack.model import Stack
@@ -40,7 +40,7 @@ def test_who_mends_a_refused_login_is_not_this_stack() -> None:
     ("servers", "expected"),
     [
         ({"backend": {"fault": "redis-server refuses connections"}}, {"redis/server_down": STALLED}),
-        ({"broker": {"fault": "RabbitMQ at mq:5672 gives no answer"}}, {"rabbitmq/node_down": LONG}),
+        ({"broker": {"fault": "RabbitMQ at mq:5672 gives no answer"}}, {"rabbitmq/node_down": STALLED}),
         ({"backend": {"memory": {"maxmemory_policy": "allkeys-lru"}}}, {"redis/eviction": NEVER}),
         ({"backend": {"memory": {"maxmemory_policy": "volatile-lru"}}}, {}),
         ({"backend": {"versions": {}, "left_out": "NOPERM"}}, {}),
