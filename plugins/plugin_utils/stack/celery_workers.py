@@ -23,7 +23,7 @@ POOLS_WITH = {
     "max_tasks_per_child": ("prefork",),
     "max_memory_per_child": ("prefork",),
 }
-KEYS = {"name", "queues", "concurrency", "pool", "log_level", "memory_limit", *POOLS_WITH}
+KEYS = {"name", "queues", "concurrency", "pool", "log_level", "memory_limit", "quiet", *POOLS_WITH}
 # Keys that the plan adds: further queues, and whether the application sets `broker_heartbeat` itself.
 KEYS |= {"also", "keeps_heartbeat"}
 
@@ -31,6 +31,8 @@ KEYS |= {"also", "keeps_heartbeat"}
 # heartbeat while it runs a task, so the broker would close the connection and deliver the task again. These
 # workers rely on TCP keepalive instead.
 WITHOUT_HEARTBEAT = ("gevent", "eventlet", "solo")
+# What providers ask for that count messages: a worker then sends none while it is idle.
+QUIET = ("--without-heartbeat", "--without-gossip", "--without-mingle")
 
 
 def celery_worker_services(
@@ -204,4 +206,5 @@ def arguments(worker: Mapping[str, Any], time_limit: int) -> list[str]:
     words += ["-P", worker["pool"]] if worker.get("pool") else []
     words += ["-l", str(worker.get("log_level") or "INFO").upper(), "-I", "rabbitry_probe"]
     words += [f"{option}={value}" for option, value in options(worker, time_limit).items() if value]
+    words += QUIET if worker.get("quiet") else ()
     return words + (["--", "broker_heartbeat=0"] if without_heartbeat(worker) else [])

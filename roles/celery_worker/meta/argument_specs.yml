@@ -77,6 +77,9 @@ argument_specs:
           memory_limit:
             description: Memory for all its processes together, as `2GB`; needs systemd or containers.
             type: str
+          quiet:
+            description: Whether it runs without heartbeat events, gossip and mingle, for a broker that counts messages.
+            type: bool
           log_level:
             description: How much is logged, `INFO` when not given.
             type: str

@@ -17,7 +17,7 @@ import rabbitry_call  # noqa: F401 - it adds a command to workers, and receivers
 import rabbitry_limits
 import rabbitry_outcomes  # noqa: F401 - it connects its receivers
 import rabbitry_patches
-from celery import Celery, Task, shared_task
+from celery import Celery, Task, bootsteps, shared_task
 from celery.app.backends import by_url
 from celery.signals import (
     celeryd_after_setup,
@@ -250,6 +250,24 @@ def refresh(**_: object) -> None:
         path.touch()
 
 
+class Refresher(bootsteps.StartStopStep):
+    """Refreshes the ready file of a worker that sends no heartbeat events, by the timer that would."""
+
+    timed: Any = None
+
+    def start(self, consumer: Any) -> None:
+        self.timed = consumer.timer.call_repeatedly(2.0, refresh)
+
+    def stop(self, _consumer: Any) -> None:
+        if self.timed:
+            self.timed.cancel()
+
+
+def refresh_without_heartbeat(sender: Any, **_: object) -> None:
+    if sender.options.get("without_heartbeat"):
+        sender.app.steps["consumer"].add(Refresher)
+
+
 def withdraw(**_: object) -> None:
     if path := ready_file():
         path.unlink(missing_ok=True)
@@ -261,3 +279,4 @@ worker_ready.connect(announce)
 worker_shutting_down.connect(withdraw)
 # Sent every two seconds by the loop that also takes tasks.
 heartbeat_sent.connect(refresh)
+worker_init.connect(refresh_without_heartbeat)

@@ -121,3 +121,9 @@ def test_all_faults_are_told_at_once() -> None:
         ValueError, match=r"`a`: consumes no queue; worker `b`: pool .*; worker `b` is listed twice"
     ):
         services({"name": "a"}, {"name": "b", "queues": ["q"], "pool": "x"}, {"name": "b", "queues": ["q"]})
+
+
+def test_a_quiet_worker_has_the_options_for_a_broker_that_counts_messages() -> None:
+    (quiet,) = services({"name": "default", "queues": ["default"], "quiet": True, "pool": "solo"})
+    options = quiet["command"][: quiet["command"].index("--")]
+    assert options[-3:] == ["--without-heartbeat", "--without-gossip", "--without-mingle"]
