@@ -23,7 +23,8 @@ options:
         that record afterwards, whether the verb succeeded or not.
       - V(renewed) says that the run is still in progress. A record with a C(lease) in O(run) counts for so
         many seconds after that.
-      - V(absent) and V(busy) fail while a run from another checkout is in progress on the host.
+      - V(absent) and V(busy) fail while a run from another checkout is in progress on the host, and while
+        the host is in maintenance.
     type: str
     choices: [present, absent, busy, renewed, free]
     default: present
@@ -87,7 +88,10 @@ from typing import Any
 from ..module_utils import current_run, passwords, seal
 from ..module_utils.errors import HintedError
 from ..module_utils.module import ansible_module
+from ..module_utils.services import out_of_service
 
+# The verbs that start no service.
+ENDING = ("down", "destroy")
 ARGUMENTS = {
     "state": {
         "type": "str",
@@ -108,6 +112,8 @@ def record(params: dict[str, Any]) -> None:
     """Write down that a run begins or has ended. Raises HintedError with `busy` while another one works."""
     who = {"verb": params["verb"], **params["run"]}
     if params["state"] in ("absent", "busy"):
+        if params["verb"] not in ENDING:
+            out_of_service.read().refuse()
         try:
             current_run.begin(who, whole=params["state"] == "absent", force=params["force"])
         except current_run.Busy as busy:

@@ -77,6 +77,7 @@ HOST = Path("plugins/module_utils")
 LOOKING_AT_ALL = (
     HOST / "evidence",
     HOST / "maintenance",
+    HOST / "planned",
     HOST / "watch",
     HOST / "health",
     HOST / "health/checks",

@@ -76,6 +76,18 @@ class Members:
                 message, f"./inv logs rabbitmq-server   # on {not_running[0].rpartition('@')[2]}"
             )
 
+    def wait_until_online(self, node: str, seconds: float) -> None:
+        """Wait until the members on `node`, which has started, are online. Raises BrokerError."""
+
+        def offline() -> list[str]:
+            queues = [one for one in self.broker.get(QUEUES) if node in (one.get("members") or [])]
+            late = [one for one in queues if node not in (one.get("online") or [])]
+            return [f"queue {one['name']}" for one in late or (one for one, at in self.dead() if at == node)]
+
+        if late := self._until(offline, seconds):
+            message = f"the node `{node}` has not caught up within {seconds:g} s: {late[0]}"
+            raise BrokerError(message, "./inv fix rabbitmq/member_missing")
+
     def add_missing_members(self, seconds: float) -> list[str]:
         """Add missing members to all quorum queues; returns a description of each."""
         removed, added = self._remove_dead(min(seconds, REPLICA_START)), list[str]()

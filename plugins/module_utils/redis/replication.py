@@ -60,6 +60,15 @@ class Group:
         """The master's port by the Sentinel on a node; 0 when it does not say."""
         return int(self._watched(node).get("port", 0))
 
+    def not_following(self, master: str) -> list[str]:
+        """The nodes whose Sentinel or server answers, and names another master."""
+
+        def is_late(node: str) -> bool:
+            answers = (self._of_sentinel(node), self._of_server(node))
+            return any(answer and answer[1] != master for answer in answers)
+
+        return [node for node in self.nodes if is_late(node)]
+
     def _of_server(self, node: str) -> tuple[int, str] | None:
         """(weight, the master's address) by the server on a node; replicas weigh more than keys."""
 

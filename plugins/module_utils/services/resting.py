@@ -1,6 +1,7 @@
-"""Which services rest because `dev` runs in their place; foreground/hold.py writes the marks.
+"""Which services rest: because `dev` runs in their place, or for maintenance (see out_of_service.py).
 
-A mark counts only while a process has it locked, so none outlives its process or a reboot.
+foreground/hold.py writes the marks of `dev`. Such a mark counts only while a process has it locked, so none
+outlives its process or a reboot.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from ..layout import HERE
+from . import out_of_service
 
 STATE = "resting"
 FOLDER = Path(HERE.run)
@@ -42,7 +44,10 @@ def _marks(folder: Path) -> Iterator[dict[str, Any]]:
 def services(folder: Path = FOLDER) -> dict[str, str]:
     """{resting service: the reason}."""
     reason = "`dev` of {} runs in its place"
-    return {name: reason.format(one["user"]) for one in _marks(folder) for name in one["services"]}
+    for_dev = {name: reason.format(one["user"]) for one in _marks(folder) for name in one["services"]}
+    # Another folder is that of a stack in containers, whose services have the same names.
+    waiting = out_of_service.read().resting if folder == FOLDER else {}
+    return for_dev | {name: f"{host} is in maintenance" for name, host in waiting.items()}
 
 
 def ports(folder: Path = FOLDER) -> set[int]:

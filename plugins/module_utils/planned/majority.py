@@ -1,0 +1,42 @@
+"""Says what a cluster would lose without some of its hosts, a sentence for each loss."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any
+
+from ..rabbitmq.cluster import MAJORITY
+
+Answer = Sequence[Mapping[str, Any]]
+
+
+def of_brokers(nodes: Answer, queues: Answer, leaving: set[str]) -> list[str]:
+    """The majority of the nodes, or else of the first queue, that is lost without the nodes `leaving`."""
+    serving = {one["name"] for one in nodes if one.get("running") and not one.get("being_drained")}
+    staying = serving - leaving
+    if len(staying) * 2 <= len(nodes):
+        return [f"{len(staying)} of {len(nodes)} brokers would be left, which is no majority"]
+    for queue in queues:
+        members = set(queue.get("members") or ())
+        left = members & staying & set(queue.get("online") or ())
+        if len(members) >= MAJORITY and members & leaving and len(left) * 2 <= len(members):
+            return [f"the queue `{queue['name']}` would have {len(left)} of its {len(members)} members"]
+    return []
+
+
+def single_queues(queues: Answer, node: str, declared: Collection[tuple[str, str]]) -> list[str]:
+    """The first of the `declared` (vhost, queue) that has too few copies to work without `node`."""
+    for queue in (one for one in queues if (one["vhost"], one["name"]) in declared):
+        members = queue.get("members") or [queue.get("node")]
+        if node in members and len(members) < MAJORITY:
+            return [f"the queue `{queue['name']}` has too few copies on other hosts"]
+    return []
+
+
+def of_redis(hosts: int, sentinels: int, others: Sequence[Mapping[str, str]]) -> list[str]:
+    """What Redis on so many `hosts` loses; `sentinels` stay, and `others` are the INFO of servers that do."""
+    if hosts >= MAJORITY and sentinels * 2 <= hosts:
+        return [f"{sentinels} of {hosts} sentinels would be left, which is no majority"]
+    if not any(one.get("role") == "master" or one.get("master_link_status") == "up" for one in others):
+        return ["no other Redis has the master's data"]
+    return []

@@ -1,0 +1,175 @@
+"""Lets this host's RabbitMQ and Redis hand their work over and take it up again, as a rolling `up` does."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from typing import Any
+
+from .. import programs
+from ..errors import HintedError
+from ..evidence import rabbitmq
+from ..evidence.question import Question
+from ..model import BACKEND, BROKER
+from ..rabbitmq import drained
+from ..rabbitmq.broker import Broker, BrokerError
+from ..rabbitmq.cluster import MAJORITY, Members
+from ..redis import failover
+from ..redis.client import NotReady, Refused
+from ..redis.replication import CannotReplicate, Group
+from ..waiting import wait_while
+from . import majority, services
+
+# Seconds for an answer of the management API, for a handover, and for a server to be whole after its start.
+TIMEOUT, HANDOVER, JOINING = 10.0, 120, 600
+PAUSE = 1.0
+NODES = "/api/nodes?columns=name,running,being_drained"
+QUEUES = "/api/queues?columns=name,vhost,type,members,online,node"
+
+
+@dataclass(frozen=True)
+class Verdict:
+    """Sentences: why the host must not go now, and why the stack does not work without it."""
+
+    refusals: Sequence[str]
+    stops: Sequence[str]
+
+
+def judge(question: Question, gone: Collection[str], seconds: float) -> Verdict:
+    """Whether this host may go while the hosts `gone` are out; refusals must last for `seconds`."""
+    if services.is_down():
+        raise HintedError(f"the stack is stopped on host {question.host}", "./inv up")
+    verdicts: list[Verdict] = []
+
+    def refusals() -> Sequence[str]:
+        broker, redis = _judge_broker(question, gone), _judge_redis(question, gone)
+        verdicts.append(Verdict([*broker.refusals, *redis.refusals], [*broker.stops, *redis.stops]))
+        return verdicts[-1].refusals
+
+    wait_while(refusals, seconds, PAUSE)
+    return verdicts[-1]
+
+
+def _judge_broker(question: Question, gone: Collection[str]) -> Verdict:
+    brokers = question.stack["brokers"]
+    if not question.runs(BROKER):
+        return Verdict((), ())
+    if len(brokers) < MAJORITY:
+        return Verdict(
+            (), ["it has the only broker" if len(brokers) < 2 else "one of two brokers is no majority"]
+        )
+    try:
+        nodes, queues = _from_any(question, NODES), _from_any(question, QUEUES)
+    except BrokerError as error:
+        return Verdict([f"no broker answers: {error}"], ())
+    node = rabbitmq.endpoints(question)["node"]
+    leaving = {node, *(one["node"] for one in brokers if one["amqp"]["on"] in gone)}
+    declared = {(app["vhost"], name) for app in question.stack["apps"] for name in app["queues"]}
+    return Verdict(
+        majority.of_brokers(nodes, queues, leaving), majority.single_queues(queues, node, declared)
+    )
+
+
+def _judge_redis(question: Question, gone: Collection[str]) -> Verdict:
+    if not question.runs(BACKEND):
+        return Verdict((), ())
+    if not question.stack["replication"]:
+        return Verdict((), ["it has the only Redis"])
+    group, nodes = _group(question), question.stack["replication"]["nodes"]
+    others = [one["host"] for one in nodes if one["on"] not in (question.host, *gone)]
+    sentinels = [one for one in others if group.master_port(one)]
+    return Verdict(majority.of_redis(len(nodes), len(sentinels), [_role(group, one) for one in others]), ())
+
+
+def consumers(question: Question) -> list[int]:
+    """The ports from which consumers are connected to this host's broker; [] if it does not run."""
+    if not services.runs(BROKER):
+        return []
+    node = rabbitmq.endpoints(question)["node"]
+    channels = [one.get("channel_details") or {} for one in _from_any(question, "/api/consumers")]
+    return [one["peer_port"] for one in channels if one.get("node") == node and "peer_port" in one]
+
+
+def refuse_new_clients(question: Question) -> None:
+    """Close the ports of this host's broker; connected clients stay."""
+    _members(question).ctl("suspend_listeners")
+
+
+def drain(question: Question) -> list[str]:
+    """Move the queues' leaders and the clients to other brokers; returns what was done."""
+    return _members(question).drain(HANDOVER) if services.runs(BROKER) else []
+
+
+def hand_over_redis(question: Question) -> str:
+    """Make another Redis the master; returns its address, "" if this one was not the master."""
+    group, here = _group(question), question.redis["host"]
+    with _explained():
+        master = failover.hand_over(group, here, HANDOVER)
+    # This host's Sentinel leads the failover, and must not stop before the others have heard of it.
+    if master and (late := wait_while(lambda: group.not_following(master), HANDOVER, failover.RETRY)):
+        message = f"Redis or Sentinel at {late[0]} does not follow the new master {master} after {HANDOVER} s"
+        raise CannotReplicate(message, "./inv logs redis-sentinel")
+    return master
+
+
+def join(question: Question) -> None:
+    """Start this host's servers, and wait until they have the data of the others."""
+    if services.runs(BROKER):
+        # An interrupted `maintenance` may have drained it, or only closed its ports.
+        with suppress(BrokerError):
+            _members(question).ctl(drained.UPGRADE, "revive")
+    services.start_servers()
+    if question.runs(BROKER) and len(question.stack["brokers"]) > 1:
+        members = _members(question)
+        members.wait_until_online(rabbitmq.endpoints(question)["node"], JOINING)
+        members.rebalance()
+    if question.runs(BACKEND) and question.stack["replication"]:
+        failover.catch_up(_group(question), question.redis["host"], JOINING)
+
+
+@contextmanager
+def _explained() -> Iterator[None]:
+    try:
+        yield
+    except (NotReady, Refused) as error:
+        raise HintedError(str(error), "./inv logs redis-sentinel") from error
+
+
+def _broker(question: Question, one: Mapping[str, Any]) -> Broker:
+    def run(words: list[str]) -> tuple[int, str, str]:
+        done = programs.run(words, cwd="/")
+        return done.returncode, done.stdout, done.stderr
+
+    api = question.management(one["management"], "admin", TIMEOUT)
+    return Broker(api, question.login("admin")[0], run, drained.CTL)
+
+
+def _members(question: Question) -> Members:
+    nodes = [one["node"] for one in question.stack["brokers"]]
+    return Members(_broker(question, rabbitmq.endpoints(question)), nodes, len(nodes))
+
+
+def _from_any(question: Question, path: str) -> Any:
+    """The answer of this host's broker, or else of another. Raises BrokerError."""
+    *first, last = sorted(question.stack["brokers"], key=lambda one: one["amqp"]["on"] != question.host)
+    for one in first:
+        with suppress(BrokerError):
+            return _broker(question, one).get(path)
+    return _broker(question, last).get(path)
+
+
+def _group(question: Question) -> Group:
+    replication = question.stack["replication"]
+    return Group(
+        name=replication["master"],
+        nodes=[one["host"] for one in replication["nodes"]],
+        port=question.redis["port"],
+        sentinel_port=replication["sentinels"][0]["port"],
+        passwords=[question.login("redis")[1]],
+        tls=bool(question.redis.get("tls")),
+    )
+
+
+def _role(group: Group, node: str) -> Mapping[str, str]:
+    return group.ask(node, group.port, lambda session: session.info("replication")) or {}

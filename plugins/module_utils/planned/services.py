@@ -1,0 +1,108 @@
+"""Marks a host's maintenance on this host, and stops and starts this host's services for it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from pathlib import Path
+
+from .. import current_run, ledger, seal
+from ..errors import HintedError
+from ..services import order, out_of_service, request, supervisor
+from ..services.description import Service
+from ..services.out_of_service import Absence, Marks
+
+
+def refuse_other_run(who: Mapping[str, str], root: Path = ledger.ROOT) -> None:
+    """Raise HintedError while the run of another checkout is at work here."""
+    try:
+        current_run.refuse_other(who, root)
+    except current_run.Busy as busy:
+        raise HintedError(str(busy), "./inv status   # and try again when that run has ended") from busy
+
+
+def mark(here: str, host: str, absence: Absence, root: Path = ledger.ROOT) -> None:
+    """Record the maintenance of `host`; this host is called `here`."""
+    with ledger.locked(root):
+        _write(here, {**out_of_service.read(root).hosts, host: absence}, root)
+
+
+def unmark(here: str, host: str, root: Path = ledger.ROOT) -> None:
+    """Record that the maintenance of `host` has ended."""
+    with ledger.locked(root):
+        _write(
+            here, {name: one for name, one in out_of_service.read(root).hosts.items() if name != host}, root
+        )
+
+
+def _write(here: str, hosts: Mapping[str, Absence], root: Path) -> None:
+    resting = {
+        service.name: host
+        for host, absence in hosts.items()
+        for service in _services(root)
+        if not absence.returning
+        and (
+            service.name != order.WATCHER
+            if host == here
+            else absence.stops_stack and order.is_client(service)
+        )
+    }
+    out_of_service.write(Marks(hosts, resting), root)
+
+
+def stop_clients() -> list[str]:
+    """Stop workers, programs, beat and Flower, also for the next boot; returns those that ran."""
+    return _stop(_is_not_server)
+
+
+def stop_servers() -> list[str]:
+    """The same for RabbitMQ and Redis."""
+    return _stop(order.is_server)
+
+
+def start_clients() -> None:
+    """Start what `stop_clients` has stopped, and wait until it is ready."""
+    _start(_is_not_server)
+
+
+def start_servers() -> None:
+    """The same for `stop_servers`."""
+    _start(order.is_server)
+
+
+def runs(name: str) -> bool:
+    """Whether a service's process runs, also if it is marked to rest."""
+    services = [one for one in _services() if one.name == name]
+    return bool(services) and bool(supervisor.control().states(services)[name].pid)
+
+
+def is_down() -> bool:
+    """Whether `down` has stopped this host."""
+    services = _services()
+    return not any(state.enabled for state in supervisor.control().states(services).values())
+
+
+def _is_not_server(service: Service) -> bool:
+    return not order.is_server(service) and service.name != order.WATCHER
+
+
+def _services(root: Path = ledger.ROOT) -> list[Service]:
+    return order.for_start([supervisor.described(one) for one in supervisor.recorded(root=root).values()])
+
+
+def _stop(is_meant: Callable[[Service], bool]) -> list[str]:
+    control, services = supervisor.control(), [one for one in _services() if is_meant(one)]
+    states = control.states(services) if services else {}
+    # All at once, so that no worker takes new tasks while another one ends its own.
+    if running := [one for one in services if states[one.name].pid]:
+        control.stop(running)
+    with seal.kept():
+        request.by_name([one.name for one in services], "stopped")
+    return [one.name for one in running]
+
+
+def _start(is_meant: Callable[[Service], bool]) -> None:
+    resting = out_of_service.read().resting
+    with seal.kept():
+        request.by_name(
+            [one.name for one in _services() if is_meant(one) and one.name not in resting], "started"
+        )
