@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Any
 
 from ..model import App, Stack
-from ..services import resting
+from ..services import out_of_service, resting
 from .limits import CRASHES, SHORT_LIFE
 from .servers import BrokerState, RedisState
 
@@ -90,9 +90,14 @@ class Evidence:
 
     @cached_property
     def resting(self) -> frozenset[str]:
-        """The services in whose place `dev` runs."""
+        """The services in whose place `dev` runs, or that are stopped for maintenance."""
         services = self.section("pulse").get("services", {})
         return frozenset(name for name, one in services.items() if one.get("state") == resting.STATE)
+
+    @cached_property
+    def marks(self) -> out_of_service.Marks:
+        """The hosts that are in maintenance."""
+        return out_of_service.Marks(out_of_service.absences(self._quick("maintenance")))
 
     @cached_property
     def broker(self) -> BrokerState:
@@ -124,8 +129,9 @@ class Evidence:
         """Whether this host judges queues, alarms and ticks for all: it has the first broker that runs."""
         if len(stack.brokers) < 2:
             return self.broker.answered and stack.broker_endpoint.on == self.host
-        running = {one.name for one in self.broker.nodes if one.running}
-        return self.host == next((one.amqp.on for one in stack.brokers if one.node in running), None)
+        serving = {one.name for one in self.broker.nodes if one.running and not one.being_drained}
+        hosts = (one.amqp.on for one in stack.brokers if one.node in serving)
+        return self.host == next((host for host in hosts if host not in self.marks.hosts), None)
 
     def _quick(self, name: str) -> Mapping[str, Any]:
         return self.section("servers").get(name) or {}

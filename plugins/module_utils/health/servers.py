@@ -52,6 +52,7 @@ class Node:
     disk_free: int = 0
     disk_free_limit: int = 0
     uptime: int = 0
+    being_drained: bool = False
 
 
 def _records(kind: type[Record], answer: Mapping[str, Any], key: str) -> tuple[Record, ...]:
@@ -75,6 +76,8 @@ class BrokerState:
     queues: tuple[Queue, ...] = ()
     consumers: tuple[Consumer, ...] | None = None
     """None if the broker does not tell who consumes."""
+    drained: bool = False
+    """Whether this host's node is."""
 
     @classmethod
     def from_quick(cls, answer: Mapping[str, Any]) -> BrokerState:
@@ -86,6 +89,7 @@ class BrokerState:
             nodes=_records(Node, answer, "nodes"),
             queues=_records(Queue, answer, "queues"),
             consumers=_records(Consumer, answer, "consumers") if "consumers" in answer else None,
+            drained=answer.get("drained", False),
         )
 
     @classmethod

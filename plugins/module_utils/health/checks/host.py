@@ -10,6 +10,7 @@ from typing import Any
 from ...model import Stack
 from ..evidence import Evidence
 from ..finding import Finding
+from ..limits import NEVER
 
 # RabbitMQ's port for its cluster, and the port of epmd, the Erlang port mapper.
 CLUSTER_PORT, EPMD_PORT = 25672, 4369
@@ -72,15 +73,27 @@ def added_by_hand(stack: Stack, evidence: Evidence) -> Finding | None:
 
 
 def unfinished_run(stack: Stack, evidence: Evidence) -> Finding | None:
-    """The last `up` stopped halfway, so that some files, services or settings are not as it declares them."""
-    changes = _changes(evidence)
-    if not changes or not _is_unfinished(evidence):
+    """The last `up` stopped halfway with changes still to make, or another command was killed."""
+    changes, run = _changes(evidence), evidence.section("facts").get("run")
+    # Other commands than `up` remove their mark however they end, unless they are killed.
+    if not run or not (changes or (run.get("whole") is False and not run["at_work"])):
         return None
-    run = evidence.section("facts")["run"]
     began = time.strftime("%H:%M on %d %B", time.localtime(evidence.time - run["age"]))
     who = f"`{run['user']}` on `{run['machine']}` began it at {began}, in `{run['checkout']}`"
     who += ", and it may still be running" if run["at_work"] else ""
-    return Finding(f"the last `{run['verb']}` did not end on this host", (who, *_first_lines(changes)))
+    wrong = f"the last `{run['verb']}` did not end on this host"
+    command = "./inv deploy" if run["verb"] == "deploy" else ""
+    return Finding(wrong, (who, *_first_lines(changes)), command=command, harmless=not changes)
+
+
+def in_maintenance(stack: Stack, evidence: Evidence) -> Finding | None:
+    """`maintenance` or `reboot` has taken this host out."""
+    absence = evidence.marks.hosts.get(evidence.host)
+    if absence is None:
+        return None
+    since = time.strftime("%H:%M on %d %B", time.localtime(absence.since))
+    wrong = f"{evidence.host} is in maintenance since {since}, by `{absence.user}`"
+    return Finding(wrong, command=f"./inv maintenance {evidence.host} --end", harmless=True, patience=NEVER)
 
 
 def _changes(evidence: Evidence) -> list[str]:

@@ -20,9 +20,10 @@ def service_down(stack: Stack, evidence: Evidence) -> list[Finding]:
 def gone(stack: Stack, evidence: Evidence) -> list[Finding]:
     """Another host gives no sign of life to this host's watcher. The first host that is left alerts."""
     silent = evidence.section("servers").get("gone") or {}
-    speaker = next((host.name for host in stack.watched if host.name not in silent), "")
+    out = evidence.marks.hosts
+    speaker = next((host.name for host in stack.watched if host.name not in {*silent, *out}), "")
     found = []
-    for host in (one for one in stack.hosts if one.name in silent):
+    for host in (one for one in stack.hosts if one.name in silent and one.name not in out):
         names = [one.name for one in host.services if one.name not in (WATCHER, EPMD)]
         found.append(
             Finding(

@@ -137,15 +137,31 @@ def partition(stack: Stack, evidence: Evidence) -> Finding | None:
     return Finding(wrong, shown(log_line)) if log_line else None
 
 
+def drained(stack: Stack, evidence: Evidence) -> Finding | None:
+    """This host's node runs, but is drained."""
+    if not evidence.broker.drained:
+        return None
+    return Finding(
+        "the broker is drained: it takes no clients, and has stopped its members of queues", service=BROKER
+    )
+
+
 def member_missing(stack: Stack, evidence: Evidence) -> Finding | None:
     """A node is missing in the cluster, or a queue lacks members; reported for the first running node."""
     if len(stack.brokers) < 2 or not evidence.speaks_for(stack):
         return None
-    running = {one.name for one in evidence.broker.nodes if one.running}
+    # A drained node is reported by its own host.
+    excused = {one.name for one in evidence.broker.nodes if one.running and one.being_drained}
+    excused |= {one.node for one in stack.brokers if one.amqp.on in evidence.marks.hosts}
+    running = excused | {one.name for one in evidence.broker.nodes if one.running}
     missing = missing_nodes(stack, [{"name": name, "running": True} for name in running])
     # The full answer also has the queues for countdowns.
     answer = evidence.answers("rabbitmq") or evidence.section("servers").get("broker", {})
-    lacking = incomplete_queues(answer.get("queues", ()), [one.node for one in stack.brokers])
+    queues = [
+        {**one, "online": [*(one.get("online") or ()), *excused.intersection(one.get("members") or ())]}
+        for one in answer.get("queues", ())
+    ]
+    lacking = incomplete_queues(queues, [one.node for one in stack.brokers])
     if not (wrong := missing + lacking):
         return None
     subject = next((one.node for one in stack.brokers if one.node not in running), "queues")

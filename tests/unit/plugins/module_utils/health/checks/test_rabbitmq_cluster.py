@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from typing import Any
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.rabbitmq_node import (
+    drained,
     member_missing,
     partition,
 )
@@ -153,3 +155,25 @@ def test_a_node_goes_only_when_the_others_do_without_it() -> None:
         refuse(one, [], set(NODES[2:]), [HEALTHY], is_replaced=False)
     with pytest.raises(StackError, match="no broker on host `w1`; known: `q1`, `q2`, `q3`"):
         choose(stack(), "w1")
+
+
+def out(evidence: Evidence, host: str) -> Evidence:
+    """The evidence while a host is in maintenance."""
+    servers = {"maintenance": {host: {"user": "anna", "since": 0.0}}}
+    return replace(evidence, sections={**evidence.sections, "servers": servers})
+
+
+def test_a_node_in_maintenance_is_not_missed_but_any_other_is() -> None:
+    without_first = seen("q2", answers(NODES[1:], queue(NODES, NODES[1:], NODES[1])))
+    assert member_missing(stack(), out(without_first, "q1")) is None
+    assert member_missing(stack(), out(without_first, "q3"))
+
+
+def test_a_drained_node_is_named_by_its_host_and_by_nodes(capsys: pytest.CaptureFixture[str]) -> None:
+    said = answers(NODES, queue(NODES, NODES[1:], NODES[1]))
+    said["nodes"][0]["being_drained"] = True
+    assert seen("q2", said).speaks_for(stack()) and member_missing(stack(), seen("q2", said)) is None
+    assert drained(stack(), seen("q2", said)) is None
+    assert drained(stack(), Evidence("q1", 0.0, {"servers": {"broker": {"fault": REFUSED, "drained": True}}}))
+    assert show(stack(), said["nodes"], said["queues"]) == 1
+    assert "./inv fix rabbitmq/drained --host q1" in capsys.readouterr().out
