@@ -18,8 +18,12 @@ from rabbitry.backup.host_folders import Folder
 from rabbitry.errors import StackError
 from rabbitry.hosts import connect
 from rabbitry.hosts.planned import planned
+from rabbitry.stack import unfinished
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
+
+# The step of a restore in which applications are stopped.
+STOPPED = "restore"
 
 
 @dataclass(frozen=True)
@@ -123,12 +127,28 @@ def stopped(environment: Environment, stack: Stack, folders: Sequence[Folder]) -
     for one in folders:
         names = [each.name for each in one.host.services if one.app and each.name in one.app.services]
         services.setdefault(one.host.name, []).extend(names)
-    with planned(environment, stack, "restore"):
+    with unfinished.noted(environment, STOPPED, services), planned(environment, stack, "restore"):
         try:
             _switch(environment, stack, services, "stopped")
             yield
         finally:
             _switch(environment, stack, services, "started")
+
+
+def left_stopped(environment: Environment, stack: Stack) -> dict[str, list[str]]:
+    """{host: services} that an interrupted restore may have left stopped, as far as the stack has them."""
+    noted = unfinished.note(environment, STOPPED) or {}
+    return {
+        host.name: [one.name for one in host.services if one.name in noted[host.name]]
+        for host in stack.hosts
+        if host.name in noted
+    }
+
+
+def start_again(environment: Environment, stack: Stack, services: dict[str, list[str]]) -> None:
+    """Start the services that are `left_stopped`."""
+    with unfinished.noted(environment, STOPPED, services), planned(environment, stack, "restore"):
+        _switch(environment, stack, services, "started")
 
 
 def _switch(environment: Environment, stack: Stack, services: dict[str, list[str]], state: str) -> None:

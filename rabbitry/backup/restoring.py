@@ -54,6 +54,14 @@ class Restoring:
                 self.beat = beat_schedule.news(stack, saved, self.live_beat)
             phase.remark = "the backup and the stack"
 
+    def finish_earlier(self, progress: Progress) -> None:
+        """Start the applications that an interrupted restore has stopped, unless files are still missing."""
+        stack = self.clients.stack
+        if not self.data.changes and (services := data_directories.left_stopped(self.environment, stack)):
+            with progress.step("Start the application") as phase:
+                data_directories.start_again(self.environment, stack, services)
+                phase.changed = len(services)
+
     def _plan_broker(self) -> definitions.Plan:
         saved, live = self.backup.read(DEFINITIONS), definitions.read(self.clients)
         return definitions.plan(saved, self.backup.manifest["time"], live, overwrite=self.overwrite)

@@ -13,12 +13,14 @@ from rabbitry.hosts import ansible, connect
 from rabbitry.hosts.current import current
 from rabbitry.probes.clients import Clients
 from rabbitry.probes.http import Refused
-from rabbitry.stack import secrets
+from rabbitry.stack import secrets, unfinished
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Broker, Stack
 
 # Faulty queues that are named; the others are counted.
 MOST_QUEUES = 3
+# The step of `--replace` that follows the removal of the lost node.
+REPLACING = "replace"
 QUEUES = "queues?columns=name,vhost,type,members,online,leader"
 Answer = Sequence[Mapping[str, Any]]
 
@@ -34,7 +36,7 @@ def nodes(
 ) -> int:
     """List the brokers, or change the broker of a host; returns 1 when nodes or queue members are missing.
 
-    An interrupted removal can be repeated. StackError when the user declines, and when the cluster needs the
+    An interrupted change can be repeated. StackError when the user declines, and when the cluster needs the
     node.
 
     --remove: this host's broker gives its queues to the others and leaves the cluster
@@ -56,6 +58,9 @@ def nodes(
         return show(stack, members, queues, as_json)
     leaving = choose(stack, remove or replace)
     running = {str(one["name"]) for one in members if one.get("running")}
+    if replace and leaving.node in running and unfinished.note(environment, REPLACING) == leaving.amqp.on:
+        set_up_anew(environment, leaving.amqp.on)
+        return 0
     others = [one for one in stack.brokers if one is not leaving and one.node in running]
     refuse(leaving, others, running, queues, is_replaced=bool(replace))
     host = leaving.amqp.on
@@ -67,15 +72,21 @@ def nodes(
         raise StackError("nothing was changed", f"./inv nodes --{flag} {host} --yes")
     take_out(environment, leaving, others[0], is_running=leaving.node in running, is_replaced=bool(replace))
     if replace:
-        from rabbitry.commands.setup.up import up
-
-        up(environment, limit=host)
+        set_up_anew(environment, host)
         return 0
     report.line(
         f"the cluster has {len(others)} nodes; take {host} out of the group `brokers` in "
         f"{environment.inventory}, then: ./inv up"
     )
     return 0
+
+
+def set_up_anew(environment: Environment, host: str) -> None:
+    """Set up the host of a forgotten node. Its new node runs before that has ended."""
+    from rabbitry.commands.setup.up import up
+
+    with unfinished.noted(environment, REPLACING, host):
+        up(environment, limit=host)
 
 
 def take_out(
