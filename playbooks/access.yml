@@ -6,6 +6,7 @@
   tasks:
     - name: Test the access to the host
       rabbitry.stack.access:
+        lost: "{{ rabbitry_lost | default([]) }}"
       register: access_result
 
     - name: Write the results to access.json

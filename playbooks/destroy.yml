@@ -65,7 +65,7 @@
       rabbitry.stack.document:
         directory: "{{ stack_state_dir }}"
         documents:
-          destroy.json: "{{ groups | rabbitry.stack.stack_hosts | map('extract', hostvars) | rabbitry.stack.retired }}"
+          destroy.json: "{{ groups | rabbitry.stack.stack_hosts | select('in', ansible_play_hosts_all) | map('extract', hostvars) | rabbitry.stack.retired }}"
       run_once: true
 
 - name: End

@@ -38,6 +38,16 @@
     - name: Keep the plan
       ansible.builtin.import_tasks: tasks/keep_plan.yml
 
+    - name: Tell the roles what follows from the hosts that are left out
+      ansible.builtin.set_fact:
+        __celery_app_stands_in: >-
+          {{ validate_app_hosts[:1] is subset(rabbitry_without)
+            and (validate_app_hosts | reject('in', rabbitry_without) | list)[:1] == [inventory_hostname] }}
+        __rabbitmq_absent: "{{ groups.brokers | default([]) | select('in', rabbitry_without) | list }}"
+      vars:
+        validate_app_hosts: "{{ groups.workers | default([]) + groups.scheduler | default([]) + groups.dashboard | default([]) }}"
+      when: rabbitry_without is defined
+
     - name: Group the hosts by the work that they need
       ansible.builtin.group_by:
         key: "{{ item }}"

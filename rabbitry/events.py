@@ -54,7 +54,8 @@ class Result:
         if self.hint:
             return (Fault(self.msg, self.hint, self.log),)
         if self.status == "unreachable":
-            return (Fault(f"{self.host} cannot be reached: {self.msg}", f"ssh {self.host} true", self.log),)
+            message = f"host {self.host} cannot be reached: {self.msg}"
+            return (Fault(message, f"ssh {self.host} true", self.log),)
         return (Fault(f"`{self.task}` failed on {self.host}: {self.msg.strip()}", "", self.log),)
 
 

@@ -17,8 +17,11 @@
   ansible.builtin.import_role:
     name: rabbitry.stack.rabbitmq
     tasks_from: join_cluster
-  # Only the first of the changed brokers does this for the cluster.
-  when: rabbitry_plan.broker.is_clustered and (groups.brokers | select('in', groups.rabbitry_rabbitmq) | first) == inventory_hostname
+  # Only the first of the changed brokers does this for the cluster. It waits for every node, so it is left to the run in which
+  # a broker that is left out now catches up.
+  when:
+    - rabbitry_plan.broker.is_clustered and (groups.brokers | select('in', groups.rabbitry_rabbitmq) | first) == inventory_hostname
+    - groups.brokers | intersect(rabbitry_without | default([])) | length == 0
 
 - name: Feature flags of the broker
   ansible.builtin.import_role:

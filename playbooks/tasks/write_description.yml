@@ -8,7 +8,11 @@
         {} if ansible_check_mode else {'secrets.json': rabbitry_plan.accounts.secrets}) }}
   vars:
     described_hosts: "{{ groups | rabbitry.stack.stack_hosts | map('extract', hostvars, ['rabbitry_plan', 'described_host']) | list }}"
-    described: "{{ rabbitry_plan.described_stack | rabbitry.stack.stack_description(rabbitry_plan.apps, described_hosts) }}"
+    described_absent: "{{ rabbitry_without | default([]) }}"
+    described_before: "{{ lookup('ansible.builtin.file', stack_state_dir ~ '/stack.json', errors='ignore') if described_absent else '' }}"
+    described: >-
+      {{ rabbitry_plan.described_stack | rabbitry.stack.stack_description(
+        rabbitry_plan.apps, described_hosts | rabbitry.stack.with_absent_hosts(described_absent, described_before)) }}
   become: false
   run_once: true
   # In check mode no container is started, so the other verbs must not expect any.

@@ -8,6 +8,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.fault import Fault
 from ..plugin_utils.preflight import ssh_access
 
 # The variables by which an inventory can give the password for sudo or su.
@@ -22,6 +23,8 @@ Vars = dict[str, Any]
 class ActionModule(ActionBase):
     """Argument: `test`; without it only `login` is returned. Changes nothing; a failed login is no error.
 
+    `lost` are ssh commands that are known not to reach their hosts; these are not tried again.
+
     Returns `access`: name, ssh (the command that logs in, as a list of words), user, state (entered,
     password, wrong or refused), and message and hint unless the state is entered.
     """
@@ -33,12 +36,7 @@ class ActionModule(ActionBase):
         host_access = self.host_access(given)
         if not self._task.args.get("test", True):
             return {**result, "changed": False, "login": asdict(self.login(host_access, given))}
-        try:
-            answer = self._low_level_execute_command("true", sudoable=True)
-            text = "" if answer["rc"] == 0 else f"{answer['stdout']}\n{answer['stderr']}"
-        except AnsibleError as error:
-            text = str(error) or "no reason was given"
-        state, fault = ssh_access.judge(host_access, text) if text else (ssh_access.ENTERED, None)
+        state, fault = self.test(host_access)
         access = {
             "name": host_access.host,
             "ssh": list(host_access.ssh),
@@ -46,6 +44,18 @@ class ActionModule(ActionBase):
             "state": state,
         }
         return {**result, "changed": False, "access": access | (fault.as_dict() if fault else {})}
+
+    def test(self, access: ssh_access.HostAccess) -> tuple[str, Fault | None]:
+        """(state, fault) of the host."""
+        # Besides the wait: a shared connection to a host that has just died looks like a sudo that hangs.
+        if list(access.ssh) in self._task.args.get("lost", ()):
+            return ssh_access.judge(access, "the login timed out")
+        try:
+            answer = self._low_level_execute_command("true", sudoable=True)
+            text = "" if answer["rc"] == 0 else f"{answer['stdout']}\n{answer['stderr']}"
+        except AnsibleError as error:
+            text = str(error) or "no reason was given"
+        return ssh_access.judge(access, text) if text else (ssh_access.ENTERED, None)
 
     def login(self, access: ssh_access.HostAccess, given: Vars) -> ssh_access.Login:
         """What a verb needs to log in and become root by itself."""

@@ -18,6 +18,7 @@ from ..plugin_utils.inventory.unasked import unasked
 from ..plugin_utils.plan import refit
 from ..plugin_utils.schema import written
 from ..plugin_utils.stack import (
+    absent_hosts,
     apps,
     brokers,
     celery_programs,
@@ -39,6 +40,7 @@ from ..plugin_utils.stack import (
 FILTERS: dict[str, Callable[..., Any]] = {
     function.__name__: function
     for function in (
+        absent_hosts.with_absent_hosts,
         apps.apps,
         apps.app_password_terms,
         apps.app_secret_key_terms,

@@ -24,8 +24,13 @@ def read(environment: Environment, stack: Stack) -> History:
     names = [app.name for app in stack.apps if app.beat and not app.beat.others]
     if not names:
         return {}
-    answers = ansible.run(PLAYBOOK, environment).answers
+    answers = ansible.run(PLAYBOOK, environment, only=_host(stack)).answers
     return {name: answers[name] for name in names}
+
+
+def _host(stack: Stack) -> str:
+    """The host of the single beats."""
+    return next(app.beat.host for app in stack.apps if app.beat)
 
 
 def news(stack: Stack, saved: History, live: History) -> History:
@@ -54,4 +59,4 @@ def _seconds(text: str) -> float:
 
 def resume(environment: Environment, history: History) -> None:
     """Give each application's beat these times, which restarts it."""
-    ansible.run(PLAYBOOK, environment, extra={"rabbitry_history": history})
+    ansible.run(PLAYBOOK, environment, extra={"rabbitry_history": history}, all_or_none=False)

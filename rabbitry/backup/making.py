@@ -5,7 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import shlex
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import datetime
 from pathlib import Path
 from typing import Any
@@ -15,8 +15,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.backup import age, 
 from rabbitry.backup import beat_schedule, controller_files, data_directories, definitions, redis_keys
 from rabbitry.backup.keys import Key
 from rabbitry.errors import StackError
-from rabbitry.hosts import ansible, connect
-from rabbitry.probes import redis_queues
+from rabbitry.hosts import ansible
+from rabbitry.probes import reach, redis_queues
 from rabbitry.probes.blame import count
 from rabbitry.probes.clients import Clients
 from rabbitry.report import Progress
@@ -46,7 +46,9 @@ def by_hand(
 ) -> Mapping[str, Any]:
     """Write a backup of everything; returns its manifest. Files that cannot be read only give a remark."""
     sources = writer.Sources()
-    with scratch(environment) as folder, connect.addresses(environment, stack) as addresses:
+    with scratch(environment) as folder, reach.opened(environment, stack) as there:
+        sources.remarks += _of_absent_hosts(stack, there.stack.away)
+        stack, addresses = there.stack, there.addresses
         with progress.step("Files of the hosts") as phase:
             _read_hosts(environment, stack, sources, folder)
             phase.remark = "read"
@@ -55,6 +57,15 @@ def by_hand(
             manifest = write(environment, clients, place, archive.BY_HAND, key, sources, progress.tell)
             phase.changed, phase.remark = 1, "written"
     return manifest
+
+
+def _of_absent_hosts(stack: Stack, away: Sequence[str]) -> list[str]:
+    """A remark for each of these hosts that has files of the applications."""
+    return [
+        f"not in the backup: the applications' files on {host.name}, which cannot be reached"
+        for host in map(stack.host, away)
+        if any(stack.app_of(service.name) for service in host.services)
+    ]
 
 
 def _read_hosts(environment: Environment, stack: Stack, sources: writer.Sources, folder: Path) -> None:

@@ -15,7 +15,7 @@ from typing import IO, Any
 
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Answers, Event, Result, faults, notes, parse
-from rabbitry.hosts import programs, run_log, ssh_access, sudo
+from rabbitry.hosts import absent, programs, run_log, ssh_access, sudo
 from rabbitry.hosts.inventory import (
     GROUPS,
     cause,
@@ -66,12 +66,19 @@ def run(
     """Run playbooks/<playbook>.yml; StackError with every fault when a host fails or is unreachable.
 
     A `playbook` with a slash is a path from the root of the repository. The user is asked for a sudo password
-    if one is needed. Without `all_or_none`, hosts without access are left out. `only` is the name of a host.
+    if one is needed. Without `all_or_none`, hosts without access are left out, as are those of
+    `absent.left_out`; the playbook gets their names as `rabbitry_without`. `only` is the name of a host.
     """
     check_files(environment)
-    secret, hosts = _entered(environment, all_or_none)
-    hosts = [only] if only else hosts
-    return _play(playbook, environment, listen=listen, check=check, extra=extra, secret=secret, hosts=hosts)
+    secret, hosts, without = _entered(environment, all_or_none, only)
+    extra = {**(extra or {}), **({"rabbitry_without": without} if without else {})}
+
+    def hear(event: Event) -> None:
+        if not check and isinstance(event, Result) and event.task == BEGINS and event.status == "ok":
+            absent.begin_change(environment)
+        listen(event)
+
+    return _play(playbook, environment, listen=hear, check=check, extra=extra, secret=secret, hosts=hosts)
 
 
 def enter(environment: Environment, hosts: Sequence[str]) -> None:
@@ -81,14 +88,24 @@ def enter(environment: Environment, hosts: Sequence[str]) -> None:
         raise StackError.of(faults)
 
 
-def _entered(environment: Environment, all_or_none: bool = True) -> tuple[str | None, list[str]]:
-    """The sudo password, and the hosts with access if some have none."""
+def _entered(
+    environment: Environment, all_or_none: bool, only: str
+) -> tuple[str | None, list[str], list[str]]:
+    """(the sudo password, the hosts of a run unless these are all, the hosts that it has to do without)."""
+    hosts = [only] if only else []
     if runs_on(environment) == COMPOSE:
-        return None, []
+        return None, hosts, []
     if is_local(environment):
-        return sudo.password(), []
-    access = ssh_access.enter(environment, _access_test(environment), all_or_none=all_or_none)
-    return access.secret, access.entered if access.faults else []
+        return sudo.password(), hosts, []
+    access = ssh_access.enter(environment, _access_test(environment), all_or_none=all_or_none and not only)
+    enter(environment, hosts)
+    left_out = absent.left_out(environment)
+    without = [name for name in access.hosts if name in access.faults or (name in left_out and name != only)]
+    if without and not only:
+        hosts = [name for name in access.hosts if name not in without]
+        if not hosts:
+            raise StackError(f"all hosts are left out: {', '.join(without)}", "./inv status")
+    return access.secret, hosts, without
 
 
 def _access_test(environment: Environment) -> ssh_access.Test:
@@ -97,8 +114,10 @@ def _access_test(environment: Environment) -> ssh_access.Test:
 
 def test_access(environment: Environment, secret: str | None) -> dict[str, ssh_access.HostAccess]:
     """{host: whether Ansible can log in and become root}, with this password for sudo."""
-    _play("access", environment, secret=secret)
-    return ssh_access.read(environment)
+    lost = absent.lost(environment)
+    _play("access", environment, secret=secret, extra={"rabbitry_lost": list(lost)} if lost else None)
+    found = ssh_access.read(environment)
+    return {name: replace(one, fault=lost.get(one.ssh, one.fault)) for name, one in found.items()}
 
 
 def logins(environment: Environment) -> Mapping[str, Any]:

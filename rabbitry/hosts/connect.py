@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import Generic, TypeVar
 
 from rabbitry.errors import Fault, StackError
-from rabbitry.hosts import ssh
+from rabbitry.hosts import absent, ssh
 from rabbitry.hosts.connection import Address, Connection
 from rabbitry.hosts.container import Container
 from rabbitry.hosts.local import Local
@@ -28,8 +28,27 @@ def to(environment: Environment, stack: Stack, host: Host) -> Connection:
 
 
 def to_all(environment: Environment, stack: Stack, hosts: Sequence[Host] | None = None) -> list[Connection]:
-    """The connections to `hosts`, by default to all of the stack."""
-    return [to(environment, stack, host) for host in (stack.hosts if hosts is None else hosts)]
+    """The connections to `hosts`, by default to all of the stack that the command does not leave out."""
+    if hosts is None:
+        hosts = [host for host in stack.hosts if host.name not in absent.left_out(environment)]
+    return [to(environment, stack, host) for host in hosts]
+
+
+def unreachable(environment: Environment, stack: Stack) -> dict[str, Fault]:
+    """{host: fault} of the hosts that this command has not reached and does not leave out; asks no host."""
+    return {one.host.name: fault for one in to_all(environment, stack) if (fault := one.lost())}
+
+
+def spare(environment: Environment, stack: Stack, needed: Collection[str]) -> None:
+    """Leave out, with a warning, the hosts that this command has not reached and does not need."""
+    faults = {name: one for name, one in unreachable(environment, stack).items() if name not in needed}
+    absent.name(environment, faults.values())
+    absent.leave_out(environment, faults)
+
+
+def present(environment: Environment, stack: Stack) -> Stack:
+    """The stack without the hosts that this command leaves out or has not reached."""
+    return stack.without([*absent.left_out(environment), *unreachable(environment, stack)])
 
 
 def enter(connections: Sequence[Connection]) -> None:
@@ -85,12 +104,19 @@ def at_once(connections: Sequence[Connection], work: Callable[[Connection], T]) 
 def addresses(environment: Environment, stack: Stack) -> Iterator[dict[str, Address]]:
     """{endpoint: the address to connect to} of servers on remote hosts, with tunnels until the block ends.
 
-    StackError when a tunnel cannot be opened, and when the ports of stopped containers are another stack's.
+    Servers of a host that cannot be reached are missing. StackError when that leaves no broker or no Redis,
+    when a host refuses a tunnel, and when the ports of stopped containers are another stack's.
     """
     found: dict[str, Address] = {}
+    connections = to_all(environment, stack, stack.hosts)
     with contextlib.ExitStack() as tunnels:
-        for connection in to_all(environment, stack):
+        for connection in connections:
             found |= tunnels.enter_context(connection.addresses(_endpoints(stack, connection.host)))
+        lost = {one.host.name: fault for one in connections if (fault := one.lost())}
+        for server in ("amqp", "redis"):
+            nodes = {name: one for name, one in stack.endpoints_by_name().items() if name.startswith(server)}
+            if nodes and all(one.on in lost and name not in found for name, one in nodes.items()):
+                raise Refused.of(dict.fromkeys(lost[one.on] for one in nodes.values()))
         yield found
 
 

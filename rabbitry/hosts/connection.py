@@ -17,7 +17,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import log_lines
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.log_lines import Line, Wanted
 
-from rabbitry.errors import StackError
+from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import programs, supervisors
 from rabbitry.installation import PRODUCT, spoken
 from rabbitry.stack.environment import Environment
@@ -82,8 +82,8 @@ class Connection(ABC):
         """The same for a command that gets the user's terminal, on which sudo asks by itself."""
 
     @abstractmethod
-    def _unprivileged(self, argv: Sequence[str], *, quick: bool = False) -> list[str] | None:
-        """The same with the user's own rights; None if only Ansible can log in. `quick` gives up sooner."""
+    def _unprivileged(self, argv: Sequence[str]) -> list[str] | None:
+        """The same with the user's own rights; None if only Ansible can log in."""
 
     @abstractmethod
     def _python(self, *, privileged: bool = True) -> list[str]:
@@ -150,11 +150,23 @@ class Connection(ABC):
 
     def whose_stack(self) -> str:
         """What WHOSE_STACK prints; "" for a host that cannot be reached, which the verb reports itself."""
-        argv = self._unprivileged(["sh", "-c", WHOSE_STACK.read_text(encoding="utf-8")], quick=True)
+        output = self.look(WHOSE_STACK.read_text(encoding="utf-8"))
+        return UNREADABLE if output is None else output
+
+    def look(self, script: str) -> str | None:
+        """What a shell's script prints with the user's own rights; None if only Ansible can log in.
+
+        It is "" for a host that cannot be reached, of which `lost` knows from then on.
+        """
+        argv = self._unprivileged(["sh", "-c", script])
         try:
-            return programs.run(argv, timeout=15.0).output if argv else UNREADABLE
+            return programs.run(argv, timeout=15.0).output if argv else None
         except StackError:
             return ""
+
+    def lost(self) -> Fault | None:
+        """Why the host cannot be reached, if this command has found that out."""
+        return None
 
     def is_known_as_own(self, answer: str) -> bool:
         """Whether no playbook has to check whose stack it is; `answer` is that of `whose_stack`."""

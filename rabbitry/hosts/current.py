@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from rabbitry import report
-from rabbitry.errors import StackError
+from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import ansible
 from rabbitry.stack import last_up
 from rabbitry.stack.environment import Environment
@@ -13,16 +13,17 @@ from rabbitry.stack.model import Stack
 def current(environment: Environment) -> Stack:
     """The stack's model, after an update if the inventory has changed.
 
-    If the last `up` failed, its faults are printed first. StackError if there was no `up` yet.
+    If the last `up` failed, a warning has its first fault. StackError if there was no `up` yet.
     """
     failed = last_up.faults(environment)
-    for fault in failed:
-        report.note(report.block(fault) + "\n")
+    if failed:
+        more = f" (and {len(failed) - 1} more)" if len(failed) > 1 else ""
+        report.note(report.block(Fault(failed[0].message + more, failed[0].hint), "warning") + "\n")
     if not environment.stack.exists() and not failed:
         raise StackError(
             f"there is no stack `{environment.name}` yet: `{environment.stack}` is missing", "./inv up"
         )
     if not environment.is_described:
-        ansible.run("describe", environment)
+        ansible.run("describe", environment, all_or_none=False)
         environment.mark_described()
     return Stack.load(environment.stack)

@@ -7,7 +7,7 @@ import json
 import re
 import shlex
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -35,6 +35,20 @@ IGNORED = re.compile(
     r"|(?:TASK_TIMEOUT|TRANSPORT)"
     r")"
 )
+
+
+# By the state directory of an environment: an inventory that is read beside its own.
+_added: dict[Path, Path] = {}
+
+
+@contextlib.contextmanager
+def added(environment: Environment, path: Path) -> Iterator[None]:
+    """Read this inventory beside the environment's own until the block ends."""
+    _added[environment.state] = path
+    try:
+        yield
+    finally:
+        del _added[environment.state]
 
 
 def program(name: str) -> str:
@@ -70,8 +84,8 @@ def _writable_folders(environment: Environment) -> dict[str, str]:
 
 def sources(environment: Environment) -> list[str]:
     """Ansible's options for the inventory, and for the defaults of an installed package."""
-    files = [environment.inventory, *([DEFAULTS] if IS_INSTALLED else [])]
-    return [f"--inventory={path}" for path in files]
+    files = [environment.inventory, _added.get(environment.state), DEFAULTS if IS_INSTALLED else None]
+    return [f"--inventory={path}" for path in files if path]
 
 
 def runs_on(environment: Environment) -> str:
@@ -96,7 +110,7 @@ def command_line_variables(environment: Environment) -> dict[str, str]:
 
 def is_local(environment: Environment) -> bool:
     """Whether the stack only runs on this machine, so that Ansible needs the sudo password of this user."""
-    if environment.is_described:
+    if environment.is_described and environment.state not in _added:
         # A model from another version cannot be read: use the inventory then.
         with contextlib.suppress(StackError):
             return Stack.load(environment.stack).is_local

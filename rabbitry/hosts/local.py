@@ -29,7 +29,7 @@ class Local(Connection):
     def check_terminal(self) -> None:
         sudo.check()
 
-    def _unprivileged(self, argv: Sequence[str], *, quick: bool = False) -> list[str]:
+    def _unprivileged(self, argv: Sequence[str]) -> list[str]:
         return list(argv)
 
     def _python(self, *, privileged: bool = True) -> list[str]:

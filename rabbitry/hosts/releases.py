@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import os
 import time
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.groups import APPLICATION_GROUPS
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 
 from rabbitry import report
@@ -68,17 +70,40 @@ class ReleaseHistory:
 def targets(histories: Mapping[str, ReleaseHistory], to: str) -> tuple[dict[str, Release], list[Fault]]:
     """The pair that each host rolls back to, and faults for hosts without such a pair.
 
-    Hosts that use the pair already are left out.
+    All go to one release, also where one has missed a deployment. A host that lacks it, and runs what all
+    others run, goes to its own release before. Hosts that use their pair already are left out.
     """
     pairs, faults = {}, []
+    wanted = to or _latest_before(histories)
+    are_alike = len({one.current and one.current.release for one in histories.values()}) == 1
     for host, history in histories.items():
-        pair = history.to(to) if to else history.before
+        is_own = not to and history.before and history.before["release"] == wanted
+        pair = history.before if is_own else history.to(wanted)
+        pair = pair or (history.before if are_alike and not to else None)
         if pair is None:
-            reason = f"has no release `{to}`" if to else "has no release from before this one"
+            is_named = to or history.before
+            reason = (
+                f"has no release `{to or wanted[:SHORT]}`"
+                if is_named
+                else "has no release from before this one"
+            )
             faults.append(Fault(f"host {host} {reason}", "./inv rollback --list"))
         elif history.current is None or history.current.pair != pair:
             pairs[host] = pair
     return pairs, faults
+
+
+def _latest_before(histories: Mapping[str, ReleaseHistory]) -> str:
+    """Of the releases that the hosts would each return to, the one that came last; "" without any."""
+    came = [
+        (
+            next((use.since for use in history.uses if use.pair == history.before), 0.0),
+            history.before["release"],
+        )
+        for history in histories.values()
+        if history.before
+    ]
+    return max(came)[1] if came else ""
 
 
 def choose(environment: Environment, wanted: str) -> Stack:
@@ -94,6 +119,23 @@ def choose(environment: Environment, wanted: str) -> Stack:
             "./inv up   # to go back, restore the old source first",
         )
     return stack
+
+
+def hosts(stack: Stack) -> list[str]:
+    """The hosts that have releases."""
+    return [host.name for host in stack.hosts if set(host.groups) & set(APPLICATION_GROUPS)]
+
+
+def enter(environment: Environment, stack: Stack) -> None:
+    """Before releases change: StackError if a host with releases cannot be reached; others are left out."""
+    connect.spare(environment, stack, hosts(stack))
+    if faults := connect.unreachable(environment, stack):
+        raise StackError.of(faults.values())
+
+
+def new_run() -> str:
+    """A name for one deployment, which is the same on all hosts."""
+    return f"{time.strftime('%Y%m%d-%H%M%S')}-{os.getpid()}"
 
 
 def histories(environment: Environment, stack: Stack) -> dict[str, ReleaseHistory]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from rabbitry.errors import Fault
 from rabbitry.stack.model import BACKEND, BROKER, EPMD, Host, Stack
 
 SERVERS = (EPMD, BROKER, BACKEND, "redis-sentinel")
@@ -17,6 +18,27 @@ class Order(NamedTuple):
 
     stops: Chosen
     restarts: Sequence[tuple[Host, str]]
+
+
+def bearable(stack: Stack, chosen: Chosen) -> tuple[Chosen, list[Fault]]:
+    """(`chosen` without the servers that need all their remaining nodes, a fault for each such server).
+
+    Only a stack with hosts that are `away` has any.
+    """
+    kept: set[str] = set()
+    faults = []
+    for title, group, names in (("RabbitMQ", "brokers", SERVERS[:2]), ("Redis", "backends", SERVERS[2:])):
+        nodes = [host.name for host in stack.hosts if group in host.groups]
+        away = [name for name in nodes if name in stack.away]
+        is_chosen = any(name in names for _, services in chosen for name in services)
+        if away and is_chosen and (len(nodes) - len(away) - 1) * 2 <= len(nodes):
+            kept |= set(names)
+            message = (
+                f"{title} is not restarted: without {', '.join(away)} it needs its other nodes for a majority"
+            )
+            faults.append(Fault(message, "./inv status"))
+    rest = [(host, [name for name in services if name not in kept]) for host, services in chosen]
+    return [(host, services) for host, services in rest if services], faults
 
 
 def order(stack: Stack, chosen: Chosen) -> Order:

@@ -6,10 +6,11 @@ import contextlib
 import shlex
 import socket
 from collections.abc import Iterator, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
-from rabbitry.errors import StackError
-from rabbitry.hosts import ansible, programs, ssh_login
+from rabbitry.errors import Fault, StackError
+from rabbitry.hosts import absent, ansible, programs, ssh_login
 from rabbitry.hosts.connection import NO_FILES, Address, Command, Connection, Streams
 from rabbitry.hosts.ssh_login import OPTIONS, Refused, Way
 from rabbitry.stack.model import Endpoint, Host
@@ -76,9 +77,15 @@ class Ssh(Connection):
         ssh = ssh_login.command(self._known_ssh(), *options, patience=ssh_login.LOGIN_PATIENCE)
         return [*ssh, "--", shlex.join(there)]
 
-    def _unprivileged(self, argv: Sequence[str], *, quick: bool = False) -> list[str] | None:
-        options = ("-T", *OPTIONS, *(("-o", "ConnectTimeout=3") if quick else ()))
-        return [*ssh_login.command(ssh, *options), shlex.join(argv)] if (ssh := self._ssh()) else None
+    def _unprivileged(self, argv: Sequence[str]) -> list[str] | None:
+        return [*ssh_login.command(ssh, "-T", *OPTIONS), shlex.join(argv)] if (ssh := self._ssh()) else None
+
+    def look(self, script: str) -> str | None:
+        ssh = self._ssh()
+        return ssh_login.look(self.environment, self.host.name, ssh, script).output if ssh else None
+
+    def lost(self) -> Fault | None:
+        return absent.lost(self.environment).get(tuple(self._ssh()))
 
     def _python(self, *, privileged: bool = True) -> list[str]:
         if not privileged:
@@ -92,11 +99,18 @@ class Ssh(Connection):
 
     def _routes(self, endpoints: Mapping[str, Endpoint]) -> tuple[dict[str, Address], dict[str, str]]:
         """({name: address} of those that this machine reaches, {name: address on the host} of the others)."""
-        direct, tunnelled = {}, {}
-        for name, endpoint in endpoints.items():
+
+        def place(endpoint: Endpoint) -> Address | None:
             here = reachable(self.host, endpoint)
-            if not endpoint.is_loopback and _answers(here.host, here.port):
-                direct[name] = here.host, here.port
+            is_direct = not endpoint.is_loopback and _answers(here.host, here.port)
+            return (here.host, here.port) if is_direct else None
+
+        with ThreadPoolExecutor(len(endpoints) or 1) as pool:
+            places = pool.map(place, endpoints.values())
+        direct, tunnelled = {}, {}
+        for (name, endpoint), address in zip(endpoints.items(), places, strict=True):
+            if address:
+                direct[name] = address
             else:
                 tunnelled[name] = str(replace(endpoint, host=ANY.get(endpoint.host, endpoint.host)))
         return direct, tunnelled
@@ -105,11 +119,18 @@ class Ssh(Connection):
     def addresses(self, endpoints: Mapping[str, Endpoint]) -> Iterator[dict[str, Address]]:
         direct, tunnelled = self._routes(endpoints)
         with contextlib.ExitStack() as stack:
-            near = stack.enter_context(self._tunnel(list(tunnelled.values()))) if tunnelled else []
-            yield direct | dict(zip(tunnelled, near, strict=True))
+            if tunnelled and not self.lost():
+                try:
+                    near = stack.enter_context(self._tunnel(list(tunnelled.values())))
+                    direct |= dict(zip(tunnelled, near, strict=True))
+                except Refused as error:
+                    absent.note(self.environment, self._ssh(), error.faults[0])
+                    if not self.lost():
+                        raise
+            yield direct
 
     def tunnel_command(self, endpoints: Mapping[str, Endpoint]) -> str:
-        there = self._routes(endpoints)[1].values()
+        there = () if self.lost() else self._routes(endpoints)[1].values()
         if not there:
             return ""
         ssh, *enter = self._known_ssh()

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field, replace
 
 from rabbitry import report
 from rabbitry.errors import Fault, StackError
+from rabbitry.hosts import absent
 from rabbitry.stack.environment import Environment
 
 TRIES = 3
@@ -41,25 +42,46 @@ class AccessReport:
     def faults(self) -> dict[str, Fault]:
         return {name: host.fault for name, host in self.hosts.items() if host.fault}
 
+    def without(self, names: Collection[str]) -> AccessReport:
+        return replace(self, hosts={name: host for name, host in self.hosts.items() if name not in names})
+
     def in_state(self, state: str) -> list[str]:
         return [name for name, host in self.hosts.items() if host.state == state]
 
 
 _known: dict[Environment, AccessReport] = {}
+# The passwords of forgotten reports.
+_typed: dict[Environment, str | None] = {}
 
 
 def enter(environment: Environment, test: Test, *, all_or_none: bool = True) -> AccessReport:
     """Get root access to all hosts; asks for a password if needed, but only once in this process.
 
     StackError with the faults of all hosts when one has no access; without `all_or_none`, when no host has.
+    Hosts that the command leaves out need no access.
     """
-    access = _known.get(environment)
+    access, left_out = _known.get(environment), absent.left_out(environment)
     if access is None:
-        access = _ask_password(AccessReport(test(None)), test, patient=not all_or_none)
+        typed = _typed.get(environment)
+        access = _ask_password(AccessReport(test(typed), typed), test, left_out, patient=not all_or_none)
         _known[environment] = access
-    if access.faults and (all_or_none or not access.entered):
-        raise StackError.of(_reported(access))
+        for host in access.hosts.values():
+            absent.note(environment, host.ssh, host.fault)
+    needed = access.without(left_out)
+    if needed.faults and (all_or_none or not needed.entered):
+        raise StackError.of(_reported(needed))
     return access
+
+
+def faults(environment: Environment) -> list[Fault]:
+    """The faults that `enter` has found in this process."""
+    return list(_known[environment].faults.values()) if environment in _known else []
+
+
+def forget(environment: Environment) -> None:
+    """Let the next `enter` test the access again, with the password that the user has typed."""
+    if access := _known.pop(environment, None):
+        _typed[environment] = access.secret
 
 
 def read(environment: Environment) -> dict[str, HostAccess]:
@@ -90,10 +112,12 @@ def _reported(access: AccessReport) -> list[Fault]:
     ]
 
 
-def _ask_password(access: AccessReport, test: Test, *, patient: bool) -> AccessReport:
+def _ask_password(
+    access: AccessReport, test: Test, left_out: Collection[str], *, patient: bool
+) -> AccessReport:
     """Ask for the sudo password if hosts need it. Without `patient` do not ask if other hosts fail anyway."""
-    hosts = access.in_state("password")
-    others_fail = len(access.faults) > len(hosts)
+    hosts, needed = access.in_state("password"), access.without(left_out)
+    others_fail = len(needed.faults) > len(needed.in_state("password"))
     if not hosts or not report.has_keyboard() or (others_fail and not patient):
         return access
     users = sorted({access.hosts[name].user for name in hosts} - {""})

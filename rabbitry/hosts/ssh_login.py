@@ -17,7 +17,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import ss
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ssh_access import Login
 
 from rabbitry.errors import Fault, StackError
-from rabbitry.hosts import ansible, programs, ssh_access, sudo
+from rabbitry.hosts import absent, ansible, programs, ssh_access, sudo
 from rabbitry.hosts.ssh_access import HostAccess
 from rabbitry.stack.environment import Environment
 
@@ -75,6 +75,19 @@ def unreachable(name: str, ssh: Sequence[str], errors: str) -> Fault | None:
     return Fault(fault.message, fault.hint)
 
 
+def look(environment: Environment, name: str, ssh: Sequence[str], script: str) -> programs.Answer:
+    """Run a shell's script as the user of the login; `absent` learns of a host that cannot be reached."""
+    if tuple(ssh) in absent.lost(environment):
+        return programs.Answer(FAILED, "", "")
+    try:
+        answer = _login([*command(ssh, "-T", *OPTIONS), shlex.join(["sh", "-c", script])])
+    except StackError as error:  # there is no ssh, which the command reports when it needs the host
+        return programs.Answer(FAILED, "", error.message)
+    if answer.code == FAILED:
+        absent.note(environment, ssh, unreachable(name, ssh, answer.errors))
+    return answer
+
+
 class _Hosts:
     """The hosts of an inventory, and what this process has found out about them."""
 
@@ -82,7 +95,6 @@ class _Hosts:
         self.environment = environment
         self.logins = {name: Login(**one) for name, one in ansible.logins(environment).items()}
         self.ways: dict[str, Way] = {}
-        self.lost: dict[str, HostAccess] = {}
         self.report = ssh_access.enter(environment, self._test, all_or_none=False)
         # A playbook of this process may have tested the access before.
         untried = [name for name in self.report.entered if name in self.logins and name not in self.ways]
@@ -108,8 +120,10 @@ class _Hosts:
         def result(state: str, fault: Fault | None = None) -> HostAccess:
             return HostAccess(name, tuple(login.ssh), login.user, state, fault)
 
-        if name in self.lost or name in self.ways:
-            return self.lost.get(name) or result(explained.ENTERED)
+        if name in self.ways:
+            return result(explained.ENTERED)
+        if fault := absent.lost(self.environment).get(tuple(login.ssh)):
+            return result(explained.REFUSED, fault)
         if not login.is_plain:
             return None
         password = login.password or typed
@@ -118,7 +132,8 @@ class _Hosts:
             self.ways[name] = way
             return result(explained.ENTERED)
         if answer.code == FAILED and (fault := unreachable(name, login.ssh, answer.errors)):
-            return self.lost.setdefault(name, result(explained.REFUSED, fault))
+            absent.note(self.environment, login.ssh, fault)
+            return result(explained.REFUSED, fault)
         said = answer.errors.rpartition(MARK)[2]
         if answer.code in (0, FAILED) or sudo.NO_RIGHT.search(said) or not sudo.ABOUT_PASSWORD.search(said):
             return None
@@ -133,8 +148,12 @@ def _answer(login: Login, password: str | None) -> programs.Answer:
     line = TEST.format(sudo=login.sudo, mark=MARK, otherwise=with_password if password else "exit 1")
     line = line if login.sudo else "true\necho root"
     argv = [*command(login.ssh, "-T", *OPTIONS), in_shell(line)]
+    return _login(argv, f"{password}\n" if password else "")
+
+
+def _login(argv: Sequence[str], stdin: str = "") -> programs.Answer:
     try:
-        return programs.run(argv, stdin=f"{password}\n" if password else "", timeout=SECONDS)
+        return programs.run(argv, stdin=stdin, timeout=SECONDS)
     except programs.TooSlow:
         return programs.Answer(FAILED, "", f"the login timed out after {SECONDS:g} s")
 
@@ -158,6 +177,13 @@ def _hosts(environment: Environment) -> _Hosts:
         if environment not in _known:
             _known[environment] = _Hosts(environment)
         return _known[environment]
+
+
+def forget(environment: Environment) -> None:
+    """Let the next use of a host try all hosts again, as when one has come back."""
+    absent.forget_lost(environment)
+    ssh_access.forget(environment)
+    _known.pop(environment, None)
 
 
 class Refused(StackError):

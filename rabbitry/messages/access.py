@@ -7,9 +7,8 @@ from collections.abc import Iterator
 
 from rabbitry import report
 from rabbitry.errors import StackError
-from rabbitry.hosts import connect
 from rabbitry.messages.search import Tell
-from rabbitry.probes import app_serializer
+from rabbitry.probes import app_serializer, reach
 from rabbitry.probes.blame import explain
 from rabbitry.probes.clients import Clients
 from rabbitry.stack import secrets
@@ -26,12 +25,15 @@ def opened(
     An error that a service causes in the block becomes a StackError, which names the service. Only
     `with_serializers`, which may take root, can the clients speak with workers that accept no JSON.
     """
-    stacks = [stack.only(app)] if app else stack.per_app()
+    stack = stack.only(app) if app else stack
     known = secrets.read(environment)
-    serializers = app_serializer.opened(environment, stack) if with_serializers else contextlib.nullcontext()
     try:
-        with connect.addresses(environment, stack) as addresses, serializers:
-            yield [Clients(one, known, addresses) for one in stacks]
+        with contextlib.ExitStack() as ends:
+            there = ends.enter_context(reach.opened(environment, stack))
+            stack = there.stack
+            if with_serializers:
+                ends.enter_context(app_serializer.opened(environment, stack))
+            yield [Clients(one, known, there.addresses) for one in stack.per_app()]
     except StackError:
         raise
     except Exception as error:

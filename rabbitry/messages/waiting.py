@@ -6,6 +6,7 @@ import base64
 import json
 import re
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from rabbitry.errors import StackError
@@ -76,7 +77,8 @@ def in_rabbitmq(
         why = "somebody else runs RabbitMQ, and only its own host can look into them"
         search.unsearched += [Unsearched(app.name, "quorum queues", why) for app in stack.apps]
     else:
-        in_quorum_queues(environment, stack, search, done)
+        # The clients know a broker that answers.
+        in_quorum_queues(environment, replace(applications[0].stack, apps=stack.apps), search, done)
     for clients in applications:
         in_classic_queues(clients, search, done)
 

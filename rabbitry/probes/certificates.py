@@ -38,7 +38,7 @@ def served(stack: Stack, addresses: Mapping[str, tuple[str, int]]) -> Iterator[S
     """
     seen = set()
     for name, endpoint in stack.endpoints_by_name().items():
-        if stack.tls is None or not endpoint.tls or endpoint in seen:
+        if stack.tls is None or not endpoint.tls or endpoint in seen or endpoint.on in stack.away:
             continue
         seen.add(endpoint)
         place = addresses.get(name, (endpoint.host, endpoint.port))

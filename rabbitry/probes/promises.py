@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 
+from rabbitry.errors import Fault
 from rabbitry.installation import PRODUCT, spoken
 from rabbitry.probes.promise import LEFT_OUT, Promise
 from rabbitry.stack.environment import Environment
@@ -28,6 +29,8 @@ def smoke(
     *,
     junit: str = "",
     addresses: Mapping[str, tuple[str, int]] | None = None,
+    reached: Stack | None = None,
+    unreachable: Mapping[str, Fault] | None = None,
     overall: float = FIRST_APP,
     only: Sequence[str] = (),
     tell: Callable[[Promise], None] = lambda _: None,
@@ -38,6 +41,7 @@ def smoke(
     `junit` is a file for a JUnit report. `addresses` are as for Clients. After `overall` seconds, and 25 more
     for each further application, no more promises are tried. `only` are parts of the names of the promises to
     try; empty means all of them.
+    `reached` is the stack from `reach.opened`; each of its `unreachable` hosts is a broken promise.
     `tell` is called with each result at once, `leave_out` with the name of a promise that is not to be tried,
     and the reason.
 
@@ -50,6 +54,7 @@ def smoke(
         *("-c", str(TESTS / "pytest.ini"), "-s", "--disable-plugin-autoload", *without),
         *("--state", str(environment.state), f"--overall={overall}"),
         *(f"--way={name}={host}:{port}" for name, (host, port) in (addresses or {}).items()),
+        *(_choices(reached) if reached else []),
         *([f"--junitxml={Path(junit).resolve()}"] if junit else []),
         *(["-k", " or ".join(only)] if only else []),
         str(TESTS),
@@ -72,7 +77,16 @@ def smoke(
                 details=noise.getvalue(),
             )
         )
+    for host, fault in (unreachable or {}).items():
+        name = f"every host can be reached: {host}"
+        listener.add(Promise(name=name, kept=False, seconds=0.0, cause=fault.message, hint=fault.hint))
     return listener.promises
+
+
+def _choices(stack: Stack) -> list[str]:
+    """The options by which the promises make the same stack of stack.json."""
+    broker = stack.endpoints.amqp if len({one.amqp.on for one in stack.brokers}) > 1 else None
+    return [*(f"--away={name}" for name in stack.away), *([f"--broker={broker.on}"] if broker else [])]
 
 
 @contextlib.contextmanager

@@ -8,8 +8,8 @@ from collections.abc import Callable, Mapping
 
 from rabbitry import report
 from rabbitry.errors import Fault, StackError
-from rabbitry.hosts import connect, services
-from rabbitry.probes import app_serializer, broker_effect, redis_queues
+from rabbitry.hosts import services
+from rabbitry.probes import app_serializer, broker_effect, reach, redis_queues
 from rabbitry.probes.blame import explain, no_answer, services_of
 from rabbitry.probes.clients import Clients
 from rabbitry.probes.http import Refused
@@ -50,10 +50,8 @@ def _prove(
 ) -> None:
     with progress.step("Proof") as phase:
         try:
-            with (
-                connect.addresses(environment, stack) as addresses,
-                app_serializer.opened(environment, stack),
-            ):
+            with reach.opened(environment, stack) as there, app_serializer.opened(environment, there.stack):
+                stack, addresses = there.stack, there.addresses
                 passwords = secrets.read(environment)
                 try:
                     kept = [

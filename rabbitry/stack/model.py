@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Collection
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Self
 
@@ -71,8 +73,12 @@ __all__ = [
 ]
 
 
+@dataclass(frozen=True)
 class Stack(model.Stack):
     """A stack that is read from a file, and that refuses what a user asks of it in vain."""
+
+    away: tuple[str, ...] = ()
+    """The hosts that `without` has taken out."""
 
     @classmethod
     def load(cls, path: Path) -> Self:
@@ -106,3 +112,60 @@ class Stack(model.Stack):
             return stacks[0]
         what = f"the stack has no application `{name}`" if name else "the name of an application is missing"
         raise StackError(f"{what}; known: {listed(app.name for app in self.apps)}", "./inv status")
+
+    def without(self, names: Collection[str]) -> Self:
+        """The stack as it works while these hosts are away: they run nothing, and clients use other nodes.
+
+        `brokers` and `replication` keep all their nodes, because a majority is counted of all.
+        """
+        away = tuple(host.name for host in self.hosts if host.name in (*self.away, *names))
+        here = [host.name for host in self.hosts if host.name not in away]
+        if away == self.away or not here:
+            return self
+
+        def moved(endpoint: Endpoint, service: str) -> Endpoint:
+            """Any host leads to somebody else's server."""
+            is_moved = service in self.managed and endpoint.on in away
+            return replace(endpoint, on=here[0]) if is_moved else endpoint
+
+        own, replication = self.endpoints, self.replication
+        redis = moved(own.redis, BACKEND)
+        if replication:
+            nodes, sentinels = (
+                tuple(sorted(ends, key=lambda one: one.on in away))
+                for ends in (replication.nodes, replication.sentinels)
+            )
+            replication = replace(replication, nodes=nodes, sentinels=sentinels)
+            redis = nodes[0] if redis.on in away else redis
+        amqp, management = (one and moved(one, BROKER) for one in (own.amqp, own.management))
+        stack = replace(
+            self,
+            away=away,
+            hosts=tuple(replace(host, services=()) if host.name in away else host for host in self.hosts),
+            apps=tuple(_without(app, away) for app in self.apps),
+            endpoints=Endpoints(amqp, management, redis),
+            replication=replication,
+            tls=self.tls
+            and replace(self.tls, closed=tuple(one for one in self.tls.closed if one.on in here)),
+        )
+        other = next((one.amqp.on for one in self.brokers if one.amqp.on in here), "")
+        return stack.through(other) if other and amqp and amqp.on in away else stack
+
+    def through(self, host: str) -> Self:
+        """The stack whose clients use the broker on this host."""
+        broker = next(one for one in self.brokers if one.amqp.on == host)
+        return replace(
+            self, endpoints=replace(self.endpoints, amqp=broker.amqp, management=broker.management)
+        )
+
+
+def _without(app: App, away: Collection[str]) -> App:
+    """The application without its services on these hosts."""
+    return replace(
+        app,
+        workers=tuple(one for one in app.workers if one.host not in away),
+        programs=tuple(one for one in app.programs if one.host not in away),
+        # A beat keeps all its hosts, because their number says where its schedule is.
+        beat=app.beat if app.beat and not set(app.beat.hosts) <= set(away) else None,
+        flower=app.flower if app.flower and app.flower.on not in away else None,
+    )

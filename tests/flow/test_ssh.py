@@ -82,7 +82,7 @@ class TestOneHostBySudoWithAPassword:
             "`guest` may not use sudo on host noroot": "usermod -aG sudo guest",
             "sudo on wrongword does not accept the password in `ansible_become_password`": "sudo -v",
             "sudo on noword wants the password of `deploy`, and there is no": "ansible-vault create ",
-            "host nowhere cannot be found": "getent hosts nowhere.invalid",
+            "host nowhere cannot be reached": "getent hosts nowhere.invalid",
             "host closed cannot be reached": "ssh -p 2222 web1 true",
         }
         for message, hint in expected.items():

@@ -12,6 +12,8 @@ from typing import Any
 from ..fault import Fault
 
 ENTERED, PASSWORD, WRONG, REFUSED = "entered", "password", "wrong", "refused"
+# The beginning of every message about a host that is not reached.
+UNREACHABLE = re.compile(r"host (\S+) cannot be reached: ")
 PREFIX = re.compile(r"^(Task failed: )?(Failed to connect to the host via ssh: )?(ssh: )?")
 # Lines of ssh and Ansible that do not give the reason of a failure.
 NOISE = re.compile(r"^(Warning: Permanently|ControlSocket |Shared connection |Connection to \S+ closed)")
@@ -93,7 +95,7 @@ def refused(access: HostAccess, text: str) -> Fault:
     if "Could not resolve hostname" in text:
         address = access.ssh[-1].rpartition("@")[2] if access.ssh else host
         hint = f"getent hosts {address}   # or write its `ansible_host`"
-        return Fault(f"host {host} cannot be found: {said}", hint)
+        return Fault(f"host {host} cannot be reached: {said}", hint)
     if "Host key verification failed" in text or "HOST IDENTIFICATION HAS CHANGED" in text:
         changed = "has changed" in text or "HAS CHANGED" in text
         what = "has changed" if changed else "is not known here"

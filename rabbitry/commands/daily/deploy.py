@@ -7,11 +7,12 @@ from dataclasses import replace
 from functools import partial
 
 from rabbitry import report
-from rabbitry.commands.daily.rollback import KILLED, new_run
+from rabbitry.commands.daily.rollback import KILLED
 from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import ansible, releases
 from rabbitry.hosts.ask import host_states
+from rabbitry.hosts.releases import new_run
 from rabbitry.probes.clients import import_meanwhile
 from rabbitry.probes.proof import prove
 from rabbitry.report import Progress
@@ -49,6 +50,7 @@ def deploy(
         releases.show(environment, stack, as_json)
         return
     dev_lock.refuse(environment, "deploy", stack.app.name)
+    releases.enter(environment, stack)
     import_meanwhile()
     run = new_run()
     with report.progress() as progress:

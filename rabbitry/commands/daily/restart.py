@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from rabbitry import report
-from rabbitry.errors import Fault
-from rabbitry.hosts import connect, restart_order, services
+from rabbitry.errors import Fault, StackError
+from rabbitry.hosts import absent, connect, restart_order, services
 from rabbitry.hosts.planned import planned
 from rabbitry.probes.proof import prove
 from rabbitry.stack import dev_lock
@@ -20,7 +20,12 @@ def restart(environment: Environment, service: str = "") -> None:
     --service: part of the service's name, which can also stand without the option
     """
     stack = Stack.load(environment.stack)
-    order = restart_order.order(stack, services.choose(stack, service, environment.app()))
+    stack = stack.without(absent.left_out(environment))
+    chosen, kept = restart_order.bearable(stack, services.choose(stack, service, environment.app()))
+    if not chosen:
+        raise StackError.of(kept)
+    report.warnings(kept)
+    order = restart_order.order(stack, chosen)
     for app in filter(None, (stack.app_of(name) for _, name in order.restarts)):
         dev_lock.refuse(environment, "restart", app.name)
     hosts = {host.name: connect.to(environment, stack, host) for host, _ in order.restarts}

@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import os
-import time
-
 from rabbitry import report
 from rabbitry.errors import StackError
 from rabbitry.hosts import releases
-from rabbitry.hosts.releases import targets
+from rabbitry.hosts.releases import new_run, targets
 from rabbitry.probes.proof import prove
 from rabbitry.stack import dev_lock
 from rabbitry.stack.environment import Environment
@@ -35,6 +32,7 @@ def rollback(
         releases.show(environment, stack, as_json)
         return
     dev_lock.refuse(environment, "rollback", stack.app.name)
+    releases.enter(environment, stack)
     before = releases.histories(environment, stack)
     pairs, faults = targets(before, to)
     if faults:
@@ -50,8 +48,3 @@ def rollback(
     report.line(f"\n`up` keeps this release until the source changes; {again} puts the source in use again.")
     if progress.faults:
         raise StackError.of(progress.faults, KILLED)
-
-
-def new_run() -> str:
-    """A name for one deployment, which is the same on all hosts."""
-    return f"{time.strftime('%Y%m%d-%H%M%S')}-{os.getpid()}"

@@ -7,7 +7,7 @@ import sys
 from collections.abc import Sequence
 
 from rabbitry.errors import StackError, listed
-from rabbitry.hosts import connect, programs
+from rabbitry.hosts import absent, connect, programs
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Host, Stack
 
@@ -29,6 +29,10 @@ def run(
             f"./inv run -- {shlex.join(app.split()) or 'python manage.py shell'}",
         )
     stack = Stack.load(environment.stack).only(environment.app(app))
+    present = connect.present(environment, stack)
+    if not host and present.app.services:
+        absent.name(environment, connect.unreachable(environment, stack).values())
+        stack = present
     connection = connect.to(environment, stack, _host(stack, host))
     has_terminal = sys.stdin.isatty() and sys.stdout.isatty()
     programs.replace_process(connection.in_release(stack.app, command, has_terminal=has_terminal))

@@ -8,16 +8,18 @@ from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.certificates import time_left
+
 from rabbitry import report
 from rabbitry.commands.setup.up import up
 from rabbitry.errors import StackError
 from rabbitry.hosts import connect
 from rabbitry.hosts.current import current
+from rabbitry.probes import reach
 from rabbitry.probes.certificates import Served, served
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Encryption, Stack
 
-DAY = 24 * 3600
 # The CA that signs, the one that will, and the one that did; ENVIRONMENT/secrets/certificates has them.
 CA, NEXT, FORMER = "ca", "next-ca", "former-ca"
 ENDINGS = ("crt", "key")
@@ -63,13 +65,13 @@ def certificates(
     if new_ca:
         _next_step(environment, stack, folder)
         stack = current(environment)
-    with connect.addresses(environment, stack) as addresses:
-        found = list(served(stack, addresses))
+    with reach.opened(environment, stack) as there:
+        found = list(served(there.stack, there.addresses))
     if as_json:
         report.document(certificates=[_as_dict(one) for one in found])
     else:
         report.table(_rows(found, stack, time.time()), ("server", "where", "for", "by", "until", ""))
-    return 1 if any(one.fault for one in found) else 0
+    return 1 if there.faults or any(one.fault for one in found) else 0
 
 
 def _rows(found: Sequence[Served], stack: Stack, now: float) -> list[tuple[str, ...]]:
@@ -87,7 +89,7 @@ def _rows(found: Sequence[Served], stack: Stack, now: float) -> list[tuple[str, 
 
 
 def _until(end: datetime | None, now: float) -> str:
-    return f"{end:%Y-%m-%d} ({(end.timestamp() - now) / DAY:.0f} days)" if end else "-"
+    return f"{end:%Y-%m-%d} ({time_left(end.timestamp() - now)})" if end else "-"
 
 
 def _as_dict(one: Served) -> dict[str, object]:

@@ -16,6 +16,7 @@ from rabbitry.backup.restoring import Restoring, counted
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import connect, guard
 from rabbitry.hosts.current import current
+from rabbitry.probes import reach
 from rabbitry.probes.clients import Clients
 from rabbitry.probes.proof import prove
 from rabbitry.stack import contents, secrets
@@ -61,8 +62,8 @@ def restore(
     with making.scratch(environment) as scratch:
         kept = opened(_fetched(environment, stack, source, scratch), key)
         _introduce(kept, source, environment, key)
-        with connect.addresses(environment, stack) as addresses:
-            clients = Clients(stack, secrets.read(environment), addresses)
+        with reach.opened(environment, stack) as there:
+            clients = Clients(there.stack, secrets.read(environment), there.addresses)
             restoring = Restoring(environment, clients, kept, scratch, overwrite)
             if not _agrees(restoring, f"./inv restore {shlex.quote(source)}{options}", yes):
                 return

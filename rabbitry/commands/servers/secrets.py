@@ -52,7 +52,8 @@ def _fetch(environment: Environment) -> None:
     """Copy the passwords that are in use from the stack's hosts, which another checkout may have set up."""
     before = read(environment) if environment.secrets.exists() else {}
     with report.progress() as progress:
-        ansible.run("describe", environment, extra={"rabbitry_fetches": True}, listen=progress.hear)
+        extra = {"rabbitry_fetches": True}
+        ansible.run("describe", environment, extra=extra, listen=progress.hear, all_or_none=False)
     environment.mark_described()
     changed = [name for name, text in read(environment).items() if before.get(name) != text]
     report.line(f"copied from the hosts: {', '.join(changed) or 'nothing, all passwords are known here'}")

@@ -14,7 +14,7 @@ from typing import Any
 from rabbitry import report
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import ansible, connect, unchanged
-from rabbitry.probes import broker_effect
+from rabbitry.probes import broker_effect, reach
 from rabbitry.report import Progress
 from rabbitry.stack import secrets
 from rabbitry.stack.environment import Environment
@@ -96,7 +96,9 @@ def topology(environment: Environment, *, plan: bool = False, as_json: bool = Fa
     --json: print the differences as JSON
     """
     if environment.stack.exists():
-        Stack.load(environment.stack).must_have("objects")
+        stack = Stack.load(environment.stack)
+        stack.must_have("objects")
+        connect.spare(environment, stack, () if plan else [one.amqp.on for one in stack.brokers])
     with report.progress() as progress:
         plans = look(environment, progress)
     if as_json:
@@ -134,8 +136,8 @@ def _effects(environment: Environment) -> list[Fault]:
     if not environment.stack.exists():
         return []
     stack = Stack.load(environment.stack)
-    with connect.addresses(environment, stack) as addresses:
-        return broker_effect.faults(stack, secrets.read(environment), addresses)
+    with reach.opened(environment, stack) as there:
+        return broker_effect.faults(there.stack, secrets.read(environment), there.addresses)
 
 
 def look(environment: Environment, progress: Progress) -> list[Plan]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from rabbitry import report
-from rabbitry.hosts import ansible
+from rabbitry.hosts import absent, ansible, ssh_access
 from rabbitry.stack import changes
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
@@ -15,9 +15,10 @@ def describe(environment: Environment, as_json: bool = False) -> None:
     --json: print the model as JSON
     """
     with report.progress() as progress:
-        ansible.run("describe", environment, listen=progress.hear)
+        ansible.run("describe", environment, listen=progress.hear, all_or_none=False)
     environment.mark_described()
     stack = Stack.load(environment.stack)
+    absent.name(environment, ssh_access.faults(environment))
     if as_json:
         report.foreign(environment.stack.read_text(encoding="utf-8").rstrip())
         return

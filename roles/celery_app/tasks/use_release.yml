@@ -24,6 +24,9 @@
       command_seconds: "{{ celery_app_release_seconds }}"
       again: "{{ __celery_app_again }}"
       keep: "{{ celery_app_keep_releases }}"
+  vars:
+    # Another host stands in while the first one is left out of the run.
+    __celery_app_runs_commands: "{{ celery_app_release_first or __celery_app_stands_in | default(false) }}"
   block:
     # With several hosts, no host uses a release that cannot be imported on another host, or whose commands have failed.
     - name: Release can be imported on every host
@@ -36,11 +39,11 @@
       rabbitry.stack.release:
         commands: "{{ __celery_app_commands }}"
         switch: false
-      when: __celery_app_in_steps and celery_app_release_first
+      when: __celery_app_in_steps and __celery_app_runs_commands
       any_errors_fatal: true
 
     - name: Release is the application's source
       rabbitry.stack.release:
-        commands: "{{ __celery_app_commands if celery_app_release_first and not __celery_app_in_steps else [] }}"
+        commands: "{{ __celery_app_commands if __celery_app_runs_commands and not __celery_app_in_steps else [] }}"
         switch: "{{ __celery_app_switch }}"
       register: __celery_app_release

@@ -13,6 +13,13 @@
   changed_when: false
   register: __rabbitmq_due
 
+- name: Refuse a restart while another broker is left out
+  ansible.builtin.fail:
+    msg: >-
+      the change needs a restart of RabbitMQ, which must wait until the broker on {{ __rabbitmq_absent | join(', ') }} is back
+      or has left the cluster
+  when: "'rabbitmq-server' in __rabbitmq_due.restarted and __rabbitmq_absent | default([]) | length > 0"
+
 - name: Leave the cluster for a restart
   rabbitry.stack.member: "{{ __rabbitmq_member | combine({'state': 'leaving'}) }}"
   register: __rabbitmq_left

@@ -10,7 +10,6 @@ from pathlib import Path
 
 import pytest
 
-from rabbitry.errors import StackError
 from rabbitry.hosts import ansible, guard, programs
 from rabbitry.stack.environment import Environment
 from tests.unit import stack_document
@@ -33,10 +32,10 @@ class Hosts:
         (self.environment.state / "access.json").write_text(json.dumps({"hosts": access}))
         self.environment.stack.write_text(json.dumps(document))
 
-    def run(self, argv: Sequence[str], timeout: float) -> programs.Answer:
+    def run(self, argv: Sequence[str], timeout: float, stdin: str = "") -> programs.Answer:
         name = argv[-2] if argv[0] == "ssh" else argv[0]
         if name not in self.answers:
-            raise StackError("`ssh` gave no answer", "")
+            return programs.Answer(255, "", f"ssh: connect to host {name} port 22: No route to host")
         return programs.Answer(0, self.answers[name], "")
 
     def checked(self, verb: str = "restart") -> list[str]:

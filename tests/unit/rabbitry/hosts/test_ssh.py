@@ -106,6 +106,19 @@ def test_a_password_does_not_reach_a_command_where_sudo_reads_none(site: Site) -
     assert site.questions == []
 
 
+def test_a_host_that_cannot_be_reached_is_tried_once_until_it_is_forgotten(site: Site) -> None:
+    connections = site.add("free", "gone")
+    site.kill("gone", "ssh: connect to host gone port 22: Connection timed out")
+    for _ in range(2):
+        assert [*connect.each(connections, lambda one: one.look("true")).answers] == ["free"]
+    assert connections[1].look("echo there") == "" and connections[1].lost()
+    assert site.words.splitlines().count("gone") == 1
+    (site.environment.root / "gone.dead").unlink()
+    ssh_login.forget(site.environment)
+    connect.enter(connections)
+    assert connections[1].look("echo there") == "there\n"
+
+
 def test_a_wrong_password_of_the_inventory_is_named(site: Site) -> None:
     with pytest.raises(StackError, match="does not accept the password in `ansible_become_password`"):
         connect.enter(site.add("asks", password="no"))

@@ -16,7 +16,7 @@ from tests.unit.stack_document import document
 
 @pytest.fixture
 def environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Environment:
-    monkeypatch.setattr(access.connect, "addresses", lambda *_: nullcontext({}))
+    monkeypatch.setattr(access.reach.connect, "addresses", lambda *_: nullcontext({}))
     monkeypatch.setattr(access.secrets, "read", lambda _: {})
     return Environment("local", tmp_path / "inventory/local.yml", tmp_path)
 

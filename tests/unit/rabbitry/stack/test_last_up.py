@@ -75,7 +75,7 @@ def test_after_a_first_up_that_failed_verbs_read_the_inventory(
     with pytest.raises(StackError, match="there is no stack `local` yet"):
         current(environment)
 
-    def describe(playbook: str, environment: Environment) -> None:
+    def describe(playbook: str, environment: Environment, all_or_none: bool) -> None:
         assert playbook == "describe"
         environment.stack.write_text(json.dumps(document()))
 
@@ -84,4 +84,5 @@ def test_after_a_first_up_that_failed_verbs_read_the_inventory(
     assert current(environment).env == "local"
     said = capsys.readouterr()
     assert "port 5672 is taken on localhost" in said.err and "hint: sudo ss -ltnp" in said.err
+    assert said.err.startswith("warning: ") and "(and 1 more)" in said.err and "no space" not in said.err
     assert said.out == ""

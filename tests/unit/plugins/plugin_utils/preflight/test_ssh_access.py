@@ -44,7 +44,7 @@ def test_the_command_goes_where_ansible_goes(options: dict[str, object], command
         (
             VIA + "ssh: Could not resolve hostname web1: Name or service not known",
             "refused",
-            "host web1 cannot be found: Could not resolve hostname web1: Name or service not known",
+            "host web1 cannot be reached: Could not resolve hostname web1: Name or service not known",
             "getent hosts 10.0.0.1",
         ),
         (

@@ -175,6 +175,7 @@ def test_a_roll_back_leads_every_host_to_its_own_past(environment: Environment, 
 
 def test_a_host_that_cannot_go_back_keeps_all_from_it(environment: Environment, site: Site) -> None:
     site.told["web1"] = told(use(OLD), use(NEW), before=OLD)
+    site.told["web2"] = told(use(NEW))
     (fault,) = refused(environment, rollback.rollback)
     assert fault == Fault("host web2 has no release from before this one", "./inv rollback --list")
     assert len(refused(environment, rollback.rollback, to="0")) == 2

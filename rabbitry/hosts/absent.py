@@ -1,0 +1,84 @@
+"""What the running command knows of absent hosts: those that it leaves out, and those that it cannot reach.
+
+A host that cannot be reached is waited for once in a command, and named once.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ssh_access import UNREACHABLE
+
+from rabbitry import report
+from rabbitry.errors import Fault
+from rabbitry.stack.environment import Environment
+
+
+@dataclass
+class _Absent:
+    left_out: list[str] = field(default_factory=list)
+    lost: dict[tuple[str, ...], Fault] = field(default_factory=dict)
+    """By the ssh command, because the inventory may give a host a new address."""
+    named: set[Fault] = field(default_factory=set)
+    has_begun: bool = False
+
+
+# By the state directory of an environment.
+_known: defaultdict[Path, _Absent] = defaultdict(_Absent)
+
+
+def leave_out(environment: Environment, names: Iterable[str]) -> None:
+    """From now on playbooks, proofs and questions to all hosts do without these hosts."""
+    _known[environment.state].left_out = list(dict.fromkeys([*left_out(environment), *names]))
+
+
+def take_in(environment: Environment, names: Sequence[str]) -> None:
+    """End `leave_out` for these hosts."""
+    _known[environment.state].left_out = [name for name in left_out(environment) if name not in names]
+
+
+def left_out(environment: Environment) -> list[str]:
+    """The hosts that the command does without."""
+    return list(_known[environment.state].left_out)
+
+
+def begin_change(environment: Environment) -> None:
+    """Remember that a playbook has begun to change hosts, so that those that are left out miss something."""
+    _known[environment.state].has_begun = True
+
+
+def has_begun_change(environment: Environment) -> bool:
+    return _known[environment.state].has_begun
+
+
+def host_of(fault: Fault) -> str:
+    """The host of which a fault says that it cannot be reached; "" for any other fault."""
+    found = UNREACHABLE.match(fault.message)
+    return found[1] if found else ""
+
+
+def note(environment: Environment, ssh: Sequence[str], fault: Fault | None) -> None:
+    """Remember a fault of this ssh command, if it says that the host cannot be reached."""
+    if ssh and fault and host_of(fault):
+        _known[environment.state].lost[tuple(ssh)] = fault
+
+
+def lost(environment: Environment) -> dict[tuple[str, ...], Fault]:
+    """{ssh command: why it does not reach its host}."""
+    return dict(_known[environment.state].lost)
+
+
+def forget_lost(environment: Environment) -> None:
+    """Let all hosts be tried again."""
+    _known[environment.state].lost.clear()
+
+
+def name(environment: Environment, faults: Iterable[Fault]) -> None:
+    """Warn of the hosts with these faults, unless this command has done so before."""
+    named = _known[environment.state].named
+    for fault in (one for one in faults if one not in named):
+        named.add(fault)
+        report.note(report.block(fault, "warning") + "\n")
