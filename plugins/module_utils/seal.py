@@ -42,6 +42,17 @@ def name_file(root: Path = ledger.ROOT) -> Path:
     return root.parent / "environment.json"
 
 
+def roster_file(root: Path = ledger.ROOT) -> Path:
+    """The file that names all hosts of the stack, for every controller; it can be read without root."""
+    return root.parent / "roster.json"
+
+
+def keep_roster(text: str, root: Path = ledger.ROOT) -> None:
+    """Write the roster, unless the host has no stack."""
+    if root.is_dir():
+        files.write(roster_file(root), text.encode())
+
+
 def claim(env: str, root: Path = ledger.ROOT, state: str = "") -> None:
     """Record that the host belongs to an environment, even if its first run does not end.
 

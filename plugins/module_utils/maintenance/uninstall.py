@@ -271,10 +271,10 @@ class Retirement:
         root = self.ledgers.root
         created = {entry["name"] for entry in self.ledgers.of("directory") if entry["created"]}
         parents = [path for path in root.parents if str(path) in created]
-        if seal.name_file(root).exists():
+        for file in filter(Path.exists, (seal.name_file(root), seal.roster_file(root))):
             if not self.check:
-                seal.name_file(root).unlink()
-            self.verdict.remove({"kind": "file", "name": str(seal.name_file(root))})
+                file.unlink()
+            self.verdict.remove({"kind": "file", "name": str(file)})
         for path in (*self.ledgers.bookkeeping, root, *parents):
             entry = {"kind": "directory", "name": str(path)}
             with_content = path not in root.parents or str(path) in self.data

@@ -20,6 +20,7 @@ FILE = "history.json"
 SCHEMA = 1
 # Deployments that are recorded; the releases themselves are removed much earlier.
 KEPT = 100
+ELSEWHERE = "the other hosts gave it up while this one was left out"
 
 
 @dataclass(frozen=True)
@@ -133,10 +134,14 @@ class History:
         return pairs
 
     def save(self, ledger: Ledger) -> None:
-        """Write the file, readable by every account, and record it in the ledger."""
+        """Write the file, and record it in the ledger."""
+        self.write()
+        ledger.record(KIND, str(self.path), created=True)
+
+    def write(self) -> None:
+        """Write the file, readable by every account."""
         document = {"schema": SCHEMA, "uses": [asdict(deployment) for deployment in self.uses[-KEPT:]]}
         files.write(self.path, (json.dumps(document, indent=1) + "\n").encode())
-        ledger.record(KIND, str(self.path), created=True)
 
     def told(self) -> dict[str, Any]:
         """The history as JSON: {"uses": [deployment, with "kept"], "before": pair or None}."""
@@ -155,6 +160,24 @@ def put(history: History, pair: Release, ledger: Ledger, by: str = "up", run: st
         releases.complete(pair.release, used=True)
     history.begin(pair, by, run)
     history.save(ledger)
+
+
+def refused_pairs(home: str) -> list[dict[str, str]]:
+    """The pairs that `up` must not put in use again on this host."""
+    return [asdict(pair) for pair in History(Path(home)).refused]
+
+
+def refuse(home: str, pairs: Iterable[Mapping[str, str]]) -> None:
+    """Keep `up` from using these pairs here, which other hosts have given up while this one was away."""
+    history = History(Path(home))
+    if history.current is None:
+        return
+    known = {history.current.pair, *history.refused}
+    if new := [pair for pair in (Release(**one) for one in pairs) if pair not in known]:
+        history.uses += [
+            Deployment(one.release, one.venv, round(time.time(), 3), failed=ELSEWHERE) for one in new
+        ]
+        history.write()
 
 
 def prune(home: Path, keep: int, ledger: Ledger) -> list[str]:

@@ -1,0 +1,116 @@
+"""Hosts that were left out of a change: marks them, names them, and brings them to the others' releases."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+from operator import methodcaller
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+
+from rabbitry import report
+from rabbitry.errors import Fault
+from rabbitry.hosts import connect, releases
+from rabbitry.hosts.releases import SHORT, ReleaseHistory
+from rabbitry.roster.record import SECONDS, Missed, Roster
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import App, Stack
+
+# The commands that change only the releases.
+OF_RELEASES = ("deploy", "rollback")
+HINT = "./inv up"
+
+
+def marked(roster: Roster, hosts: Collection[str], verb: str) -> Roster:
+    """The roster in which these hosts have missed a command."""
+    behind = dict(roster.behind)
+    for host in hosts:
+        before = behind.get(host, Missed((), int(time.time())))
+        behind[host] = replace(before, verbs=tuple(dict.fromkeys((*before.verbs, verb))))
+    return replace(roster, behind=behind)
+
+
+def warnings(roster: Roster, stack: Stack) -> Iterator[Fault]:
+    """A warning for each host of the stack that is behind."""
+    for host in (host for host in stack.hosts if host.name in roster.behind):
+        missed = roster.behind[host.name]
+        verbs = " and ".join(f"`{verb}`" for verb in missed.verbs)
+        since = time.strftime("%H:%M on %d %B", time.localtime(missed.since))
+        message = f"host {host.name} is behind since {since}: it was left out of {verbs}"
+        if any(worker.host == host.name for app in stack.apps for worker in app.workers):
+            message += ", and whenever it runs, its workers take tasks with what they had before"
+        yield Fault(message, f"{HINT}   # when {host.name} is back")
+
+
+def concerned(stack: Stack, verb: str) -> list[str]:
+    """The hosts that a command changes."""
+    if verb in OF_RELEASES:
+        return releases.hosts(stack)
+    return [host.name for host in stack.hosts if verb != "topology" or "brokers" in host.groups]
+
+
+def tell_refusals(environment: Environment, stack: Stack, roster: Roster, hosts: Collection[str]) -> None:
+    """Keep `up` from giving these hosts a release that the others have rolled back meanwhile."""
+    present = [one for one in connect.to_all(environment, stack) if not one.lost()]
+    others = [one for one in present if one.host.name not in roster.behind]
+    returning = [one for one in present if one.host.name in hosts]
+    for app in stack.apps:
+        asked = Call("releases.history", "refused_pairs", {"home": app.home})
+        answers = connect.each(others, methodcaller("call", asked, SECONDS)).answers
+        if pairs := [pair for answer in answers.values() for pair in answer]:
+            told = Call("releases.history", "refuse", {"home": app.home, "pairs": pairs})
+            connect.each(returning, methodcaller("call", told, SECONDS))
+
+
+def caught_up(
+    environment: Environment, stack: Stack, roster: Roster, hosts: Sequence[str], verb: str
+) -> tuple[Roster, list[Fault]]:
+    """After a command that these hosts took part in: (the roster without their marks, why some stay).
+
+    After `up`, a host that is still on a release which the others have rolled back is rolled back too.
+    """
+    done = [host for host in hosts if verb == "up" or set(roster.behind[host].verbs) <= set(OF_RELEASES)]
+    faults: dict[str, Fault] = {}
+    for own in stack.per_app() if done else ():
+        histories = releases.histories(environment, own)
+        wanted = _release_of_the_others(histories, roster.behind)
+        differing = {
+            host: histories[host]
+            for host in done
+            if host in histories and wanted not in ("", _release(histories[host]))
+        }
+        pairs = {
+            host: pair for host, history in differing.items() if verb == "up" and (pair := history.to(wanted))
+        }
+        if pairs:
+            from rabbitry.probes.proof import prove
+
+            with report.progress() as progress:
+                releases.roll_back(environment, own, pairs, releases.new_run(), progress)
+                prove(environment, own, progress)
+        for host in differing.keys() - pairs.keys():
+            faults[host] = _differs(own.app, host, histories, wanted, verb)
+    behind = {host: one for host, one in roster.behind.items() if host not in done or host in faults}
+    return replace(roster, behind=behind), list(faults.values())
+
+
+def _release(history: ReleaseHistory) -> str:
+    return history.current.release if history.current else ""
+
+
+def _release_of_the_others(histories: Mapping[str, ReleaseHistory], behind: Collection[str]) -> str:
+    """The release that was last put in use on a host that is not behind; "" without such a host."""
+    uses = [one.current for host, one in histories.items() if host not in behind and one.current]
+    return max(uses, key=lambda use: use.since).release if uses else ""
+
+
+def _differs(app: App, host: str, histories: Mapping[str, ReleaseHistory], wanted: str, verb: str) -> Fault:
+    own = _release(histories[host])[:SHORT]
+    message = f"host {host} runs release {own} of `{app.name}`, and the other hosts run {wanted[:SHORT]}"
+    if verb != "up":
+        return Fault(message, HINT)
+    return Fault(
+        f"{message}, which {host} never had",
+        f"{HINT}   # with the source of that release, or with a new one",
+    )

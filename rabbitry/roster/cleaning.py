@@ -1,0 +1,58 @@
+"""`destroy --host`: removes the stack from one host that has left the inventory."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from rabbitry import report
+from rabbitry.commands.servers import nodes
+from rabbitry.errors import StackError
+from rabbitry.hosts import absent, ansible, ssh_login
+from rabbitry.hosts.current import current
+from rabbitry.roster import departed, record
+from rabbitry.roster.record import Member
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
+
+
+def clean(environment: Environment, name: str, remove: Callable[[], None], *, forget: bool) -> None:
+    """Call `remove` while playbooks reach the host, unless `forget`; then take it out of the roster."""
+    stack = current(environment)
+    roster = record.read(environment, stack)
+    member = departed.choose(roster, stack, name)
+    if forget:
+        report.line(f"host {name} is forgotten; if it ever starts again, its workers take tasks")
+    else:
+        roster = departed.without_settled(environment, stack, record.write(environment, stack, roster))
+        if name in roster.hosts:
+            _remove(environment, stack, name, member, remove)
+        else:
+            report.line(f"nothing was removed: host {name} has no stack, or is in it under another name")
+    record.write(environment, stack, departed.forgotten(roster, name))
+
+
+def _remove(
+    environment: Environment, stack: Stack, name: str, member: Member, remove: Callable[[], None]
+) -> None:
+    if (
+        member.node
+        and stack.brokers
+        and member.node in {one["name"] for one in nodes.ask(environment, stack)[0]}
+    ):
+        raise StackError(
+            f"the broker `{member.node}` on {name} is still in the cluster, and has copies of its queues",
+            f"put {name} back into the group `brokers`, and run ./inv nodes --remove {name}",
+        )
+    ssh_login.forget(environment)
+    try:
+        with departed.in_inventory(environment, {name: member}):
+            try:
+                ansible.enter(environment, [name])
+            except StackError as error:
+                if absent.host_of(error.faults[0]) != name:
+                    raise
+                hint = f"./inv destroy --host {name} --forget   # if it is gone for good"
+                raise StackError(error.message, hint) from error
+            remove()
+    finally:
+        ssh_login.forget(environment)

@@ -1,0 +1,100 @@
+"""Hosts that were set up and are no longer in the inventory: names them, and lets `destroy` reach them."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.guard import environment_in
+
+from rabbitry.errors import Fault, StackError, listed
+from rabbitry.hosts import ansible, inventory, ssh_login
+from rabbitry.hosts.connection import UNREADABLE, WHOSE_STACK
+from rabbitry.roster import record
+from rabbitry.roster.record import Member, Roster
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
+
+
+def of(roster: Roster, stack: Stack) -> dict[str, Member]:
+    """The hosts of the roster that the stack no longer has."""
+    names = {host.name for host in stack.hosts}
+    return {name: member for name, member in roster.hosts.items() if name not in names}
+
+
+def warnings(roster: Roster, stack: Stack) -> Iterator[Fault]:
+    """A warning for each host that has left."""
+    for name in of(roster, stack):
+        yield Fault(
+            f"host {name} has left the inventory and still has its part of the stack: "
+            "whenever it runs, its workers take tasks with their old release",
+            f"./inv destroy --host {name}",
+        )
+
+
+@contextlib.contextmanager
+def in_inventory(environment: Environment, hosts: Mapping[str, Member]) -> Iterator[None]:
+    """Have these hosts in the group `workers` until the block ends, with that group's settings for ssh."""
+    entries = {}
+    for name, one in hosts.items():
+        given = {"ansible_host": one.address, "ansible_user": one.user, "ansible_port": one.port}
+        entries[name] = {key: value for key, value in given.items() if value}
+    path = environment.state / "departed.yml"
+    path.write_text(json.dumps({"workers": {"hosts": entries}}), encoding="utf-8")
+    try:
+        with inventory.added(environment, path):
+            yield
+    finally:
+        path.unlink(missing_ok=True)
+
+
+def without_settled(environment: Environment, stack: Stack, roster: Roster) -> Roster:
+    """The roster without those that have left and need no cleaning: they have no stack, or a new name.
+
+    The stack's hosts must have been given the roster, from which a renamed one is known.
+    """
+    left = of(roster, stack)
+    if not left:
+        return roster
+    with in_inventory(environment, left):
+        logins = ansible.logins(environment)
+    settled = [name for name in left if _is_settled(environment, stack, name, logins)]
+    return forgotten(roster, *settled)
+
+
+def _is_settled(
+    environment: Environment, stack: Stack, name: str, logins: Mapping[str, Mapping[str, list[str]]]
+) -> bool:
+    ssh = logins[name]["ssh"]
+    if any(logins[host.name]["ssh"] == ssh for host in stack.hosts if host.name in logins):
+        return True
+    whose = ssh_login.look(environment, name, ssh, WHOSE_STACK.read_text(encoding="utf-8"))
+    if whose.code or UNREADABLE in whose.output.split():
+        return False
+    there = record.parsed(ssh_login.look(environment, name, ssh, record.PRINT).output, stack.env)
+    is_renamed = there is not None and there.own in {host.name for host in stack.hosts}
+    return is_renamed or environment_in(whose.output) != stack.env
+
+
+def forgotten(roster: Roster, *names: str) -> Roster:
+    """The roster without these hosts."""
+    return replace(
+        roster,
+        hosts={name: one for name, one in roster.hosts.items() if name not in names},
+        behind={name: one for name, one in roster.behind.items() if name not in names},
+    )
+
+
+def choose(roster: Roster, stack: Stack, name: str) -> Member:
+    """The host of this name that has left; StackError for any other."""
+    left = of(roster, stack)
+    if name in {host.name for host in stack.hosts}:
+        raise StackError(
+            f"host {name} is in the inventory, and only a host that has left it can be cleaned",
+            f"take {name} out of the inventory, and run ./inv up",
+        )
+    if name not in left:
+        raise StackError(f"no host `{name}` has left the inventory; known: {listed(left)}", "./inv status")
+    return left[name]

@@ -1,0 +1,154 @@
+"""The roster of a stack with remote hosts. Each host keeps it, so that every controller finds it."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+from collections.abc import Mapping
+from dataclasses import asdict, dataclass, replace
+from pathlib import Path
+from typing import cast
+
+from ansible_collections.rabbitry.stack.plugins.module_utils import files, seal
+from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import build
+from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+
+from rabbitry.errors import StackError
+from rabbitry.hosts import connect, ssh_access
+from rabbitry.hosts.connection import Connection
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
+
+SCHEMA = 1
+NAME = "roster.json"
+# Prints a host's roster, wherever its system has it.
+PRINT = "; ".join(
+    f"cat {shlex.quote(f'{prefix}/var/lib/rabbitry/{NAME}')} 2>/dev/null"
+    for prefix in ("", "/opt/homebrew", "/usr/local")
+)
+# The roster comes from hosts, and its words go into commands and into an inventory.
+PLAIN = re.compile(r"(?:\w[\w.:@%-]*)?", re.ASCII)
+SECONDS = 20.0
+
+
+@dataclass(frozen=True)
+class Member:
+    """How ssh reaches a host; `node` is the name of its broker in a cluster."""
+
+    address: str
+    user: str = ""
+    port: str = ""
+    node: str = ""
+
+
+@dataclass(frozen=True)
+class Missed:
+    """The commands that a host was left out of; the first ran at the time `since`."""
+
+    verbs: tuple[str, ...]
+    since: int
+
+
+@dataclass(frozen=True)
+class Roster:
+    """`hosts` were set up and not cleaned since. Of several copies the one with the highest `serial` counts.
+
+    `own` is the name under which the host with this copy was written to.
+    """
+
+    env: str
+    hosts: Mapping[str, Member]
+    behind: Mapping[str, Missed]
+    serial: int = 0
+    own: str = ""
+    schema: int = SCHEMA
+
+    def text(self) -> str:
+        return json.dumps(asdict(self)) + "\n"
+
+
+def parsed(text: str | None, env: str) -> Roster | None:
+    """The roster in a text; None if it is missing, damaged or another environment's."""
+    try:
+        roster = cast(Roster, build(Roster, json.loads(text or ""), "roster"))
+    except ValueError:
+        return None
+    words = [*roster.hosts, *roster.behind, *(verb for one in roster.behind.values() for verb in one.verbs)]
+    words += [word for one in roster.hosts.values() for word in asdict(one).values()]
+    return (
+        roster if (roster.schema, roster.env) == (SCHEMA, env) and all(map(PLAIN.fullmatch, words)) else None
+    )
+
+
+def members(environment: Environment, stack: Stack) -> dict[str, Member]:
+    """The hosts of a model that ssh reaches."""
+    nodes = {one.amqp.on: one.node for one in stack.brokers if len(stack.brokers) > 1}
+    access, found = ssh_access.read(environment), {}
+    for host in (host for host in stack.hosts if host.name in access and access[host.name].ssh):
+        ssh, user = access[host.name].ssh, access[host.name].user
+        port = ssh[ssh.index("-p") + 1] if "-p" in ssh else ""
+        member = Member(host.address, user, port, nodes.get(host.name, ""))
+        if all(map(PLAIN.fullmatch, (host.name, *asdict(member).values()))):
+            found[host.name] = member
+    return found
+
+
+def own_copy(environment: Environment) -> Path:
+    """This controller's copy, which serves when no host that has one is left in the inventory."""
+    return environment.state / NAME
+
+
+def keep_copy(environment: Environment, roster: Roster) -> None:
+    files.write(own_copy(environment), replace(roster, own="").text().encode(), 0o600)
+
+
+def copies(environment: Environment, stack: Stack) -> dict[str, Roster | None]:
+    """{host: its roster} of the hosts that can be reached, also of those that the command leaves out."""
+    connections = connect.to_all(environment, stack, stack.hosts)
+    texts = connect.at_once(connections, lambda one: one.look(PRINT))
+    pairs = zip(connections, texts, strict=True)
+    return {one.host.name: parsed(text, stack.env) for one, text in pairs if not one.lost()}
+
+
+def newest(environment: Environment, stack: Stack, found: Mapping[str, Roster | None]) -> Roster:
+    """The newest of the hosts' copies and this controller's."""
+    own = parsed((files.read(own_copy(environment)) or b"").decode(errors="replace"), stack.env)
+    every = [one for one in (*found.values(), own) if one]
+    return replace(max(every, key=lambda one: one.serial, default=Roster(stack.env, {}, {})), own="")
+
+
+def read(environment: Environment, stack: Stack) -> Roster:
+    """The roster of a stack. This needs no password."""
+    return newest(environment, stack, copies(environment, stack))
+
+
+def write(environment: Environment, stack: Stack, roster: Roster) -> Roster:
+    """Give `roster` to this controller and to the hosts that lack it; returns it with its serial.
+
+    StackError when it has changed, and no host has taken it.
+    """
+    found = copies(environment, stack)
+    before = newest(environment, stack, found)
+    is_new = (roster.hosts, roster.behind) != (before.hosts, before.behind)
+    roster = replace(roster, serial=before.serial + is_new)
+    keep_copy(environment, roster)
+    # A host that is alone in its stack has nobody to tell of.
+    names = [
+        name
+        for name, one in found.items()
+        if one != replace(roster, own=name) and (one or _tells(roster, name))
+    ]
+
+    def keep(connection: Connection) -> None:
+        text = replace(roster, own=connection.host.name).text()
+        connection.call(Call.of(seal.keep_roster, text=text), SECONDS)
+
+    results = connect.each(connect.to_all(environment, stack, [stack.host(name) for name in names]), keep)
+    if is_new and results.faults and not results.answers:
+        raise StackError.of(results.faults)
+    return roster
+
+
+def _tells(roster: Roster, name: str) -> bool:
+    return bool(roster.hosts.keys() - {name})

@@ -1,0 +1,166 @@
+"""What commands do about the roster: before they begin, and when they have ended."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from rabbitry import report
+from rabbitry.errors import Fault, StackError, listed
+from rabbitry.hosts import absent, connect, inventory, programs
+from rabbitry.roster import LEAVE_OUT, behind, departed, record
+from rabbitry.roster.record import Roster
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
+
+# A host that is left out of these commands is behind.
+CHANGING = ("up", "deploy", "rollback", "topology")
+WARNING = ("status", "doctor", "smoke", "nodes", *CHANGING)
+# These need no stack that works.
+STOPPING = ("down", "destroy")
+# Options with which a command changes nothing.
+ONLY_SHOWING = ("check", "plan", "list")
+# Options of `up` after which a host that was left out could not join the others again.
+FOR_ALL_HOSTS = ("new_passwords", "upgrade")
+
+
+@contextlib.contextmanager
+def around(environment: Environment, verb: str, without: str, options: Mapping[str, Any]) -> Iterator[None]:
+    """Run a command without the hosts in `without`, a list with commas, and keep the roster up to date."""
+    names = _names(without)
+    if names:
+        _refuse_wrong_use(environment, verb, names, options)
+        absent.leave_out(environment, names)
+    if stack := _model(environment):
+        _before(environment, stack, verb, options)
+    is_json = verb in behind.OF_RELEASES and options.get("as_json")
+    changes = verb in CHANGING and not (is_json or any(map(options.get, ONLY_SHOWING)))
+    try:
+        yield
+    except StackError as error:
+        if changes and absent.has_begun_change(environment) and (stack := _model(environment)):
+            with contextlib.suppress(StackError):
+                record.write(
+                    environment, stack, _marked(environment, stack, record.read(environment, stack), verb)
+                )
+        if verb in LEAVE_OUT and not any(map(options.get, (*FOR_ALL_HOSTS, "host"))):
+            raise _with_way_out(environment, error, verb, names) from error
+        raise
+    if verb == "destroy" and not environment.stack.exists():
+        record.own_copy(environment).unlink(missing_ok=True)
+    if verb in STOPPING and names:
+        report.warnings(
+            [Fault(f"the stack stays on {', '.join(names)}", f"./inv {verb}   # when all are back")]
+        )
+    if verb in WARNING and (stack := _model(environment)):
+        roster = record.read(environment, stack)
+        if changes:
+            roster = _after_change(environment, stack, roster, verb, _names(options.get("limit", "")))
+        report.warnings([*behind.warnings(roster, stack), *departed.warnings(roster, stack)])
+
+
+def _names(text: str) -> list[str]:
+    return [name.strip() for name in text.split(",") if name.strip()]
+
+
+def _model(environment: Environment) -> Stack | None:
+    """The model of a stack that has, or had, hosts beside this machine."""
+    try:
+        stack = Stack.load(environment.stack)
+    except StackError:
+        return None
+    return None if stack.is_local and not record.own_copy(environment).exists() else stack
+
+
+def _refuse_wrong_use(
+    environment: Environment, verb: str, names: Sequence[str], options: Mapping[str, Any]
+) -> None:
+    listing = inventory.listed(environment)
+    known = sorted({host for group in inventory.GROUPS for host in inventory.members(listing, group)})
+    faults = [
+        Fault(f"there is no host `{name}`; known: {listed(known)}", "./inv status")
+        for name in names
+        if name not in known
+    ]
+    if set(known) <= set(names):
+        faults.append(Fault("`--without` names every host of the stack", f"./inv {verb}"))
+    for option in (f"--{one.replace('_', '-')}" for one in FOR_ALL_HOSTS if options.get(one)):
+        faults.append(
+            Fault(
+                f"`{option}` needs all hosts: one that is left out could not join the others again",
+                f"./inv up {option}",
+            )
+        )
+    if both := set(names) & set(_names(options.get("limit", ""))):
+        faults.append(Fault(f"`--limit` and `--without` both name {listed(sorted(both))}", "./inv up --help"))
+    if faults:
+        raise StackError.of(faults)
+
+
+def _before(environment: Environment, stack: Stack, verb: str, options: Mapping[str, Any]) -> None:
+    # The command may write a model without a host that was set up before there was a roster.
+    if not record.own_copy(environment).exists() and environment.in_use.exists():
+        record.keep_copy(environment, Roster(stack.env, record.members(environment, stack), {}))
+    if verb != "up":
+        return
+    # This also finds the hosts that cannot be reached, for which Ansible would wait longer.
+    roster, limit = record.read(environment, stack), _names(options.get("limit", ""))
+    if limit or options.get("check"):
+        connect.spare(environment, stack, limit)
+    if not options.get("check") and (back := _taking_part(environment, stack, roster, limit)):
+        behind.tell_refusals(environment, stack, roster, back)
+
+
+def _taking_part(environment: Environment, stack: Stack, roster: Roster, limit: Sequence[str]) -> list[str]:
+    """The hosts that are behind, and that the command changes."""
+    names = [one.host.name for one in connect.to_all(environment, stack) if not one.lost()]
+    return [name for name in names if name in roster.behind and (name in limit or not limit)]
+
+
+def _marked(environment: Environment, stack: Stack, roster: Roster, verb: str) -> Roster:
+    """The roster with a mark for each host that is left out, and that the command would have changed."""
+    concerned = behind.concerned(stack, verb)
+    return behind.marked(roster, [name for name in absent.left_out(environment) if name in concerned], verb)
+
+
+def _after_change(
+    environment: Environment, stack: Stack, roster: Roster, verb: str, limit: Sequence[str]
+) -> Roster:
+    back, faults = _taking_part(environment, stack, roster, limit), list[Fault]()
+    if back and verb != "topology":
+        roster, faults = behind.caught_up(environment, stack, roster, back, verb)
+    roster = roster if limit else _marked(environment, stack, roster, verb)
+    roster = replace(roster, hosts={**roster.hosts, **record.members(environment, stack)})
+    roster = record.write(environment, stack, roster)
+    if verb == "up" and (settled := departed.without_settled(environment, stack, roster)) != roster:
+        roster = record.write(environment, stack, settled)
+    for name in (name for name in back if name not in roster.behind):
+        report.line(f"\nhost {name} has caught up")
+    report.warnings(faults)
+    return roster
+
+
+def _with_way_out(environment: Environment, error: StackError, verb: str, names: Sequence[str]) -> StackError:
+    """The error in which a host that cannot be reached has the command without that host as its hint."""
+    lost = [name for name in dict.fromkeys(map(absent.host_of, error.faults)) if name and name not in names]
+    stack = _model(environment)
+    if not lost or not stack or {host.name for host in stack.hosts} <= {*names, *lost}:
+        return error
+    if verb not in STOPPING and not _can_do_without(stack, [*names, *lost]):
+        return error
+    typed = re.sub(r" --without[ =](?:'[^']*'|\S+)", "", programs.typed())
+    hint = f"{typed} --without {','.join([*names, *lost])}"
+    faults = [replace(one, hint=hint) if absent.host_of(one) in lost else one for one in error.faults]
+    return StackError.of(faults, error.exit_code)
+
+
+def _can_do_without(stack: Stack, names: Sequence[str]) -> bool:
+    """Whether the stack works without these hosts: it has a worker, and most nodes of its servers."""
+    servers = (
+        [host.name for host in stack.hosts if group in host.groups] for group in ("brokers", "backends")
+    )
+    has_servers = all(len(set(hosts) - set(names)) * 2 > len(hosts) for hosts in servers if hosts)
+    return has_servers and any(one.host not in names for app in stack.apps for one in app.workers)
