@@ -1,0 +1,21 @@
+"""Warns of daily backups that would be lost together with what they save."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ..fault import Fault
+
+
+def only_copy(stack: Mapping[str, Any], host: str) -> list[Fault]:
+    """A note when nothing takes the backups off `host`. A `directory` of the user's may be another disk."""
+    backup = stack.get("stack_backup") or {}
+    if not backup or backup.get("command") or backup.get("directory"):
+        return []
+    return [
+        Fault(
+            f"the daily backups are only on host {host}, and are lost with it",
+            """write `command: 'rsync -a "$1" nas:/backup/'` into `stack_backup`, with your own place""",
+        )
+    ]
