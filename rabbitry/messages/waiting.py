@@ -171,7 +171,8 @@ def in_classic_queues(clients: Clients, search: Search, done: Collection[Queue])
         search.unsearched.append(Unsearched(app.name, "classic queues", "`stack_broker_api_url` is empty"))
         return
     queues = clients.management(f"queues/{app.path}?disable_stats=true&enable_queue_totals=true")
-    classic = [one for one in queues if one["type"] == "classic" and not one.get("exclusive")]
+    # LavinMQ has one type, and does not name it.
+    classic = [one for one in queues if one.get("type", "classic") == "classic" and not one.get("exclusive")]
     own = _for_tasks(clients) if classic else set()
     with connected(clients) as connection:
         for queue in (one for one in classic if (app.vhost, one["name"]) not in done):

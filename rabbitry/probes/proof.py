@@ -126,7 +126,7 @@ def _wait_for_consumers(clients: Clients, overall: Deadline) -> None:
         try:
             if not clients.stack.has_amqp:
                 # A worker waits for all its queues at once; which, the tasks' results will tell.
-                if redis_queues.consumers(clients.queues(), clients.stack.app.broker_db):
+                if redis_queues.consumers(clients.queues(), clients.stack.app.broker_db) != 0:
                     unconsumed.clear()
                 return not unconsumed
             connection = clients.amqp()
