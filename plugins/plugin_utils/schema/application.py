@@ -166,6 +166,9 @@ WORKER = {
     "max_memory_per_child": number("KiB after which a child process is replaced", 200000, minimum=0),
     "memory_limit": Option("memory for all its processes together", form="memory limit", example="2GB"),
     "log_level": Option("what it logs", choices=LEVELS, example="INFO"),
+    "quiet": Option(
+        "whether it runs without heartbeat events, gossip and mingle", type="bool", example="true"
+    ),
 }
 
 PROGRAM = {
