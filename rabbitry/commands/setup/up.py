@@ -49,9 +49,12 @@ def rows(stack: Stack) -> list[tuple[str, ...]]:
     # With replication Celery asks the sentinels for the master.
     scheme = "sentinel" if stack.replication else f"redis{_secure(endpoints.redis)}"
     stores = stack.replication.sentinels if stack.replication else (endpoints.redis,)
+    # A client of a cluster needs all of its nodes; those in containers have one address.
+    nodes = {one.amqp.on: one.amqp for one in stack.brokers}
+    brokers = list(nodes.values()) if len(nodes) > 1 else [endpoints.amqp]
     tasks: list[tuple[str, str, Endpoint | None, Account]] = [
-        (named("AMQP", app), f"amqp{_secure(endpoints.amqp)}://{{}}/{app.path}", endpoints.amqp, app.account)
-        if endpoints.amqp
+        (named("AMQP", app), f"amqp{_secure(broker)}://{{}}/{app.path}", broker, app.account)
+        if broker
         else (
             named("tasks", app),
             f"redis{_secure(endpoints.redis)}://{{}}/{app.broker_db}",
@@ -59,6 +62,7 @@ def rows(stack: Stack) -> list[tuple[str, ...]]:
             accounts["redis"],
         )
         for app in stack.apps
+        for broker in brokers
     ]
     places: list[tuple[str, str, Endpoint | None, Account]] = [
         *tasks,
