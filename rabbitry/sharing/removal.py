@@ -92,7 +92,8 @@ def _delete_in_servers(environment: Environment, stack: Stack, project: Project)
     """Delete the project's Redis databases, and the virtual host and the user of its name."""
     with opened(environment, stack, stack.app.name) as (clients,):
         used = {number for app in stack.apps for number in (app.db, *[app.broker_db] * (not stack.has_amqp))}
-        for number in {project.db, *[LAST_DATABASE - project.db] * (not stack.has_amqp)} - used:
+        has_two = not stack.has_amqp and stack.app.broker_db != stack.app.db
+        for number in {project.db, *[LAST_DATABASE - project.db] * has_two} - used:
             clients.redis(db=number).flushdb()
         if stack.has_amqp:
             taken = {"vhosts": {app.vhost for app in stack.apps}}
