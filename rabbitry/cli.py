@@ -28,6 +28,7 @@ from invoke.tasks import Task
 from rabbitry import completion, report, short_options
 from rabbitry.errors import StackError
 from rabbitry.installation import ROOT, check_version, spoken, version
+from rabbitry.roster import LEAVE_OUT
 from rabbitry.stack import state_access
 from rabbitry.stack.environment import find
 
@@ -60,6 +61,9 @@ CHOOSING = """
     --env: the environment, inventory/NAME.yml with its own passwords and state
     --inventory: another inventory file
     --on: `hosts` or `compose`, for containers of this machine
+"""
+WITHOUT = """
+    --without: leave out this host, or these, separated by commas, as when one is down
 """
 # A line of a verb's docstring that tells about an option.
 OPTION = re.compile(r"^ *--(?P<name>[\w-]+): (?P<help>.*)\n?", re.M)
@@ -102,6 +106,7 @@ class Command(Task[Any]):
     def option_help(self) -> dict[str, str]:
         """{option: what it does}."""
         text = spoken(self.help_text) + (CHOOSING if self.is_on_stack else "")
+        text += WITHOUT if self.name in LEAVE_OUT else ""
         return {found["name"]: found["help"] for found in OPTION.finditer(text)}
 
     def get_arguments(self, ignore_unknown_help: bool | None = None) -> list[Argument]:
@@ -160,15 +165,19 @@ class Command(Task[Any]):
             if not report.confirm(f"`-{letter}` means `--{option}`: {self.option_help[option]}. Go on?"):
                 raise StackError("nothing was changed", f"./inv {self.name.replace('_', '-')} --help")
 
-    def _on_stack(self, env: str = "", inventory: str = "", on: str = "", **options: Any) -> int | None:
+    def _on_stack(
+        self, env: str = "", inventory: str = "", on: str = "", without: str = "", **options: Any
+    ) -> int | None:
         if "json" in options:
             options["as_json"] = options.pop("json")
         # Imported here, because `--list` and `--help` need none of it.
         from rabbitry.hosts import guard
+        from rabbitry.roster.verbs import around
 
         environment = find(env, inventory, on=on).select()
         guard.check(environment, self.name)
-        return self.function(environment, **options)
+        with around(environment, self.name, without, options):
+            return self.function(environment, **options)
 
 
 def _valued(one: Task[Any]) -> set[str]:

@@ -96,7 +96,8 @@ class ActionModule(ModuleRunner):
 
         user = str(given.get("celery_app_user", "celery"))
         asked = questions.probe_arguments(stack, target, user, fetched)
-        asked |= {"peers": []} if arguments["alone"] else {}
+        absent = inventory.hosts if arguments["alone"] else given.get("rabbitry_without", ())
+        asked["peers"] = [peer for peer in asked["peers"] if peer["name"] not in absent]
         answer = self.probe(asked, given)
         if answer.get("failed"):
             message, hint = answer.get("msg", "the probe failed"), answer.get("hint", "./inv up -v")
