@@ -9,11 +9,13 @@ import shlex
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 
 from rabbitry import report
 from rabbitry.errors import StackError, listed
 from rabbitry.hosts import ansible
 from rabbitry.hosts.ask import host_states
+from rabbitry.roster import cleaning
 from rabbitry.sharing import membership, removal
 from rabbitry.stack import contents, project_folder
 from rabbitry.stack.contents import counted
@@ -62,6 +64,8 @@ def destroy(
     verbose: bool = False,
     app: str = "",
     all: bool = False,
+    host: str = "",
+    forget: bool = False,
 ) -> None:
     """Remove the stack from its hosts if the user agrees, after an export of RabbitMQ's definitions.
 
@@ -72,7 +76,23 @@ def destroy(
     --verbose: list every service, package and file before the question
     --app: take this project out of the stack; in a project's folder that is the default
     --all: in a project's folder, remove the whole stack with all projects
+    --host: remove the stack only from this host, which has left the inventory
+    --forget: with `--host`, for one that is gone for good: only stop naming it
     """
+    if forget and not host:
+        raise StackError("`--forget` needs `--host`", "./inv status   # names the hosts that have left")
+    if host:
+        if app or all:
+            raise StackError(
+                "`--host` excludes `--app` and `--all`", f"./inv destroy --host {shlex.quote(host)}"
+            )
+        cleaning.clean(
+            environment,
+            host,
+            partial(_destroy_host, environment, host, yes=yes, delete_data=delete_data, verbose=verbose),
+            forget=forget,
+        )
+        return
     if app and all:
         raise StackError("`--app` and `--all` exclude each other", f"./inv destroy --app {shlex.quote(app)}")
     environment = _for_project(environment, app) if app else environment
@@ -94,12 +114,44 @@ def _for_project(environment: Environment, name: str) -> Environment:
     return replace(environment, project=projects[name])
 
 
-def _destroy_stack(environment: Environment, *, yes: bool, delete_data: bool, verbose: bool) -> None:
+def _play(
+    environment: Environment, *, delete_data: bool, check: bool = False, only: str = ""
+) -> list[HostPlan]:
+    """Run the playbook `destroy`; returns the hosts from which it removes something, or would."""
     extra = {"rabbitry_delete_data": delete_data}
     (environment.state / PLAN).unlink(missing_ok=True)
     with report.progress() as progress:
-        ansible.run("destroy", environment, check=True, extra=extra, listen=progress.hear)
-    hosts = [host for host in read(environment) if host.removed or host.restored]
+        ansible.run("destroy", environment, check=check, extra=extra, listen=progress.hear, only=only)
+    return [host for host in read(environment) if host.removed or host.restored]
+
+
+def _destroy_host(
+    environment: Environment, name: str, *, yes: bool, delete_data: bool, verbose: bool
+) -> None:
+    hosts = _play(environment, delete_data=delete_data, check=True, only=name)
+    if verbose:
+        show_all(hosts)
+    report.line(
+        f"This removes the stack `{environment.name}` from host {name} alone; its workers end their tasks."
+    )
+    report.table(
+        [("  files", text) for text in _files(hosts)] or [("  files", "the applications have written none")]
+    )
+    if not yes and not report.confirm(f"Remove it from {name}?"):
+        option = " --delete-data" if delete_data else ""
+        raise StackError("nothing was removed", f"./inv destroy --host {name} --yes{option}")
+    _show_kept(_play(environment, delete_data=delete_data, only=name))
+    report.line(f"removed from {name}")
+
+
+def _show_kept(hosts: Sequence[HostPlan]) -> None:
+    for host in hosts:
+        for data in (one for one in host.data if one.to):
+            report.line(f"kept on {host.name}: the files of {data.name} are in {data.to}")
+
+
+def _destroy_stack(environment: Environment, *, yes: bool, delete_data: bool, verbose: bool) -> None:
+    hosts = _play(environment, delete_data=delete_data, check=True)
     if not hosts:
         report.line(f"nothing of the environment `{environment.name}` is on its hosts")
         return
@@ -112,14 +164,11 @@ def _destroy_stack(environment: Environment, *, yes: bool, delete_data: bool, ve
     managed = Stack.load(environment.stack).managed if environment.stack.exists() else ()
     backup = environment.state / "backup"
     before = set(backup.glob("definitions-*.json"))
-    with report.progress() as progress:
-        ansible.run("destroy", environment, extra=extra, listen=progress.hear)
+    done = _play(environment, delete_data=delete_data)
     copies = [one.copy(environment.state) for one in project_folder.installed(environment.state)]
     for path in (environment.stack, environment.secrets, environment.in_use, *copies):
         path.unlink(missing_ok=True)
-    for host in read(environment):
-        for data in (one for one in host.data if one.to):
-            report.line(f"kept on {host.name}: the files of {data.name} are in {data.to}")
+    _show_kept(done)
     if managed:
         report.line(
             f"removed; what the stack has left in somebody else's {' and '.join(managed)} stays there"
