@@ -2,21 +2,25 @@
 
 from __future__ import annotations
 
+import subprocess
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 from typing import Any
 from urllib.parse import quote
 
+from .. import programs
 from ..health.limits import INTERNAL_QUEUES
 from ..model import BROKER, WATCHER
-from ..rabbitmq import management_api
+from ..rabbitmq import drained, management_api
 from ..rabbitmq.amqp import AmqpError, Connection
 from ..redis import queues as redis_queues
 from ..redis.client import NotReady, Refused
+from ..services import supervisor
 from . import rabbitmq, redis
 from .question import Question
 
-TIMEOUT = 2.0
+# Seconds for an answer of the API, and for one of `rabbitmqctl`.
+TIMEOUT, TOOL = 2.0, 10.0
 DELAYED = "celery_delayed_"
 PRODUCTS = ("rabbitmq", "erlang", "lavinmq")
 # Of a quorum queue: the nodes that it is on.
@@ -148,9 +152,8 @@ def _queue(queue: Mapping[str, Any], consumers: list[Any]) -> dict[str, Any]:
 
 def _node(node: Mapping[str, Any]) -> dict[str, Any]:
     numbers = ("mem_used", "mem_limit", "disk_free", "disk_free_limit", "fd_used", "fd_total", "uptime")
-    return {"name": node["name"], "running": bool(node.get("running"))} | {
-        name: node.get(name, 0) for name in numbers
-    }
+    flags = {name: bool(node.get(name)) for name in ("running", "being_drained")}
+    return {"name": node["name"], **flags} | {name: node.get(name, 0) for name in numbers}
 
 
 def broker_at(end: Mapping[str, Any], question: Question) -> dict[str, Any]:
@@ -242,6 +245,25 @@ def ask(question: Question) -> tuple[dict[str, Any] | None, Mapping[str, Any] | 
         except (ValueError, KeyError) as error:
             fault = fault or {"fault": str(error)}
     return fault, None
+
+
+def is_drained(question: Question, answer: Mapping[str, Any]) -> bool:
+    """Whether this host's node is drained; `answer` is that of `ask`."""
+    if question.docker or not question.runs(BROKER):
+        return False
+    own = rabbitmq.endpoints(question)
+    if "nodes" in answer:
+        return any(one["being_drained"] for one in answer["nodes"] if one["name"] == own.get("node"))
+    # A drain closes the API's port too. The tool costs a second, and is for a node that has started.
+    is_closed = "refuses connections" in answer.get("fault", "")
+    return is_closed and supervisor.states([BROKER])[BROKER]["running"] and drained.is_drained(_ctl)
+
+
+def _ctl(*words: str) -> str:
+    """What `rabbitmqctl` prints; "" when it cannot be asked."""
+    with suppress(OSError, subprocess.TimeoutExpired):
+        return programs.run([drained.CTL, *words], TOOL, cwd="/").stdout
+    return ""
 
 
 def _without_own_rabbitmq(question: Question) -> dict[str, Any]:

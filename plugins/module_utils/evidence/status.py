@@ -7,7 +7,7 @@ import re
 import ssl
 import time
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass, field
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -21,7 +21,7 @@ from ..outcomes.summary import Reader
 from ..rabbitmq.management_api import Management
 from ..redis.client import NotReady, Refused, Session
 from ..releases.history import History, Release
-from ..services import supervisor
+from ..services import out_of_service, supervisor
 from ..services.readiness import hanging
 from ..virtualenv import requirements
 from . import broker_status, progress, queue_history, redis, tasks
@@ -126,11 +126,14 @@ def servers(question: Question, memory: Memory | None = None) -> dict[str, Any]:
 
     {"time", "broker", "backend", "flower": {service: answer}, "ticks": see `redis.ticks`, "idle": see
     `Progress.idle`, "queue_history": see `QueueHistory.update`, "work": see `tasks.collect`, "in_use": {this
-    host: {application: release}}, "backup": see `listing.not_taken`}. Broker and backend are None on hosts
-    that do not ask them; an answer is {"fault": sentence} when the server does not answer. Only the watcher
-    has a `memory`; others read what it counted.
+    host: {application: release}}, "backup": see `listing.not_taken`, "maintenance": {host: its `Absence`}}.
+    Broker and backend are None on hosts that do not ask them; an answer is {"fault": sentence} when the
+    server does not answer. Only the watcher has a `memory`; others read what it counted.
     """
     broker, end = broker_status.ask(question)
+    if broker and broker_status.is_drained(question, broker):
+        broker["drained"] = True
+    out = {} if question.docker else out_of_service.read(question.ledgers).hosts
     asks_for_all = question.reaches(question.broker)
     speaks = broker and "queues" in broker and asks_for_all
     if memory:
@@ -150,7 +153,8 @@ def servers(question: Question, memory: Memory | None = None) -> dict[str, Any]:
         "idle": idle,
         "queue_history": history,
         "work": tasks.collect(question, memory.readers if memory else None) if asks_for_all else {},
-        "in_use": {question.host: releases_in_use(question)},
+        "in_use": {question.host: {} if question.host in out else releases_in_use(question)},
+        "maintenance": {host: asdict(one) for host, one in out.items()},
         "backup": listing.not_taken(BACKUP_SETTINGS) if question.runs(BACKUP) else None,
         "time": time.time(),
         "ticks": redis.ticks(question) if speaks else {},
