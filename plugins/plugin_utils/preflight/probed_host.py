@@ -29,6 +29,7 @@ from . import (
     questions,
     roles,
 )
+from .backups import only_copy
 from .host import Wanted
 from .system import judge_valkey
 
@@ -89,10 +90,12 @@ class ProbedHost:
         ]
 
     def notes(self) -> list[Vars]:
-        """What a run says about open ports and managed servers; a run without work may stay short."""
+        """What a run says about open ports, backups and managed servers; one without work may stay short."""
         target, backends = self.target, len(self.target.groups.get("backends", []))
         found = open_ports.notes(self.stack, self.role_variables[0], target.own_groups, target.host, backends)
-        return [one.as_dict() for one in (*found, *self._of_managed_servers()[1])]
+        keeps_backups = [target.host] == questions.servers(target.groups)[:1] and not self.engine
+        unkept = only_copy(self.stack, target.host) if keeps_backups else []
+        return [one.as_dict() for one in (*found, *unkept, *self._of_managed_servers()[1])]
 
     @property
     def _exists(self) -> bool:
