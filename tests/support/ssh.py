@@ -114,13 +114,20 @@ def site(suite: Suite, names: Sequence[str], *, label: str = "ssh") -> Iterator[
 
 def renew(built: Site, name: str) -> None:
     """Put an empty host in the place of one that is lost with all that it had; its name stays."""
-    lost = built.targets[name]
-    form = "{{range $name, $_ := .NetworkSettings.Networks}}{{$name}}{{end}}"
-    network = docker("inspect", "--format", form, lost.name).out.strip()
-    lost.remove()
-    built.targets[name] = _start(lost.suite, network, name, label=lost.name.split("-")[1], entered=True)
+    built.targets[name].remove()
     _as_user(built.controller, f"ssh-keygen -q -R {name}")
-    _admit(built, name, built.targets[name])
+    add(built, name)
+
+
+def add(built: Site, name: str) -> Host:
+    """Start a further empty host, which goes with the site."""
+    controller = built.controller
+    form = "{{range $name, $_ := .NetworkSettings.Networks}}{{$name}}{{end}}"
+    network = docker("inspect", "--format", form, controller.name).out.strip()
+    host = _start(controller.suite, network, name, label=controller.name.split("-")[1], entered=True)
+    built.targets[name] = host
+    _admit(built, name, host)
+    return host
 
 
 def _start(suite: Suite, network: str, name: str, *, label: str, entered: bool) -> Host:
