@@ -10,6 +10,7 @@ import pytest
 from tests.cluster.stream import Stream
 from tests.cluster.troubles import TROUBLES, doctor_names
 from tests.support import ssh
+from tests.support.sockets import beyond_loopback
 from tests.support.wait import wait_until
 
 NAMES = ["q1", "q2", "q3", "w1"]
@@ -83,6 +84,16 @@ class TestThreeBrokers:
     def test_they_form_one_cluster_at_their_first_boot(self, site: ssh.Site) -> None:
         assert "2 of 2 queues carried a task" in site.inv("up", "--env", "trio", seconds=UP).text
         assert all(one == NODES for one in members(site)), members(site)
+
+    def test_nothing_without_a_login_is_open_at_every_address(self, site: ssh.Site) -> None:
+        host = site.targets["q1"]
+        own = host.run("getent ahostsv4 q1").out.split()[0]
+        of_erlang = {one for one in beyond_loopback(host) if one[1] in (4369, 25672)}
+        assert of_erlang == {(own, 4369), (own, 25672)}
+        mechanisms = host.run(["rabbitmqctl", "eval", "application:get_env(rabbit, auth_mechanisms)."]).out
+        assert "PLAIN" in mechanisms and "ANONYMOUS" not in mechanisms
+        fetch = "import urllib.request; urllib.request.urlopen('http://127.0.0.1:5555/metrics')"
+        assert "401" in host.run(["python3", "-c", fetch], check=False).err
 
     def test_smoke_is_green_and_a_second_run_changes_nothing(self, site: ssh.Site) -> None:
         assert "promises kept" in site.inv("smoke", "--env", "trio", seconds=QUICK).text
