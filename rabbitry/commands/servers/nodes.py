@@ -9,9 +9,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.cluster impo
 
 from rabbitry import report
 from rabbitry.errors import StackError, listed
-from rabbitry.hosts import ansible, connect
+from rabbitry.hosts import ansible
 from rabbitry.hosts.current import current
-from rabbitry.probes.clients import Clients
+from rabbitry.probes import reach
 from rabbitry.probes.http import Refused
 from rabbitry.stack import secrets, unfinished
 from rabbitry.stack.environment import Environment
@@ -115,11 +115,9 @@ def take_out(
 
 def ask(environment: Environment, stack: Stack) -> tuple[Answer, Answer]:
     """(nodes, queues) from the management API of the first broker that answers; StackError when none does."""
-    with connect.addresses(environment, stack) as addresses:
-        for broker in stack.brokers:
-            here = addresses.get("management", (broker.management.host, broker.management.port))
-            place = addresses.get(f"management/{broker.management.on}", here)
-            clients = Clients(stack, secrets.read(environment), {**addresses, "management": place})
+    with reach.opened(environment, stack) as there:
+        for broker in sorted(stack.brokers, key=lambda one: one.management.on in there.stack.away):
+            clients = there.through(broker.amqp.on).clients(secrets.read(environment))
             try:
                 return clients.management("nodes"), clients.management(QUEUES)
             except (OSError, Refused):
