@@ -1,0 +1,170 @@
+"""Takes one host out of the stack and brings it back. Every step can be repeated after an interruption."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.health import maintenance
+from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.out_of_service import Absence
+
+from rabbitry import report
+from rabbitry.errors import Fault, StackError, listed
+from rabbitry.hosts import absent, connect, run_log
+from rabbitry.hosts.connection import Connection
+from rabbitry.hosts.planned import runner
+from rabbitry.probes.proof import prove
+from rabbitry.report import Progress
+from rabbitry.roster import marks
+from rabbitry.stack import dev_lock, secrets
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import BACKEND, BROKER, Host, Stack
+
+
+@dataclass(frozen=True)
+class Turn:
+    """The maintenance of one host."""
+
+    environment: Environment
+    stack: Stack
+    host: Host
+
+    @property
+    def connection(self) -> Connection:
+        return connect.to(self.environment, self.stack, self.host)
+
+    def check(self, gone: Collection[str], patience: float = 0.0) -> Sequence[str]:
+        """The reasons why the stack stops without the host; StackError when the host must not go now.
+
+        `gone` are the hosts that are out already. A cluster has `patience` seconds to become whole.
+        """
+        name = self.host.name
+        for app in self.stack.apps:
+            dev_lock.refuse(self.environment, "maintenance", app.name)
+        self.connection.enter()
+        with run_log.new(self.environment, "maintenance"):
+            self.connection.call(Call("planned.services", "refuse_other_run", {"who": runner("maintenance")}))
+            verdict = self._ask_servers("judge", gone=sorted(gone), seconds=patience)
+        if verdict["refusals"]:
+            hint = f"./inv maintenance {min(gone)} --end" if gone else "./inv doctor"
+            raise StackError.of(Fault(f"host {name} has to stay: {why}", hint) for why in verdict["refusals"])
+        return list(verdict["stops"])
+
+    def take_out(self, absence: Absence, progress: Progress) -> None:
+        """Stop all of the host's services but its watcher, so that no task is lost or runs twice."""
+        name = self.host.name
+        untold = marks.write(self.environment, self.stack, self.host, absence)
+        report.warnings(untold)
+        with progress.step(f"Let the workers finish{'' if absence.stops_stack else f' on {name}'}") as phase:
+            stopped = self._on_clients(absence, Call("planned.services", "stop_clients", {}))
+            phase.changed = sum(map(len, stopped))
+        if self._has(BACKEND) and self.stack.replication:
+            with progress.step(f"Hand over Redis on {name}") as phase:
+                master = self._ask_servers("hand_over_redis")
+                phase.changed, phase.remark = int(bool(master)), master and f"the master is {master}"
+        if self._has(BROKER) and not absence.stops_stack:
+            with progress.step(f"Drain the broker on {name}") as phase:
+                phase.changed = self._move_workers() + len(self._ask_servers("drain"))
+        if self._has(BROKER) or self._has(BACKEND):
+            with progress.step(f"Stop the servers on {name}") as phase:
+                phase.changed = len(self.connection.call(Call("planned.services", "stop_servers", {})))
+
+    def start_servers(self, absence: Absence, progress: Progress) -> None:
+        """Start the host's servers, and wait until they have the data of the others."""
+        name = self.host.name
+        marks.write(self.environment, self.stack, self.host, replace(absence, returning=True))
+        if self._has(BROKER) or self._has(BACKEND):
+            with progress.step(f"Start the servers on {name}") as phase:
+                self._ask_servers("join")
+                phase.changed = 1
+
+    def start_workers(self, out: Mapping[str, Absence], progress: Progress) -> None:
+        """Start the host's other services, end its absence in `out`, and prove the stack."""
+        name, absence = self.host.name, out[self.host.name]
+        others = {host: one for host, one in out.items() if host != name}
+        with progress.step(f"Start the workers{'' if absence.stops_stack else f' on {name}'}") as phase:
+            phase.changed = len(self._on_clients(absence, Call("planned.services", "start_clients", {})))
+        if untold := marks.write(self.environment, self.stack, self.host, None):
+            again = f"./inv maintenance {name} --end   # when all hosts answer"
+            report.warnings([*untold, Fault(f"not every watcher knows that {name} is back", again)])
+        if not any(one.stops_stack for one in others.values()):
+            absent.leave_out(self.environment, others)
+            prove(self.environment, self.stack, progress)
+
+    def _move_workers(self) -> int:
+        """Restart other hosts' workers that consume at this broker; returns how many.
+
+        The drain would close their connections, and the tasks that they run would be delivered again.
+        """
+        ports = set(self._ask_servers("consumers"))
+        workers = [one for app in self.stack.apps for one in app.workers if one.host != self.host.name]
+        hosts = [host for host in self.stack.hosts if host.name in {one.host for one in workers}]
+        if not ports or not hosts:
+            return 0
+
+        def connected(connection: Connection) -> list[str]:
+            names = [one.service for one in workers if one.host == connection.host.name]
+            states = connection.call(Call("evidence.status", "services", {"names": names}), marks.SECONDS)
+            return [name for name, state in states.items() if ports & set(state["from"])]
+
+        found = connect.each(connect.to_all(self.environment, self.stack, hosts), connected).answers
+        moving = [(self.stack.host(host), name) for host, names in found.items() for name in names]
+        if moving:
+            self._ask_servers("refuse_new_clients")
+        for host, name in moving:
+            connection = connect.to(self.environment, self.stack, host)
+            connection.restart(name)
+            connection.switch([name], "started")
+        return len(moving)
+
+    def _on_clients(self, absence: Absence, call: Call) -> list[Any]:
+        """The results of a call on the hosts whose applications rest."""
+        hosts = connect.to_all(
+            self.environment, self.stack, self.stack.hosts if absence.stops_stack else [self.host]
+        )
+        results = connect.each(hosts, lambda one: one.call(call))
+        if results.faults:
+            raise StackError.of(results.faults)
+        return list(results.answers.values())
+
+    def _has(self, service: str) -> bool:
+        return service in {one.name for one in self.host.services}
+
+    def _ask_servers(self, function: str, **arguments: object) -> Any:
+        """The result of a function of planned/servers.py on the host."""
+        roles = [role for role, service in (("admin", BROKER), ("redis", BACKEND)) if self._has(service)]
+        names, known = [self.stack.accounts[role].secret for role in roles], secrets.read(self.environment)
+        question = {
+            "stack": json.loads(self.environment.stack.read_text(encoding="utf-8")),
+            "secrets": {name: known[name] for name in names},
+            "host": self.host.name,
+        }
+        return self.connection.call(Call("planned.servers", function, {"question": question, **arguments}))
+
+
+def refuse_containers(stack: Stack) -> None:
+    """StackError for a stack that has no hosts of its own."""
+    if not stack.abilities.drain:
+        raise StackError(
+            "a stack in containers has no host to take out", "./inv down   # `./inv up` starts it again"
+        )
+
+
+def costs(stack: Stack, host: str, stops: Sequence[str], gone: Collection[str]) -> list[str]:
+    """Sentences on what does not work while a host is out; `stops` are from `Turn.check`."""
+    if stops:
+        return [f"the whole stack stops while {host} is out, and takes no tasks: {', and '.join(stops)}"]
+    sentences = []
+    for app in stack.apps:
+        of = f" of {app.name}" if len(stack.apps) > 1 else ""
+        before, after = (maintenance.unserved(app, hosts) for hosts in (gone, {host, *gone}))
+        if queues := [name for name in after.queues if name not in before.queues]:
+            sentences.append(
+                f"tasks{of} wait in {listed(queues)} while {host} is out: it has their only worker"
+            )
+        if after.schedule and not before.schedule:
+            sentences.append(f"no scheduled task{of} is sent while {host} is out: it has the only beat")
+    return sentences

@@ -1,0 +1,84 @@
+"""Reads and writes the marks by which all hosts know that one is in maintenance."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import out_of_service
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.out_of_service import Absence
+
+from rabbitry import report
+from rabbitry.errors import Fault, StackError, listed
+from rabbitry.hosts import connect
+from rabbitry.roster import record
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Host, Stack
+
+SECONDS = 20.0
+PRINT = record.printing(out_of_service.FILE)
+# The commands that leave a host in maintenance out, and those that are refused meanwhile.
+LEAVING_OUT = ("up", "deploy", "rollback", "restart", "topology", "smoke")
+NEEDING_ALL = ("restore", "reset", "rebuild")
+
+
+def chosen(stack: Stack, name: str) -> Host:
+    """The host of this name; StackError names the known ones."""
+    for host in stack.hosts:
+        if host.name == name:
+            return host
+    raise StackError(
+        f"there is no host `{name}`; known: {listed(one.name for one in stack.hosts)}", "./inv status"
+    )
+
+
+def read(environment: Environment, stack: Stack) -> dict[str, Absence]:
+    """{host in maintenance: its absence}; for a host that does not answer, by the marks of the others."""
+    hosts = connect.to_all(environment, stack, stack.hosts)
+    results = connect.each(hosts, lambda one: one.call(Call.of(out_of_service.read), SECONDS))
+    if not results.answers:
+        raise StackError.of(results.faults)
+    known = {name: out_of_service.absences(answer["hosts"]) for name, answer in results.answers.items()}
+    return _merged(stack, known)
+
+
+def _merged(stack: Stack, known: Mapping[str, Mapping[str, Absence]]) -> dict[str, Absence]:
+    found = {host: one for marks in known.values() for host, one in marks.items() if host not in known}
+    found |= {host: marks[host] for host, marks in known.items() if host in marks}
+    return {host.name: found[host.name] for host in stack.hosts if host.name in found}
+
+
+def write(environment: Environment, stack: Stack, host: Host, absence: Absence | None) -> Sequence[Fault]:
+    """Tell all hosts of a host's absence, or with None of its end; returns the faults of those not told.
+
+    StackError when the host itself cannot be told.
+    """
+
+    def call(here: str) -> Call:
+        arguments = {"here": here, "host": host.name, **({"absence": absence} if absence else {})}
+        return Call("planned.services", "mark" if absence else "unmark", arguments)
+
+    connect.to(environment, stack, host).call(call(host.name), SECONDS)
+    others = connect.to_all(environment, stack, [one for one in stack.hosts if one != host])
+    return connect.each(others, lambda one: one.call(call(one.host.name), SECONDS)).faults
+
+
+def left_out(environment: Environment, verb: str, *, needs_all: bool) -> list[str]:
+    """The hosts in maintenance, which a command does without; StackError if it cannot."""
+    if verb not in (*LEAVING_OUT, *NEEDING_ALL):
+        return []
+    try:
+        stack = Stack.load(environment.stack)
+    except StackError:
+        return []
+    # Without root, which not all of these commands need.
+    connections = connect.to_all(environment, stack, stack.hosts) if stack.abilities.drain else []
+    texts = zip(connections, connect.at_once(connections, lambda one: one.look(PRINT)), strict=True)
+    known = {one.host.name: out_of_service.parsed(text or "").hosts for one, text in texts if not one.lost()}
+    out = {name: one for name, one in _merged(stack, known).items() if not one.returning}
+    for name, one in out.items():
+        if one.stops_stack or needs_all or verb in NEEDING_ALL or len(out) == len(stack.hosts):
+            error = out_of_service.refusal(name, one)
+            raise StackError(error.message, error.hint)
+        report.note(f"{name} is in maintenance, and is left out")
+    return list(out)
