@@ -1,0 +1,117 @@
+"""Planned work on three hosts under a stream of tasks, and commands of a cluster that are interrupted."""
+
+from __future__ import annotations
+
+import itertools
+import json
+import signal
+from collections.abc import Iterator
+
+import pytest
+
+from tests.cluster import orders, reboots
+from tests.flow.interrupted.interruptions import SIGNALS, Case
+from tests.support import ssh
+from tests.support.failover.three_hosts import ENV, NAMES, Three
+from tests.support.wait import wait_until
+
+pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
+
+FIRST, SECOND, LAST = NAMES
+OPTIONS = ("--env", ENV)
+LIMITS = itertools.count(60001)
+
+
+@pytest.fixture(scope="module")
+def three() -> Iterator[Three]:
+    with ssh.site("trixie", NAMES, label="maintenance") as site:
+        yield orders.set_up(site)
+
+
+def findings(three: Three) -> list[tuple[str, str]]:
+    found = json.loads(three.inv("doctor", "--json", check=False).out)["findings"]
+    return [(one["slug"], one["host"]) for one in found]
+
+
+def alerts(three: Three) -> list[str]:
+    """What the watchers have told, and what they see now unless they are paused."""
+    hosts = json.loads(three.inv("watch", "--json", check=False).out)["hosts"].values()
+    told = [one["text"] for host in hosts for one in host["messages"]]
+    return told + [one["wrong"] for host in hosts if not host["verb"] for one in host["sees"]]
+
+
+def running(three: Three, name: str) -> set[str]:
+    units = ["stack-*", "redis-*", "rabbitmq-*"]
+    listed = three.site.targets[name].run(
+        ["systemctl", "list-units", "--state=running", "--plain", "-q", *units]
+    )
+    return {line.split()[0].removesuffix(".service") for line in listed.out.splitlines()}
+
+
+def test_a_host_stays_out_until_it_is_brought_back_with_what_it_missed(three: Three) -> None:
+    with orders.stream(three) as figures:
+        three.inv("maintenance", FIRST, seconds=600)
+        refused = three.inv("maintenance", SECOND, "--yes", check=False)
+        assert refused.rc == 1 and "1 of 3 brokers would be left" in refused.err, refused
+        three.site.targets[FIRST].reboot()
+        orders.write_release(three, "second")
+        three.inv("deploy", seconds=600)
+        three.inv("up", seconds=600)
+        assert running(three, FIRST) == {"stack-watch"}
+        assert findings(three) == [("host/in_maintenance", FIRST)]
+        assert not alerts(three)
+        before = len(orders.runs(three, FIRST))
+        three.inv("maintenance", FIRST, "--end", seconds=900)
+        wait_until(lambda: orders.runs(three, FIRST)[before:], 60, "the host runs tasks again", every=1)
+    assert {release for _, _, release in orders.runs(three, FIRST)[before:]} == {"second"}
+    assert (figures.lost, figures.twice) == (0, 0), figures
+    assert not findings(three) and not alerts(three)
+
+
+def test_all_hosts_are_rebooted_in_turn_also_after_a_kill(three: Three) -> None:
+    case = Case(three.site.run, ["reboot", "--yes"], lambda: None, lambda: True, OPTIONS)
+    before = reboots.boots(three)
+    with reboots.coming_back(three), orders.stream(three) as figures:
+        # The first host has eight phases.
+        killed = case.driven(signal.SIGKILL, 10)
+        assert killed["was_hit"] and f"Reboot {FIRST}" in killed["output"], killed["output"]
+        halfway = reboots.boots(three)
+        three.inv("reboot", "--yes", seconds=1800)
+    after = reboots.boots(three)
+    assert all(after[name] != before[name] for name in NAMES) and after[FIRST] == halfway[FIRST]
+    assert (figures.lost, figures.twice) == (0, 0), figures
+    assert not findings(three) and not alerts(three)
+
+
+def is_whole(three: Three) -> bool:
+    return bool(three.inv("nodes", check=False).rc == 0)
+
+
+def rolling_up(three: Three) -> Case:
+    def change() -> None:
+        three.decide(f"{orders.DECISIONS}stack_open_files: {next(LIMITS)}\n")
+
+    return Case(three.site.run, ["up"], change, lambda: is_whole(three), OPTIONS)
+
+
+def replace(three: Three) -> Case:
+    def lose() -> None:
+        three.site.targets[LAST].run("systemctl stop rabbitmq-server && rm -r /var/lib/rabbitmq/mnesia/*")
+
+    return Case(three.site.run, ["nodes", "--replace", LAST, "--yes"], lose, lambda: is_whole(three), OPTIONS)
+
+
+def remove(three: Three) -> Case:
+    def is_gone() -> bool:
+        return LAST not in three.site.targets[FIRST].run("rabbitmqctl cluster_status").out
+
+    words = ["nodes", "--remove", LAST, "--yes"]
+    # The inventory still has the broker.
+    stays = ("rabbitmq/node_down", "rabbitmq/member_missing", "host/service_down")
+    return Case(three.site.run, words, lambda: three.inv("up", seconds=900), is_gone, OPTIONS, stays)
+
+
+@pytest.mark.parametrize("number", SIGNALS, ids=lambda number: number.name)
+@pytest.mark.parametrize("command", [rolling_up, replace, remove])
+def test_the_same_command_finishes_it(three: Three, command, number: signal.Signals) -> None:
+    command(three).interrupt_all(number)

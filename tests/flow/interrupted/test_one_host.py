@@ -1,0 +1,90 @@
+"""`up`, `deploy` and `restore`, interrupted in each of their phases: the same command finishes the work."""
+
+from __future__ import annotations
+
+import itertools
+import signal
+from collections.abc import Callable, Iterator
+from functools import partial
+
+import pytest
+import yaml
+
+from tests.flow.interrupted.interruptions import SIGNALS, Case
+from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
+
+pytestmark = [pytest.mark.hosts, pytest.mark.long]
+
+SOURCE, DATA = "/srv/app", "/var/lib/rabbitry/data/default"
+NUMBERS = itertools.count(1)
+
+
+def decide(checkout: Checkout, **more: object) -> None:
+    decisions = {"stack_app_source": SOURCE, **more}
+    checkout.host.write(f"{CLONE}/inventory/group_vars/local.yml", yaml.safe_dump(decisions))
+
+
+def set_up(checkout: Checkout) -> None:
+    checkout.host.run(["cp", "-r", f"{CLONE}/roles/celery_app/files/sample", SOURCE])
+    decide(checkout)
+    checkout.inv("up", seconds=600)
+
+
+@pytest.fixture(scope="module")
+def stack() -> Iterator[Checkout]:
+    with Checkout.fresh("interrupted") as checkout:
+        set_up(checkout)
+        yield checkout
+
+
+def case(checkout: Checkout, words: list[str], prepare: Callable[[], object], done: str) -> Case:
+    """`done` is a line for the shell that succeeds when the command has done its work."""
+    run = partial(checkout.host.run, env=ENVIRONMENT, cwd=CLONE)
+    return Case(run, words, prepare, lambda: run(done, check=False).rc == 0)
+
+
+def first_up(checkout: Checkout) -> Case:
+    def remove() -> None:
+        checkout.inv("destroy", "--yes", seconds=600)
+
+    return case(checkout, ["up"], remove, "./inv smoke")
+
+
+def changing_up(checkout: Checkout) -> Case:
+    def change() -> None:
+        limit = 60000 + next(NUMBERS)
+        decide(checkout, stack_open_files=limit)
+        checkout.host.write("/srv/wanted", str(limit))
+
+    limits = "/proc/$(systemctl show --value --property=MainPID rabbitmq-server)/limits"
+    return case(checkout, ["up"], change, f"grep -w $(cat /srv/wanted) {limits}")
+
+
+def deploy(checkout: Checkout) -> Case:
+    def change() -> None:
+        checkout.host.write(f"{SOURCE}/sample/number.py", f"NUMBER = {next(NUMBERS)}\n")
+
+    return case(
+        checkout, ["deploy"], change, f"cmp {SOURCE}/sample/number.py /opt/rabbitry/current/sample/number.py"
+    )
+
+
+def restore(checkout: Checkout) -> Case:
+    redis = 'REDISCLI_AUTH="$(./inv secrets redis)" redis-cli'
+    checkout.host.run(f"{redis} set kept yes && runuser -u celery touch {DATA}/kept", cwd=CLONE)
+    checkout.inv("backup")
+    backup = checkout.host.run("ls -dt .state/local/backups/* | head -n 1", cwd=CLONE).out.strip()
+
+    def lose() -> None:
+        checkout.host.run(f"{redis} del kept && rm -f {DATA}/kept", cwd=CLONE)
+
+    done = f"test -e {DATA}/kept && {redis} get kept | grep yes"
+    return case(checkout, ["restore", backup, "--yes"], lose, done)
+
+
+@pytest.mark.parametrize("number", SIGNALS, ids=lambda number: number.name)
+@pytest.mark.parametrize("command", [changing_up, deploy, restore, first_up])
+def test_the_same_command_finishes_it(
+    stack: Checkout, command: Callable[[Checkout], Case], number: signal.Signals
+) -> None:
+    command(stack).interrupt_all(number)
