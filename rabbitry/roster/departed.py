@@ -73,7 +73,9 @@ def _is_settled(
     whose = ssh_login.look(environment, name, ssh, WHOSE_STACK.read_text(encoding="utf-8"))
     if whose.code or UNREADABLE in whose.output.split():
         return False
-    there = record.parsed(ssh_login.look(environment, name, ssh, record.PRINT).output, stack.env)
+    there = record.parsed(
+        ssh_login.look(environment, name, ssh, record.printing(record.NAME)).output, stack.env
+    )
     is_renamed = there is not None and there.own in {host.name for host in stack.hosts}
     return is_renamed or environment_in(whose.output) != stack.env
 

@@ -22,11 +22,6 @@ from rabbitry.stack.model import Stack
 
 SCHEMA = 1
 NAME = "roster.json"
-# Prints a host's roster, wherever its system has it.
-PRINT = "; ".join(
-    f"cat {shlex.quote(f'{prefix}/var/lib/rabbitry/{NAME}')} 2>/dev/null"
-    for prefix in ("", "/opt/homebrew", "/usr/local")
-)
 # The roster comes from hosts, and its words go into commands and into an inventory.
 PLAIN = re.compile(r"(?:\w[\w.:@%-]*)?", re.ASCII)
 SECONDS = 20.0
@@ -103,10 +98,18 @@ def keep_copy(environment: Environment, roster: Roster) -> None:
     files.write(own_copy(environment), replace(roster, own="").text().encode(), 0o600)
 
 
+def printing(name: str) -> str:
+    """A shell's script that prints a file of Rabbitry's state, wherever the host's system has it."""
+    return "; ".join(
+        f"cat {shlex.quote(f'{prefix}/var/lib/rabbitry/{name}')} 2>/dev/null"
+        for prefix in ("", "/opt/homebrew", "/usr/local")
+    )
+
+
 def copies(environment: Environment, stack: Stack) -> dict[str, Roster | None]:
     """{host: its roster} of the hosts that can be reached, also of those that the command leaves out."""
     connections = connect.to_all(environment, stack, stack.hosts)
-    texts = connect.at_once(connections, lambda one: one.look(PRINT))
+    texts = connect.at_once(connections, lambda one: one.look(printing(NAME)))
     pairs = zip(connections, texts, strict=True)
     return {one.host.name: parsed(text, stack.env) for one, text in pairs if not one.lost()}
 

@@ -11,7 +11,7 @@ from typing import Any
 from rabbitry import report
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.hosts import absent, connect, inventory, programs
-from rabbitry.roster import LEAVE_OUT, behind, departed, record
+from rabbitry.roster import LEAVE_OUT, behind, departed, marks, record
 from rabbitry.roster.record import Roster
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
@@ -34,6 +34,8 @@ def around(environment: Environment, verb: str, without: str, options: Mapping[s
     if names:
         _refuse_wrong_use(environment, verb, names, options)
         absent.leave_out(environment, names)
+    out = marks.left_out(environment, verb, needs_all=any(map(options.get, FOR_ALL_HOSTS)))
+    absent.leave_out(environment, out)
     if stack := _model(environment):
         _before(environment, stack, verb, options)
     is_json = verb in behind.OF_RELEASES and options.get("as_json")

@@ -13,7 +13,7 @@ from ..ledger import KEPT, ROOT, Entry, Ledger, load_all, restore
 from ..packages.base_manager import Manager
 from ..packages.managers import forget
 from ..placement import selinux
-from ..services import supervisor
+from ..services import out_of_service, supervisor
 from ..shell_path import managed_block
 from ..uninstall_report import BEFORE, UninstallReport
 from . import application_data
@@ -271,7 +271,9 @@ class Retirement:
         root = self.ledgers.root
         created = {entry["name"] for entry in self.ledgers.of("directory") if entry["created"]}
         parents = [path for path in root.parents if str(path) in created]
-        for file in filter(Path.exists, (seal.name_file(root), seal.roster_file(root))):
+        for file in filter(
+            Path.exists, (seal.name_file(root), seal.roster_file(root), root.parent / out_of_service.FILE)
+        ):
             if not self.check:
                 file.unlink()
             self.verdict.remove({"kind": "file", "name": str(file)})

@@ -96,6 +96,7 @@ def _agrees(restoring: Restoring, command: str, yes: bool) -> bool:
     """Show the plan and ask; False if there is nothing to do, StackError if the user says no."""
     with report.progress() as progress:
         restoring.compare(progress)
+        restoring.finish_earlier(progress)
     if rows := list(restoring.rows()):
         report.table(rows)
     for remark in _remarks(restoring, command):
