@@ -42,9 +42,9 @@ def look() -> dict[str, Any]:
         labels = [container["Config"]["Labels"] or {} for container in containers]
         answer["values"] = {one[PROJECT]: one[VALUES] for one in labels if PROJECT in one and VALUES in one}
         answer["brokers"] = {
-            one[PROJECT]: container["Config"]["Image"]
-            for one, container in zip(labels, containers, strict=True)
-            if PROJECT in one and one.get(SERVICE) == "rabbitmq-server"
+            one["Labels"][PROJECT]: one["Image"]
+            for one in (container["Config"] for container in containers)
+            if PROJECT in (one["Labels"] or {}) and one["Labels"].get(SERVICE) == "rabbitmq-server"
         }
     except DockerError as error:
         answer["fault"] = str(error)

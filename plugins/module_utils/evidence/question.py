@@ -30,7 +30,8 @@ class Question:
     @cached_property
     def here(self) -> Mapping[str, Any]:
         """This host in the stack."""
-        return next(each for each in self.stack["hosts"] if each["name"] == self.host)
+        hosts: list[Mapping[str, Any]] = self.stack["hosts"]
+        return next(each for each in hosts if each["name"] == self.host)
 
     @cached_property
     def services(self) -> list[str]:
