@@ -79,7 +79,8 @@ def parse(line: str) -> Event | None:
             return Task(data["name"], data["role"])
         case "result":
             lists = {name: tuple(map(_fault, data.get(name, ()))) for name in ("faults", "notes")}
-            return Result(**data | {"log": tuple(data["log"])} | lists)
+            data.update(lists, log=tuple(data["log"]))
+            return Result(**data)
         case "stats":
             return Answers(data["answers"])
     return None
