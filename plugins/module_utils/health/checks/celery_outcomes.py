@@ -26,6 +26,9 @@ def task_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
         # Where the schedule sends most of the runs, the checks of its entries judge them.
         if task.hour.ended <= 2 * scheduled[task.task] or stack.alerts.ignores(task.task):
             continue
+        # RabbitMQ keeps a task that no worker knows, and the checks of dead letters judge it.
+        if stack.has_amqp and set(task.hour.exceptions) == {"NotRegistered"}:
+            continue
         if risen := rise(task.periods, in_use, least):
             found.append((risen.now.failed, _failing(stack, task, risen)))
     return [one for _, one in sorted(found, key=lambda one: -one[0])[:MOST_FINDINGS]]

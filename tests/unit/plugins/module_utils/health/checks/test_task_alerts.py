@@ -34,6 +34,12 @@ def test_a_failing_task_is_named_without_its_exceptions_message():
     ]
 
 
+def test_an_unknown_task_is_left_to_the_checks_of_dead_letters():
+    record = work({TASK: BROKEN})
+    record["app"]["tasks"][0]["hour"]["exceptions"] = {"NotRegistered": 110}
+    assert said(work=record) == []
+
+
 def test_a_release_that_was_taken_back_is_no_finding():
     assert said(work=work({TASK: BROKEN}), in_use={"localhost": {"app": RELEASE}})
     assert not said(work=work({TASK: BROKEN}), in_use={"localhost": {"app": "earlier"}})
