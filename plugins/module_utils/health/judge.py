@@ -10,11 +10,13 @@ from .entry import Trouble
 from .evidence import Evidence
 from .finding import QUEUE, SEVERITIES, Finding
 from .limits import LONG
+from .maintenance import unserved
 
 Check = Callable[[Stack, Evidence], Finding | list[Finding] | None]
 
 CRASHED = "doctor/check_crashed"
 UNREADABLE = "doctor/section_missing"
+IN_MAINTENANCE = "host/in_maintenance"
 UNREACHABLE = "doctor/host_unreachable"
 # {beginning of a service's name: groups of checks that fail when the service does}. A service that is not
 # listed here is a server, whose failure can make every check fail.
@@ -29,7 +31,7 @@ AFFECTED_CHECKS = {
 # {group of checks: the services that its findings are about, unless they name one}
 SERVERS = {"rabbitmq": (BROKER,), "redis": (BACKEND,), "certificates": (BROKER, BACKEND)}
 # The groups of checks that also judge an application while `dev` runs it. Its workers, queues and schedule
-# are then the developer's, who sees their log.
+# are then the developer's, who sees their log. So it is while its only worker or beat is in maintenance.
 BESIDE_DEV = (*SERVERS, "host", "backup", "watch", "flower", "macos")
 # The role `watch` alone may be given a stack that has only servers.
 NO_APP = App("", "", "", "", "", Account("", ""), 0, "", "", (), 0, (), None, None)
@@ -65,9 +67,14 @@ class Judge:
             (replace(self.stack, apps=(app,)), evidence.for_app(app, self.stack.apps))
             for app in self.stack.apps or (NO_APP,)
         ]
-        awake = [view for view in views if evidence.resting.isdisjoint(view[0].app.services)]
+        out, is_paused = evidence.marks.hosts, evidence.marks.pauses(host)
+        awake = [
+            view
+            for view in views
+            if evidence.resting.isdisjoint(view[0].app.services) and not (out and unserved(view[0].app, out))
+        ]
         for slug, check in self.checks.items():
-            if slug in self.stack.alerts.ignore:
+            if slug in self.stack.alerts.ignore or (is_paused and slug != IN_MAINTENANCE):
                 continue
             try:
                 # A trouble that all applications share is found once for each of them and reported once.

@@ -44,7 +44,8 @@ def take(settings: Settings, memory: status.Memory | None = None) -> Look:
     if len(question.stack["hosts"]) > 1 and question.stack["apps"]:
         # During a deployment the releases differ for a good reason.
         answer |= _other_hosts(question, {} if verb else answer["in_use"][settings.host])
-    return Look(Evidence.from_status(answer), verb)
+    evidence = Evidence.from_status(answer)
+    return Look(evidence, verb or ("maintenance" if evidence.marks.pauses(settings.host) else ""))
 
 
 def _other_hosts(question: Question, releases: Mapping[str, str]) -> dict[str, Any]:

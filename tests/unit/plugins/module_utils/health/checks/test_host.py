@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.system import DENIED
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import host
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 
 from tests.unit.stack_document import stack
@@ -185,3 +186,20 @@ def test_selinux_denies_what_was_not_allowed_since_the_service_began() -> None:
     facts["selinux"]["denials"] = [start]
     found = host.selinux(stack(), evidence({"stack-worker-default": service(False)}, system=facts))
     assert found and found.wrong == "SELinux denies `launch` execute on `dump.rdb`"
+
+
+def test_a_killed_deployment_is_named_when_its_mark_has_ended() -> None:
+    run = {**RUN, "verb": "deploy", "whole": False}
+    found = host.unfinished_run(stack(), evidence(facts={"run": run}))
+    assert found and found.command == "./inv deploy"
+    assert host.unfinished_run(stack(), evidence(facts={"run": {**run, "at_work": True}})) is None
+
+
+def test_a_host_in_maintenance_has_no_other_finding() -> None:
+    services, judge = {"redis-server": service(running=False) | {"restarts": 0}}, judge_of(stack())
+    assert (
+        "host/in_maintenance" not in (slugs := [one.slug for one in judge.every(evidence(services))])
+        and slugs
+    )
+    marked = evidence(services, servers={"maintenance": {"localhost": {"user": "anna", "since": NOW}}})
+    assert [one.slug for one in judge.every(marked)] == ["host/in_maintenance"]
