@@ -156,12 +156,16 @@ def main() -> None:
     ended = threading.Event()
     signal.signal(signal.SIGTERM, lambda number, frame: ended.set())
     watcher = Watcher(settings)
-    try:
-        watcher.page.serve(settings.bind, settings.port)
-    except OSError as error:
-        say(f"no metrics at port {settings.port}: {error.strerror}")
     memory, due = Memory(), time.monotonic()
+    server, obstacle = None, None
     while not ended.is_set():
+        try:
+            # After a boot the host may not have its address yet.
+            server = server or watcher.page.serve(settings.bind, settings.port)
+        except OSError as error:
+            if error.strerror != obstacle:
+                say(f"no metrics at port {settings.port}: {error.strerror}")
+            obstacle = error.strerror
         try:
             watcher.step(looks.take(settings, memory))
         except Exception as error:  # whatever is wrong with one look, the next one comes
