@@ -52,7 +52,7 @@ USES = {
 HARMLESS = ("NOSCRIPT", "payload version or checksum", "previous errors", "without MULTI")
 OF_CLUSTER = ("CROSSSLOT", "MOVED", "cluster mode")
 WRITES = ("ZADD", "SADD", "HSET", "HINCRBY", "LPUSH", "RPUSH", "INCRBY", "SET", "SETEX")
-# Providers limit the number of connections.
+# Connections at a time: a Redis far away needs seconds for all trials one after another.
 AT_ONCE = 4
 
 Connect = Callable[[], Session]
@@ -80,8 +80,13 @@ def look(connect: Connect, place: Mapping[str, Any]) -> list[dict[str, str]]:
         database = place["tasks_database"] if use == "tasks" else first
         return _trial(connect, use, first if database in missing else database, place)
 
-    with ThreadPoolExecutor(AT_ONCE) as pool:
-        return found + [one for refused in pool.map(refusals, place["uses"]) for one in refused]
+    try:
+        with ThreadPoolExecutor(AT_ONCE) as pool:
+            by_use = list(pool.map(refusals, place["uses"]))
+    except (NotReady, Refused):
+        # The provider's limit may leave room for one connection only.
+        by_use = list(map(refusals, place["uses"]))
+    return found + [one for refused in by_use for one in refused]
 
 
 def _select(redis: Session, database: int) -> str:

@@ -2,16 +2,22 @@
 
 from __future__ import annotations
 
+import ssl
 import subprocess
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils import tls
+from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import managed_logins
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates.authority import Pair
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import encryption
+
+from tests.unit.tls_server import serving
 
 MAKE = """
 new() { name=$1; shift; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 \\
     -subj "/CN=$name" -keyout $name.key -out $name.crt "$@"; }
 signs="-addext keyUsage=critical,keyCertSign -addext basicConstraints=critical,CA:TRUE"
-leaf="-addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:db"
+leaf="-addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:db,IP:127.0.0.1"
 new root $signs
 new between $signs -CA root.crt -CAkey root.key
 new plain -addext basicConstraints=critical,CA:TRUE
@@ -55,3 +61,22 @@ def test_only_a_stack_that_works_gets_by_with_a_warning(
     said = {"refused": [one.message for one in faults], "warned": warnings}
     assert {kind: len(texts) for kind, texts in said.items() if texts} == ({verdict: 1} if verdict else {})
     assert says in "".join(said.get(verdict, ""))
+
+
+@pytest.mark.parametrize(
+    ("server", "leaf", "ca", "own_flags", "whys"),
+    [
+        ("redis", "good", "root", tls.OLDER, []),
+        ("redis", "lax", "plain", tls.OLDER, ["chain"]),
+        ("redis", "good", "between", tls.NEWEST, ["chain"]),
+        ("rabbitmq", "good", "between", tls.NEWEST, ["certificate"]),
+    ],
+)
+def test_a_managed_server_is_also_called_as_other_clients_do(
+    folder, tmp_path, server, leaf, ca, own_flags, whys
+):
+    pair = Pair(*((folder / f"{leaf}.{ending}").read_text() for ending in ("crt", "key")))
+    context = tls.with_flags(ssl.create_default_context(cafile=folder / f"{ca}.crt"), own_flags)
+    with serving(pair, tmp_path) as port:
+        found = managed_logins._for_other_clients(server, "127.0.0.1", port, context)
+    assert [one["why"] for one in found] == whys
