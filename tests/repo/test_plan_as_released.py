@@ -19,7 +19,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import layout
 
 from tests.support.repository import ROOT, files
 
-RELEASE = "8e389a4b"
+RELEASE, IMAGE = "8e389a4b", "rabbitmq:4.2.9-management"
 
 GROUPS = ("brokers", "backends", "workers", "scheduler", "dashboard")
 LOCAL = {group: {"localhost": {"ansible_connection": "local"}} for group in GROUPS}
@@ -106,7 +106,8 @@ def given(
         json.dumps({one: {"defaults": defaults} for one in labels})
     )
     host = layout.darwin("/opt/homebrew", "ann", "staff", "/Users/ann") if case == "Mac" else layout.LINUX
-    probed = {"supervisor": "systemd", "layout": host.facts(), "engine": {"files": 70000}}
+    engine = {"files": 70000, "brokers": {"rabbitry-shop": IMAGE}}
+    probed = {"supervisor": "systemd", "layout": host.facts(), "engine": engine}
     probed |= {
         "python": {"executable": "/usr/bin/python3.13"},
         "newer": [{"role": "redis", "pin": "redis=9"}],
@@ -139,6 +140,7 @@ def test_roles_and_verbs_get_what_they_got(case: str, tmp_path: Path) -> None:
     # The release comes first and leaves its passwords and certificates, as on a user's machine.
     was, now = given(tmp_path, case, released=True), given(tmp_path, case, released=False)
     assert was.keys() == now.keys() and len(was["documents"]) == 4
+    assert now["documents"]["compose"].pop("RABBITRY_RABBITMQ_IMAGE") == IMAGE
     differing = {
         f"{part}: {name}": (value, now[part].get(name))
         for part, values in was.items()
