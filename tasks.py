@@ -29,6 +29,9 @@ from rabbitry.tasks import secrets, certificates, backup, restore
 # RabbitMQ's objects and nodes; images for containers.
 from rabbitry.tasks import topology, reset, nodes, rebuild, images
 
+# Planned work on hosts.
+from rabbitry.tasks import maintenance, reboot
+
 # Work on Rabbitry itself.
 PACKAGE = "rabbitry.development"
 

@@ -45,6 +45,8 @@ WORDS = {
     "destroy": "app",
     "env": "app",
     "dev": "app",
+    "maintenance": "host",
+    "reboot": "hosts",
     "bench": "name",
     "fix": "name",
     "doctor": "slug",

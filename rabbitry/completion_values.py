@@ -61,6 +61,7 @@ SOURCES: dict[str, Callable[[Line], Iterable[str]]] = {
     "on": lambda line: environment.RUNS_ON,
     "app": lambda line: (app.name for app in line.stack.apps),
     "host": _hosts,
+    "hosts": _hosts,
     "limit": _hosts,
     "service": lambda line: (one.name for host in line.stack.hosts for one in host.services),
     "queue": lambda line: (name for app in line.apps for name in (*app.queues, *app.further_queues)),

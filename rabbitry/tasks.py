@@ -143,6 +143,12 @@ reset = Command(
     SERVERS,
 )
 nodes = Command("nodes", "Show the brokers of a cluster, and which queues each of them leads.", SERVERS)
+maintenance = Command(
+    "maintenance",
+    "Take a host out for planned work, or bring it back with `--end`: ./inv maintenance [HOST]",
+    SERVERS,
+)
+reboot = Command("reboot", "Reboot all hosts in turn, without losing a task: ./inv reboot [HOST…]", SERVERS)
 rebuild = Command(
     "rebuild",
     """Replace the brokers by new ones, for a release of RabbitMQ that cannot open the old data.
