@@ -50,7 +50,7 @@ class Turn:
             verdict = self._ask_servers("judge", gone=sorted(gone), seconds=patience)
         if verdict["refusals"]:
             hint = f"./inv maintenance {min(gone)} --end" if gone else "./inv doctor"
-            raise StackError.of(Fault(f"host {name} has to stay: {why}", hint) for why in verdict["refusals"])
+            raise StackError(f"host {name} has to stay: {'; '.join(verdict['refusals'])}", hint)
         return list(verdict["stops"])
 
     def take_out(self, absence: Absence, progress: Progress) -> None:

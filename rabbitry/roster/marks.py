@@ -42,6 +42,14 @@ def read(environment: Environment, stack: Stack) -> dict[str, Absence]:
     return _merged(stack, known)
 
 
+def seen(environment: Environment, stack: Stack) -> dict[str, Absence]:
+    """The same without root, which not every command needs; it misses hosts that only Ansible can enter."""
+    connections = connect.to_all(environment, stack, stack.hosts) if stack.abilities.drain else []
+    texts = zip(connections, connect.at_once(connections, lambda one: one.look(PRINT)), strict=True)
+    known = {one.host.name: out_of_service.parsed(text or "").hosts for one, text in texts if not one.lost()}
+    return _merged(stack, known)
+
+
 def _merged(stack: Stack, known: Mapping[str, Mapping[str, Absence]]) -> dict[str, Absence]:
     found = {host: one for marks in known.values() for host, one in marks.items() if host not in known}
     found |= {host: marks[host] for host, marks in known.items() if host in marks}
@@ -71,11 +79,7 @@ def left_out(environment: Environment, verb: str, *, needs_all: bool) -> list[st
         stack = Stack.load(environment.stack)
     except StackError:
         return []
-    # Without root, which not all of these commands need.
-    connections = connect.to_all(environment, stack, stack.hosts) if stack.abilities.drain else []
-    texts = zip(connections, connect.at_once(connections, lambda one: one.look(PRINT)), strict=True)
-    known = {one.host.name: out_of_service.parsed(text or "").hosts for one, text in texts if not one.lost()}
-    out = {name: one for name, one in _merged(stack, known).items() if not one.returning}
+    out = {name: one for name, one in seen(environment, stack).items() if not one.returning}
     for name, one in out.items():
         if one.stops_stack or needs_all or verb in NEEDING_ALL or len(out) == len(stack.hosts):
             error = out_of_service.refusal(name, one)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ..model import Stack
@@ -18,10 +18,13 @@ def missing_nodes(stack: Stack, nodes: Iterable[Mapping[str, Any]]) -> list[str]
     ]
 
 
-def incomplete_queues(queues: Iterable[Mapping[str, Any]], nodes: Sequence[str]) -> list[str]:
+def incomplete_queues(
+    queues: Iterable[Mapping[str, Any]], nodes: Sequence[str], excused: Collection[str] = ()
+) -> list[str]:
     """A sentence for each quorum queue in the answer of /api/queues that lacks its leader or members.
 
-    A queue needs members on three of the `nodes`, or on all if there are fewer. Only online members count.
+    A queue needs members on three of the `nodes`, or on all if there are fewer. Only online members count,
+    and those on `excused` nodes, whose absence is known.
     """
     faults = []
     for queue in (one for one in queues if one.get("type") == "quorum"):
@@ -29,7 +32,7 @@ def incomplete_queues(queues: Iterable[Mapping[str, Any]], nodes: Sequence[str])
         members, online = list(queue.get("members") or []), list(queue.get("online") or [])
         if not queue.get("leader") or queue["leader"] not in online:
             faults.append(f"{label} has no leader: {len(online)} of its {len(members)} members are online")
-        elif down := sorted(set(members) - set(online)):
+        elif down := sorted(set(members) - {*online, *excused}):
             faults.append(f"{label} misses its member on `{down[0]}`")
         elif len(members) < min(3, len(nodes)):
             faults.append(f"{label} has {len(members)} members, and there are {len(nodes)} nodes")

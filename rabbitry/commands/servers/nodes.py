@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.cluster import incomplete_queues
@@ -13,6 +13,7 @@ from rabbitry.hosts import ansible
 from rabbitry.hosts.current import current
 from rabbitry.probes import reach
 from rabbitry.probes.http import Refused
+from rabbitry.roster import marks
 from rabbitry.stack import secrets, unfinished
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Broker, Stack
@@ -55,7 +56,7 @@ def nodes(
         return 0
     members, queues = ask(environment, stack)
     if not remove and not replace:
-        return show(stack, members, queues, as_json)
+        return show(stack, members, queues, as_json, marks.seen(environment, stack))
     leaving = choose(stack, remove or replace)
     running = {str(one["name"]) for one in members if one.get("running")}
     if replace and leaving.node in running and unfinished.note(environment, REPLACING) == leaving.amqp.on:
@@ -165,11 +166,18 @@ def refuse(
             raise StackError(message, "./inv nodes")
 
 
-def show(stack: Stack, members: Answer, queues: Answer, as_json: bool = False) -> int:
-    """Print a table of the brokers, and what is missing; returns 1 when something is."""
+def show(
+    stack: Stack, members: Answer, queues: Answer, as_json: bool = False, out: Collection[str] = ()
+) -> int:
+    """Print a table of the brokers, and what is missing; returns 1 when something is.
+
+    `out` are the hosts in maintenance.
+    """
     running = {str(one["name"]) for one in members if one.get("running")}
-    drained = running & {str(one["name"]) for one in members if one.get("being_drained")}
+    resting = {one.node for one in stack.brokers if one.amqp.on in out}
+    drained = (running - resting) & {str(one["name"]) for one in members if one.get("being_drained")}
     states = dict.fromkeys(running, "running") | dict.fromkeys(drained, "drained")
+    states |= dict.fromkeys(resting, "in maintenance")
     quorum = [one for one in queues if one.get("type") == "quorum"]
     rows = [
         {
@@ -182,7 +190,7 @@ def show(stack: Stack, members: Answer, queues: Answer, as_json: bool = False) -
         }
         for one in stack.brokers
     ]
-    missing = incomplete_queues(queues, [one.node for one in stack.brokers])
+    missing = incomplete_queues(queues, [one.node for one in stack.brokers], excused=drained | resting)
     unknown = sorted({str(one["name"]) for one in members} - {one.node for one in stack.brokers})
     if as_json:
         report.document(nodes=rows, missing=missing, unknown=unknown)
@@ -198,7 +206,10 @@ def show(stack: Stack, members: Answer, queues: Answer, as_json: bool = False) -
             report.line(
                 f"`{one.node}` is drained; revive it: ./inv fix rabbitmq/drained --host {one.amqp.on}"
             )
-    return int(bool(missing or unknown or drained) or any(one.node not in running for one in stack.brokers))
+    return int(
+        bool(missing or unknown or drained or resting)
+        or any(one.node not in running for one in stack.brokers)
+    )
 
 
 COST = (

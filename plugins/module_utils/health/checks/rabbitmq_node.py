@@ -157,11 +157,7 @@ def member_missing(stack: Stack, evidence: Evidence) -> Finding | None:
     missing = missing_nodes(stack, [{"name": name, "running": True} for name in running])
     # The full answer also has the queues for countdowns.
     answer = evidence.answers("rabbitmq") or evidence.section("servers").get("broker", {})
-    queues = [
-        {**one, "online": [*(one.get("online") or ()), *excused.intersection(one.get("members") or ())]}
-        for one in answer.get("queues", ())
-    ]
-    lacking = incomplete_queues(queues, [one.node for one in stack.brokers])
+    lacking = incomplete_queues(answer.get("queues", ()), [one.node for one in stack.brokers], excused)
     if not (wrong := missing + lacking):
         return None
     subject = next((one.node for one in stack.brokers if one.node not in running), "queues")
