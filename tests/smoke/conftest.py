@@ -52,6 +52,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     """Add the options for the stack's state, its addresses and the deadline of the whole run."""
     parser.addoption("--state", default=".state/local", help="directory of stack.json and secrets.json")
     parser.addoption("--way", action="append", default=[], help="NAME=HOST:PORT, the address of an endpoint")
+    parser.addoption("--away", action="append", default=[], help="a host whose services are not tried")
+    parser.addoption("--broker", default="", help="the host whose broker the clients use")
     parser.addoption("--overall", default=60.0, type=float, help="seconds after which nothing more is tried")
 
 
@@ -186,7 +188,8 @@ def _remember(config: pytest.Config, broken: Broken) -> None:
 
 @functools.cache
 def _stack(config: pytest.Config) -> Stack:
-    return Stack.load(Path(config.getoption("state")) / "stack.json")
+    stack = Stack.load(Path(config.getoption("state")) / "stack.json").without(config.getoption("away"))
+    return stack.through(host) if (host := config.getoption("broker")) else stack
 
 
 @pytest.fixture
@@ -224,7 +227,8 @@ def environment(request: pytest.FixtureRequest) -> Environment:
 @pytest.fixture(scope="session")
 def connections(request: pytest.FixtureRequest, environment: Environment) -> list[Connection]:
     """The connections to the stack's hosts. Promises only `peek`, which needs no inventory or password."""
-    return connect.to_all(environment, _stack(request.config))
+    stack = _stack(request.config)
+    return connect.to_all(environment, stack, [host for host in stack.hosts if host.name not in stack.away])
 
 
 @pytest.fixture
