@@ -6,7 +6,6 @@ import time
 from collections.abc import Sequence
 
 from rabbitry import report
-from rabbitry.hosts import connect
 from rabbitry.hosts.current import current
 from rabbitry.probes.promise import Promise
 from rabbitry.stack.environment import Environment
@@ -21,16 +20,18 @@ def smoke(
     --junit: write the results to this file, as JUnit's XML
     """
     stack = current(environment)
-    from rabbitry.probes import app_serializer, promises
+    from rabbitry.probes import app_serializer, promises, reach
 
     began = time.monotonic()
     left_out: dict[str, str] = {}
-    with connect.addresses(environment, stack) as addresses, app_serializer.opened(environment, stack):
+    with reach.opened(environment, stack) as there, app_serializer.opened(environment, there.stack):
         tell = (lambda promise: None) if as_json else _tell
         kept = promises.smoke(
             environment,
             junit=junit,
-            addresses=addresses,
+            addresses=there.addresses,
+            reached=there.stack,
+            unreachable=there.faults,
             only=only,
             tell=tell,
             leave_out=left_out.__setitem__,
