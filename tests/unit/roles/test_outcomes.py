@@ -57,6 +57,16 @@ def test_both_sides_have_the_same_format(worker):
     assert ours == (record.PREFIX, record.KEPT, record.BOUNDS)
 
 
+def test_a_worker_names_the_release_that_it_was_started_with(worker, monkeypatch, tmp_path):
+    monkeypatch.delenv("RABBITRY_IMAGE")
+    monkeypatch.setattr(worker.module, "__file__", str(tmp_path / "lib/rabbitry_tally.py"))
+    monkeypatch.setattr(sys, "prefix", str(tmp_path / "venvs/v1"))
+    (tmp_path / "current").symlink_to("releases/next")
+    assert worker.module.release() == ("", "")
+    monkeypatch.syspath_prepend(tmp_path / "releases/r1")
+    assert worker.module.release() == ("r1", "v1")
+
+
 def test_counts_add_up_over_writes_and_all_keys_expire(worker):
     for waited in (0.5, None):
         worker.tally.add("shop.work", "1", 0, "SUCCESS", waited, 2.0, None)

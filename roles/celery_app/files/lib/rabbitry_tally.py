@@ -52,11 +52,11 @@ def release() -> tuple[str, str]:
     """The digests of the release and of its environment; empty for code that is no release."""
     if image := os.environ.get("RABBITRY_IMAGE"):
         return image, ""
-    home = Path(__file__).parent.parent
-    code, venv = (home / "current").resolve(), Path(sys.prefix).resolve()
-    if str(home / "current") not in sys.path or code.parent.name != "releases":
-        return "", ""
-    return code.name, venv.name if venv.parent.name == "venvs" else ""
+    # The links may lead to the next release already, but a service's path was resolved at its start.
+    home, venv = Path(__file__).resolve().parent.parent, Path(sys.prefix).resolve()
+    paths = (Path(one).resolve() for one in sys.path)
+    code = next((one.name for one in paths if one.parent == home / "releases"), "")
+    return code, venv.name if code and venv.parent == home / "venvs" else ""
 
 
 def secrets() -> set[str]:
