@@ -60,7 +60,7 @@ class AppSection:
         if hours and self.work.now - hours[0].start > 3 * HOUR:
             points = _ended(hours)
             chart = Chart("Tasks an hour", points, OUTCOME, Axis.of(points, self.work.now), self._marks)
-            yield card(chart.label, Html(chart.bars()), note=self._legend())
+            yield card(chart.label, Html(chart.bars()), note=_legend(chart))
 
     def _figures(self) -> Html:
         work, hour = self.work, self.work.hour
@@ -79,13 +79,9 @@ class AppSection:
         )
         return tag("div", *each, css="figures")
 
-    def _legend(self) -> Html:
-        names = (*OUTCOME, *["deployment"] * bool(self._marks))
-        return joined(*(tag("span", name, css=f"key {name}") for name in names))
-
     def _throughput(self) -> Html:
         chart = Chart("Tasks a minute", _ended(self._outcomes.minutes), OUTCOME, self._hour, self._marks)
-        return card(chart.label, Html(chart.bars()), note=self._legend(), css="main")
+        return card(chart.label, Html(chart.bars()), note=_legend(chart), css="main")
 
     def _times(self) -> Iterator[Html]:
         measures: dict[str, tuple[str, Callable[[Counts], float | None]]] = {
@@ -164,7 +160,7 @@ class AppSection:
         most, fewest = max(one[1] for one in samples), min(one[2] for one in samples)
         label = f"Tasks in {name}: at most {most:,}"
         chart = Chart(label, points, ("queue",), Axis.of(points, self.work.now), self._unlabelled)
-        note = f"at most {most:,}{'' if fewest else ', at times no consumer'}"
+        note = f"at most {most:,}{'' if fewest else ' · had no consumer'}"
         return card(f"Tasks in {name}", Html(chart.area()), note=note, css="wrong" * is_wrong)
 
 
@@ -182,3 +178,10 @@ def _ended(buckets: Sequence[Bucket]) -> list[Point]:
 
 def _on_axis(value: float) -> str:
     return f"{value * 1000:g} ms" if value < 1 else f"{value:,g} s"
+
+
+def _legend(chart: Chart) -> Html:
+    has_marks = any(one.time >= chart.axis.begin for one in chart.marks)
+    return joined(
+        *(tag("span", name, css=f"key {name}") for name in (*chart.series, *["deployment"] * has_marks))
+    )

@@ -73,7 +73,9 @@ class Axis:
 def top_of(value: float) -> float:
     """The end of an axis for this highest value: it and its half are round numbers."""
     power = 10.0 ** math.floor(math.log10(value)) if value > 0 else 1.0
-    return next(power * factor for factor in (1, 2, 4, 6, 8, 10) if power * factor >= value)
+    # Half a task would be no label.
+    factors = (1, 2, 4, 6, 8, 10) if power == 1 else (1, 1.2, 1.6, 2, 3, 4, 5, 6, 8, 10)
+    return next(power * factor for factor in factors if power * factor >= value)
 
 
 @dataclass(frozen=True)

@@ -17,30 +17,45 @@ from rabbitry.status.charts import Mark, clock
 # (seconds since 1970, messages, consumers)
 Samples = Sequence[tuple[int, int, int]]
 # Alerts on the page.
-ALERTS = 10
+ALERTS = 12
 # Seconds within which the hosts' switches to one release are one deployment.
 ROLLOUT = 1800
 
 
+@dataclass(frozen=True, order=True)
+class Sent:
+    """An alert that a host's watcher has sent; `state` is new, again or over."""
+
+    time: float
+    host: str
+    state: str
+    sentence: str
+
+
 @dataclass(frozen=True)
 class History:
-    """`outcomes` are by application, `queues` by "vhost/queue"; `alerts` are (time, text), newest first."""
+    """`outcomes` are by application, `queues` by "vhost/queue"; the newest of `alerts` is the first."""
 
     outcomes: Mapping[str, Outcomes] = field(default_factory=dict)
     queues: Mapping[str, Samples] = field(default_factory=dict)
-    alerts: Sequence[tuple[float, str]] = ()
+    alerts: Sequence[Sent] = ()
 
     @classmethod
     def read(cls, environment: Environment, stack: Stack) -> History:
         """Ask the hosts; StackError if none answers."""
         records = ask.all_hosts(environment, stack, "evidence.tasks", ("redis",))[0].values()
-        reports = ask.all_hosts(environment, stack, "watch.report", ())[0].values() if stack.watched else ()
+        reports = ask.all_hosts(environment, stack, "watch.report", ())[0] if stack.watched else {}
         queues: dict[str, list[tuple[int, int, int]]] = {}
-        for answer in reports:
+        for answer in reports.values():
             for name, samples in answer.get("queues", {}).items():
                 # Of several brokers another one may have counted for some time.
                 queues[name] = sorted([*queues.get(name, ()), *map(tuple, samples)])
-        alerts = [(one["time"], one["text"]) for answer in reports for one in answer.get("messages", ())]
+        alerts = [
+            Sent(message["time"], host, one["state"], one["wrong"])
+            for host, answer in reports.items()
+            for message in answer.get("messages", ())
+            for one in message["findings"]
+        ]
         record = next(filter(None, records), {})
         outcomes = {name: Outcomes.from_data(one) for name, one in record.items()}
         return cls(outcomes, queues, sorted(alerts, reverse=True)[:ALERTS])

@@ -83,9 +83,15 @@ class Page:
         return "" if stack.watched else report.completed(advice)
 
     def _alerts(self) -> Iterator[str]:
+        names_hosts = len(self.overview.stack.hosts) > 1
         rows = [
-            tag("li", tag("time", moment(then)), tag("p", with_code(text)))
-            for then, text in self.history.alerts
+            tag(
+                "li",
+                tag("time", time.strftime("%-d %b, %H:%M", time.gmtime(one.time))),
+                tag("span", one.state, css=f"verdict {'good' if one.state == 'over' else 'bad'}"),
+                tag("p", f"{one.host}: " * names_hosts, with_code(one.sentence)),
+            )
+            for one in self.history.alerts
         ]
         if rows:
             yield card("Alerts that were sent", tag("ul", *rows, css="alerts"))

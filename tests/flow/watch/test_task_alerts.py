@@ -136,6 +136,7 @@ def test_each_is_sent_once_in_its_time_and_ended(site: Watched) -> None:
     assert {one["slug"] for one in shown["faults"]} >= {one.slug for one in (*FAULTS[1:], FULL)}
     assert [one["ready"] for one in shown["broker"]["queues"] if one["name"] == "tasks.dead"] == [LIMIT]
     host.run(f"rm {BROKEN}/*")
+    inv("restart", "backup")
     inv("dead-letters", "--drop", "--all", "--yes")
     wait_until(lambda: are("new", FAULTS[0]), FAULTS[0].due + WITHIN, "waiting tasks are an alert", every=3)
     host.run("systemctl stop exports && rabbitmqctl -q -p app delete_queue exports")

@@ -11,7 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record imp
 
 from rabbitry.commands.diagnosis.status import faults_of
 from rabbitry.status.charts import Axis, Chart, Point, top_of
-from rabbitry.status.history import History
+from rabbitry.status.history import History, Sent
 from rabbitry.status.page import Page
 from tests.unit.looks import BEAT, NOW, with_queue
 from tests.unit.rabbitry.status.overviews import overview
@@ -67,7 +67,10 @@ def test_it_says_what_is_wrong_and_marks_its_rows() -> None:
 
 
 def test_texts_of_others_are_no_markup() -> None:
-    history = {"alerts": [(NOW, f"`{NASTY}`")], "queues": {f"app/{NASTY}": [(int(NOW), 3, 0)]}}
+    history = {
+        "alerts": [Sent(NOW, "localhost", "new", f"`{NASTY}`")],
+        "queues": {f"app/{NASTY}": [(int(NOW), 3, 0)]},
+    }
     read = Reader(page({NASTY: BROKEN}, history, NASTY, [entry(NASTY)], answer=with_queue(NASTY, ready=3)))
     assert "script" not in {tag for tag, _ in read.tags}
     assert read.text.count(NASTY) >= 8
@@ -90,7 +93,7 @@ def test_deployments_are_marks_on_an_axis_that_fits_the_data() -> None:
 
 
 @pytest.mark.parametrize(
-    ("value", "top"), [(2, 2), (3, 4), (50, 60), (214, 400), (1000, 1000), (0.031, 0.04)]
+    ("value", "top"), [(2, 2), (3, 4), (51, 60), (214, 300), (1000, 1000), (0.031, 0.04)]
 )
 def test_the_axis_of_values_ends_at_a_round_number(value, top) -> None:
     assert top_of(value) == pytest.approx(top)
