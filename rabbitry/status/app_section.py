@@ -160,7 +160,7 @@ class AppSection:
         most, fewest = max(one[1] for one in samples), min(one[2] for one in samples)
         label = f"Tasks in {name}: at most {most:,}"
         chart = Chart(label, points, ("queue",), Axis.of(points, self.work.now), self._unlabelled)
-        note = f"at most {most:,}{'' if fewest else ' · had no consumer'}"
+        note = "" if fewest else "at times no consumer"
         return card(f"Tasks in {name}", Html(chart.area()), note=note, css="wrong" * is_wrong)
 
 

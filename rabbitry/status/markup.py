@@ -43,9 +43,11 @@ def table(shown: Table, more: Mapping[str, Mapping[str, str]] | None = None) -> 
     css = {name: "number" * (name in shown.numbers) for name in head}
 
     def row(one: Row) -> Html:
+        """A phone shows each cell behind its head, and leaves out those without a value."""
         cells = (*one.cells, *(column.get(one.key, "") for column in more.values()))
         each = (
-            tag("td", cell, css=css[name], data_head=name) for name, cell in zip(head, cells, strict=True)
+            tag("td", cell, css=css[name], data_head="" if cell == "-" else name)
+            for name, cell in zip(head, cells, strict=True)
         )
         return Html(tag("tr", *each, css="wrong" * one.is_wrong) + "\n")
 
