@@ -106,7 +106,7 @@ class AppWork:
         if not self.app.task_outcomes:
             return "The tasks' outcomes are not recorded: `stack_task_outcomes` is off."
         if not self.record.data:
-            return "The tasks' outcomes are not known: Redis gave no answer."
+            return "The tasks' outcomes could not be read from Redis."
         if not self.hour.ended:
             return "No task has ended in the last hour."
         ended = f"{self.hour.ended:,} task{'s' * (self.hour.ended != 1)}"

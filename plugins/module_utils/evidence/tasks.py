@@ -33,7 +33,8 @@ def _of(session: Session, app: Mapping[str, Any], readers: dict[str, Reader] | N
     found = {
         "tasks": summaries(reader.buckets(session, now), record.failures(session), now),
         "schedule": planned if app["beat"] else None,
-        "entries": record.entries(session),
+        # These do not expire, and without the record no success would end a failure.
+        "entries": record.entries(session) if app.get("task_outcomes", True) else (),
         "totals": () if readers is None else record.totals(session),
     }
     # As evidence from another host is: lists in place of tuples.
