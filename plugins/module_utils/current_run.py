@@ -1,6 +1,7 @@
 """Who changes this host: written down when a run begins, taken away at its end.
 
 A run that brings the host to what the inventory says leaves its note as unfinished until it has done so.
+A deployment breaks the seal only for moments; its note lets the next one go on if it ends in such a moment.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from . import files, ledger
+from . import files, ledger, seal
 
 SCHEMA = 1
 # Its directory is made before any role writes there.
@@ -22,6 +23,9 @@ OWNER = "site"
 RENEWAL, LEASE = 25.0, 90.0
 # The lease of a playbook that was started without a command: only its records in a ledger renew its note.
 PATIENCE = 1800.0
+
+DEPLOY = "deploy"
+KEYS = ("at_work", "unfinished", "deploying")
 
 Run = dict[str, Any]
 
@@ -40,10 +44,15 @@ def last(root: Path = ledger.ROOT) -> Run:
     {verb, user, machine, checkout, since, age, at_work}: when it began, by the host's clock and in seconds
     before now, and whether it is at work.
     """
-    at_work, unfinished = (_read(root).get(key) for key in ("at_work", "unfinished"))
+    at_work, unfinished, deploying = map(_read(root).get, KEYS)
     lives = at_work is not None and _age(root) < at_work.get("lease", PATIENCE)
-    run = at_work if lives else unfinished or at_work
+    run = at_work if lives else unfinished or at_work or (None if seal.current(root) else deploying)
     return {**run, "age": time.time() - run["since"], "at_work": lives} if run else {}
+
+
+def seal_in_force(root: Path = ledger.ROOT) -> dict[str, str]:
+    """The host's seal, also if a deployment that did not end has broken it; {} without one."""
+    return seal.last(root) if "deploying" in _read(root) else seal.current(root)
 
 
 def begin(
@@ -62,10 +71,12 @@ def begin(
         if not force:
             refuse_other(who, root)
         run = {**who, "since": time.time()}
-        _write(
-            root,
-            {**_read(root), "at_work": {**run, "whole": whole}, **({"unfinished": run} if whole else {})},
-        )
+        runs = {**_read(root), "at_work": {**run, "whole": whole}}
+        if whole:
+            runs = {"at_work": runs["at_work"], "unfinished": run}
+        elif who["verb"] == DEPLOY and seal_in_force(root):
+            runs["deploying"] = runs["at_work"]
+        _write(root, runs)
         if whole:
             ledger.unseal(root)
     if created:
@@ -92,17 +103,25 @@ def renew(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:
 
 def done(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:
     """Say that `who` has brought the host to what the inventory says: nothing is unfinished."""
-    at_work = _read(root).get("at_work")
+    runs = _read(root)
+    at_work = runs.get("at_work")
     if at_work and _place(at_work) != _place(who):
         return  # it was taken over
-    _write(root, {"at_work": at_work} if at_work and not at_work["whole"] else {})
+    _write(root, _without(runs, "unfinished") if at_work and not at_work["whole"] else {})
 
 
 def leave(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:
-    """Say that the run of `who` is at work no more, however it ended."""
+    """Say that the run of `who` is at work no more, however it ended.
+
+    Only a deployment that has come to its end says so under its own verb.
+    """
     left = _read(root)
     if left.get("at_work") and _place(left["at_work"]) == _place(who):
-        _write(root, {"unfinished": left["unfinished"]} if left.get("unfinished") else {})
+        _write(root, _without(left, "at_work", *(["deploying"] if who["verb"] == DEPLOY else [])))
+
+
+def _without(runs: Mapping[str, Run], *keys: str) -> dict[str, Run]:
+    return {key: run for key, run in runs.items() if key not in keys}
 
 
 def _place(run: Mapping[str, Any]) -> tuple[Any, Any]:
@@ -118,7 +137,7 @@ def _age(root: Path) -> float:
 def _read(root: Path) -> dict[str, Run]:
     try:
         document = json.loads(files.read(root / ledger.RUN) or b"{}")
-        return {key: dict(document[key]) for key in ("at_work", "unfinished") if document.get(key)}
+        return {key: dict(document[key]) for key in KEYS if document.get(key)}
     except (ValueError, TypeError, AttributeError):
         return {}
 

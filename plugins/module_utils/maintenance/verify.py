@@ -85,7 +85,7 @@ def verify(root: Path, broker: Mapping[str, str] | None, redis_password: str = "
         "recorded": packages,
         "vendor": any(owner == SOURCES and entry["kind"] == "file" for owner, entry in pairs),
         "drift": differences,
-        "seal": seal.current(root) or None,
+        "seal": current_run.seal_in_force(root) or None,
         "env": seal.last(root).get("env", ""),
         "passwords": passwords.kept(root),
         "run": current_run.last(root) or None,

@@ -124,3 +124,23 @@ def test_the_mark_of_a_command_lives_only_while_that_command_renews_it(root: Pat
     current_run.leave(BOB, root)
     current_run.renew(BOB, root)
     assert current_run.last(root) == {}
+
+
+def test_a_deployment_that_ends_with_a_broken_seal_can_be_repeated(root: Path) -> None:
+    sealed, after_failure = seal.current(root), {**BOB, "verb": "up"}
+    current_run.begin(BOB, root, whole=False)
+    current_run.done(BOB, root)
+    ledger.unseal(root)
+    current_run.leave(after_failure, root)
+    assert current_run.seal_in_force(root) == sealed
+    assert known(root) == {"verb": "deploy", "user": "bob", "at_work": False}
+    current_run.begin(BOB, root, whole=False)
+    current_run.leave(BOB, root)
+    assert current_run.seal_in_force(root) == {} == current_run.last(root)
+
+
+def test_a_seal_that_up_has_broken_is_in_force_for_no_deployment(root: Path) -> None:
+    current_run.begin(BOB, root, whole=False)
+    current_run.begin(ANNA, root, force=True)
+    current_run.begin(BOB, root, whole=False, force=True)
+    assert current_run.seal_in_force(root) == {}
