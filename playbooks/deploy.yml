@@ -75,3 +75,4 @@
     - name: Say that the run has ended
       rabbitry.stack.seal:
         state: free
+        verb: deploy
