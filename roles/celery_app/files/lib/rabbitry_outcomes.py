@@ -39,6 +39,8 @@ READING, WRITING, STOPPING = 0.1, 1.0, 2.0
 WRITING_SHARE, RAREST = 0.005, 10.0
 # What waits while the main process is busy or Redis hangs: bytes in a child, events in the main process.
 MOST_UNSENT, MOST_EVENTS = 2**20, 100_000
+# Bytes of a socket's path on macOS.
+LONGEST_PATH = 103
 NO_SIGNAL = getattr(socket, "MSG_NOSIGNAL", 0)
 LONGEST_MESSAGE, LONGEST_TRACEBACK = 2000, 12_000
 # The files of Python's library, and of the packages that run a task.
@@ -66,8 +68,10 @@ class Collector:
     def listen(self) -> None:
         """Open the socket beside the ready file, which is in memory and the worker's own."""
         ready = os.environ.get("RABBITRY_READY_FILE")
-        self.scratch = "" if ready else tempfile.mkdtemp(prefix="rabbitry-")
-        path = Path(f"{ready}.outcomes" if ready else f"{self.scratch}/outcomes")
+        path = Path(f"{ready}.outcomes")
+        if not ready or len(bytes(path)) > LONGEST_PATH:
+            self.scratch = tempfile.mkdtemp(prefix="rabbitry-")
+            path = Path(self.scratch, "outcomes")
         path.unlink(missing_ok=True)
         listener = socket.socket(socket.AF_UNIX)
         listener.bind(str(path))
