@@ -225,11 +225,8 @@ class Rollout:
                 self._switch_to(pair, History(self.home))
         trial = self.trial if before != pair and part != OTHERS else None
         services = self.services(part)
-        if (
-            failed := self._replace_on_trial(services, trial, before, pair)
-            if trial
-            else self._replace(services)
-        ):
+        failed = self._replace_on_trial(services, trial, before, pair) if trial else self._replace(services)
+        if failed:
             self._roll_back(pair, failed, sealed)
         ledger = Ledger(self.owner, self.ledgers)
         history.prune(self.home, self.keep, ledger)
