@@ -10,7 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import
 
 from rabbitry import report
 from rabbitry.errors import Fault, StackError
-from rabbitry.hosts import connect
+from rabbitry.hosts import absent, connect
 from rabbitry.hosts.connection import Connection
 from rabbitry.stack import secrets
 from rabbitry.stack.environment import Environment
@@ -51,7 +51,11 @@ def all_hosts(
             arguments["question"] = {"stack": document, "secrets": passwords, "host": host, **facts}
         return connection.call(Call(*COLLECTORS[collector], arguments), DEADLINE)
 
-    results = connect.each(connect.to_all(environment, stack), ask)
+    connections = connect.to_all(environment, stack)
+    if not all(one.lost() for one in connections):
+        # At once, because the servers of the others may first wait for that host too.
+        absent.name(environment, connect.unreachable(environment, stack).values())
+    results = connect.each(connections, ask)
     if not results.answers:
         raise StackError.of(results.faults)
     return results.answers, results.faults
@@ -65,6 +69,7 @@ def host_states(environment: Environment, stack: Stack) -> dict[str, dict[str, A
     # A broker of somebody else's may tell nobody but its applications.
     accounts = (*ACCOUNTS, "app") if stack.managed else ACCOUNTS
     answers, faults = all_hosts(environment, stack, "evidence.status", accounts)
-    for fault in faults:
+    absent.name(environment, filter(absent.host_of, faults))
+    for fault in (one for one in faults if not absent.host_of(one)):
         report.note(report.block(fault) + "\n")
     return answers
