@@ -1,6 +1,6 @@
-"""The verbs of `invoke VERB` and `./inv VERB`. Each is a function of its name in rabbitry/commands/."""
+"""The commands of `invoke` and `./inv`. Each is a function of its name in rabbitry/commands/."""
 
-# ruff: noqa: E402, F401, I001 - the imports are the list of verbs, and they need the packages of .venv
+# ruff: noqa: E402, F401, I001 - the imports are the list of commands, and they need the packages of .venv
 from __future__ import annotations
 
 import sys
@@ -11,41 +11,27 @@ hand_over()
 
 from rabbitry.cli import Command, start
 
-# Set a stack up, prove it by real tasks, stop it, remove it.
-from rabbitry.tasks import up, smoke, down, destroy
+# Set a stack up.
+from rabbitry.tasks import up, init, new, smoke, down, destroy, describe, images
 
-# Your own project.
-from rabbitry.tasks import init, new, env, dev, deploy, rollback, run, call, schedule, restart
+# Work on your application.
+from rabbitry.tasks import dev, env, call, schedule, run, deploy, rollback, restart
 
-# See what the stack does.
-from rabbitry.tasks import status, logs, tasks, dead_letters, watch, describe
+# See what happens, and fix problems.
+from rabbitry.tasks import status, tasks, dead_letters, logs, watch, doctor, explain, fix
 
-# Find and fix problems.
-from rabbitry.tasks import doctor, explain, fix
-
-# Passwords, certificates and backups.
-from rabbitry.tasks import secrets, certificates, backup, restore
-
-# RabbitMQ's objects and nodes; images for containers.
-from rabbitry.tasks import topology, reset, nodes, rebuild, images
-
-# Planned work on hosts.
-from rabbitry.tasks import maintenance, reboot
+# Look after the servers.
+from rabbitry.tasks import backup, restore, secrets, certificates, topology
+from rabbitry.tasks import nodes, maintenance, reboot, rebuild, reset
 
 # Work on Rabbitry itself.
 PACKAGE = "rabbitry.development"
 
-test = Command("test", "Run the tests of Rabbitry itself, without those that take long.", PACKAGE)
-molecule = Command(
-    "molecule",
-    "Run the molecule scenarios of all roles or of one, step by step: ./inv molecule [ROLE]",
-    PACKAGE,
-)
+test = Command("test", "Run Rabbitry's own tests, without the long ones.", PACKAGE)
 lint = Command("lint", "Run all linters on the files that were changed.", PACKAGE)
-bench = Command(
-    "bench", "Measure how fast Rabbitry is, beside something else: ./inv bench [NAME] [its options]", PACKAGE
-)
-render = Command("render", "Write the pages and tables of the manual that are made from code.", PACKAGE)
+molecule = Command("molecule", "Run the molecule scenarios of all roles or of one.", PACKAGE)
+bench = Command("bench", "Measure Rabbitry's speed beside something else.", PACKAGE)
+render = Command("render", "Write the parts of the manual that are made from code.", PACKAGE)
 
 if __name__ == "__main__":
     start(sys.modules[__name__])

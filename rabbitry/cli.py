@@ -1,4 +1,4 @@
-"""What every verb has in common: its environment is found, its errors are shown, its exit code is kept."""
+"""What every command has in common: its environment is found, its errors are shown, its exit code is kept."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ from invoke.parser.context import ParserContext
 from invoke.program import Program
 from invoke.tasks import Task
 
-from rabbitry import completion, report, short_options
+from rabbitry import completion, help_text, report, short_options
 from rabbitry.errors import StackError
 from rabbitry.installation import ROOT, check_version, spoken, version
 from rabbitry.roster import LEAVE_OUT
 from rabbitry.stack import state_access
 from rabbitry.stack.environment import find
 
-# Verbs whose first bare word is the value of an option, which Invoke's own parser cannot express.
+# Commands whose first bare word is the value of an option, which Invoke's own parser cannot express.
 WORDS = {
     "new": "what",
     "logs": "service",
@@ -58,24 +58,26 @@ WORDS = {
 }
 # The arguments of a task that begin as options do: a negative number, a text with a blank, standard input.
 NO_OPTION = re.compile(r"-\.?\d|-[^=]*\s|-$")
-# What verbs that work on a stack have in common.
+# What commands that work on a stack have in common.
 CHOOSING = """
     --env: the environment, inventory/NAME.yml with its own passwords and state
     --inventory: another inventory file
-    --on: `hosts` or `compose`, for containers of this machine
+    --on: `hosts`, or `compose` for containers on this machine
 """
 WITHOUT = """
     --without: leave out this host, or these, separated by commas, as when one is down
 """
-# A line of a verb's docstring that tells about an option.
+# A line of a command's docstring that tells about an option.
 OPTION = re.compile(r"^ *--(?P<name>[\w-]+): (?P<help>.*)\n?", re.M)
+# {a command of other tools: ours for the same purpose}.
+ELSEWHERE = {"start": "up", "install": "up", "stop": "down", "ps": "status", "uninstall": "destroy"}
 # Invoke's words for what it does not know.
 UNKNOWN = re.compile(r"No idea what '(.+)' is!")
 WANTING = re.compile(r"Flag <Argument: ([\w-]+).*> needed value")
 
 
 class Command(Task[Any]):
-    """The verb that runs the function of its name in a module of its name; `text` says what it is for.
+    """The command that runs the function of its name in a module of its name; `text` says what it is for.
 
     Its options are the function's parameters that have a line `--option: …` in `text` or in the function's
     docstring, and those that choose the environment, if the function wants one. The function is only imported
@@ -89,18 +91,18 @@ class Command(Task[Any]):
 
     @property
     def function(self) -> Callable[..., int | None]:
-        """What the verb runs."""
+        """What the command runs."""
         found: Callable[..., int | None] = getattr(import_module(f"{self.package}.{self.name}"), self.name)
         return found
 
     @property
     def is_on_stack(self) -> bool:
-        """Whether the function works on an environment, which the verb's options choose."""
+        """Whether the function works on an environment, which the command's options choose."""
         return "environment" in signature(self.function).parameters
 
     @property
     def help_text(self) -> str:
-        """The verb's text with the lines about its own options."""
+        """The command's text with the lines about its own options."""
         lines = [found[0].strip() for found in OPTION.finditer(self.function.__doc__ or "")]
         return "\n".join([self.text, "", *lines])
 
@@ -142,8 +144,8 @@ class Command(Task[Any]):
         """Run the function; StackError becomes its message, a returned number the exit code."""
         try:
             if context.config.run.dry:
-                # Invoke's own option: it would keep back what Invoke runs, and a verb runs nothing by that.
-                raise StackError("`--dry` cannot tell what a verb would do", "./inv up --check")
+                # An option of Invoke for programs that Invoke runs; the commands run none by Invoke.
+                raise StackError("`--dry` cannot tell what a command would do", "./inv up --check")
             check_version(ROOT)
             self._confirm_letters(options)
             with state_access.explained(ROOT):
@@ -183,7 +185,7 @@ class Command(Task[Any]):
 
 
 def _valued(one: Task[Any]) -> set[str]:
-    """The options of a verb that have a value, short ones too."""
+    """The options of a command that have a value, short ones too."""
     return {
         f"{'-' * min(len(name), 2)}{name}"
         for argument in one.get_arguments()
@@ -192,19 +194,19 @@ def _valued(one: Task[Any]) -> set[str]:
     }
 
 
-def named(argv: Iterable[str], verbs: Collection | None = None) -> list[str]:
+def named(argv: Iterable[str], commands: Collection | None = None) -> list[str]:
     """Command-line words with the bare words of `logs x`, `doctor x y` … turned into one `--service=x`.
 
-    `verbs` say which of their options have a value; without them none has.
+    `commands` say which of their options have a value; without them none has.
     """
     whole = list(argv)
-    # What follows `--` is a command of the user's.
+    # What follows `--` is a program of the user's.
     end = whole.index("--") if "--" in whole else len(whole)
     words, rest = whole[:end], whole[end:]
     option = WORDS.get(words[0], "") if words else ""
-    if not option or (verbs and words[0] not in verbs.task_names):
+    if not option or (commands and words[0] not in commands.task_names):
         return whole
-    valued = _valued(verbs[words[0]]) if verbs else set()
+    valued = _valued(commands[words[0]]) if commands else set()
     changed, place, is_value = words[:1], 0, False
     for word in words[1:]:
         if words[0] == "call" and not is_value and (NO_OPTION.match(word) or not word.startswith("-")):
@@ -222,7 +224,7 @@ def named(argv: Iterable[str], verbs: Collection | None = None) -> list[str]:
 
 
 def own_and_passed_on(words: Sequence[str]) -> tuple[list[str], list[str]]:
-    """(a verb with its own words, the options that `bench NAME` gives to its measurement)."""
+    """(a command with its own words, the options that `bench NAME` gives to its measurement)."""
     first = words[1] if len(words) > 1 else "--help"
     if not words or words[0] != "bench" or first in ("--help", "-h"):
         return list(words), []
@@ -236,27 +238,33 @@ def _interrupt(number: int, frame: object) -> None:
     raise KeyboardInterrupt
 
 
-class Verbs(Program):
+class CommandLine(Program):
     """Invoke's reading of a command line, with our errors and completion."""
 
     def _make_parser(self) -> Parser:
-        """Ask only the verbs on the command line for their options, because that imports their code."""
+        """Ask only the commands on the command line for their options, because that imports their code."""
         words = " ".join(self.argv[1:])
-        verbs = [name for name in self.collection.task_names if name in words]
+        commands = [name for name in self.collection.task_names if name in words]
         return Parser(
-            [self._context(name, shown=self.args.complete.value) for name in verbs], self.initial_context
+            [self._context(name, shown=self.args.complete.value) for name in commands], self.initial_context
         )
 
     def _context(self, name: str, *, shown: bool) -> ParserContext:
-        """A verb's options: as the help and completion show them, or with the risky letters too."""
-        verb = self.collection[name]
-        letters = (short_options.shown if shown else short_options.accepted)(verb.name)
-        return ParserContext(name, args=verb.arguments(letters))
+        """A command's options: as the help and completion show them, or with the risky letters too."""
+        command = self.collection[name]
+        letters = (short_options.shown if shown else short_options.accepted)(command.name)
+        return ParserContext(name, args=command.arguments(letters))
 
     def print_task_help(self, name: str) -> None:
-        """Print a verb's help, without its risky letters."""
-        self.parser = Parser([self._context(name, shown=True)])
-        super().print_task_help(name)
+        """Print a command's help, without its risky letters."""
+        command = self.collection[name]
+        options = command.arguments(short_options.shown(command.name))
+        report.line(help_text.of_command(name, command.__doc__ or "", options, WORDS.get(name, "")))
+
+    def print_help(self) -> None:
+        """Print all commands by their purpose, in the order in which they were defined."""
+        commands = self.collection.tasks.items()
+        report.line(help_text.overview((name, one.package, one.__doc__) for name, one in commands))
 
     def parse_tasks(self) -> None:
         """Take bare words, and say of an unknown word which one may have been meant."""
@@ -277,19 +285,19 @@ class Verbs(Program):
             raise Exit
 
     def _values(self) -> list[str] | None:
-        """What the last word after `--` and the program's name may be; None for a verb or an option."""
+        """What the last word after `--` and the program's name may be; None for a command or an option."""
         words = self.argv[self.argv.index("--") + 2 :] if "--" in self.argv else []
-        verbs = self.namespace
-        if verbs is None or len(words) < 2 or words[0] not in verbs.task_names:
+        commands = self.namespace
+        if commands is None or len(words) < 2 or words[0] not in commands.task_names:
             return None
         from rabbitry import completion_values
 
-        return completion_values.of(words, WORDS.get(words[0], ""), lambda: _valued(verbs[words[0]]))
+        return completion_values.of(words, WORDS.get(words[0], ""), lambda: _valued(commands[words[0]]))
 
     def _unknown(self, error: ParseError) -> Exception:
-        verb = f"{error.context.name} " if error.context and error.context.name else ""
+        command = f"{error.context.name} " if error.context and error.context.name else ""
         if wanting := WANTING.match(str(error)):
-            return StackError(f"the option `--{wanting[1]}` has no value", f"./inv {verb}--help")
+            return StackError(f"the option `--{wanting[1]}` has no value", f"./inv {command}--help")
         found = UNKNOWN.match(str(error))
         if found is None:
             return error
@@ -297,31 +305,43 @@ class Verbs(Program):
         if word.startswith("-"):
             options = (error.context or self.initial_context).flag_names()
             close = difflib.get_close_matches(word, options, 1) or ["--help"]
-            return StackError(f"there is no option `{word}`", f"./inv {verb}{close[0]}")
-        close = difflib.get_close_matches(word, tuple(self.collection.task_names), 1) or ["--list"]
-        return StackError(f"there is no verb `{word}`", f"./inv {close[0]}")
+            return StackError(f"there is no option `{word}`", f"./inv {command}{close[0]}")
+        close = difflib.get_close_matches(word, tuple(self.collection.task_names), 1) or ["--help"]
+        return StackError(f"there is no command `{word}`", f"./inv {ELSEWHERE.get(word, close[0])}")
+
+
+def as_invoke_reads(typed: Sequence[str]) -> list[str]:
+    """A command line with `help` and `version` as options, and `--env` and its like after the command."""
+    words, choosing = list(typed), []
+    while words and words[0].partition("=")[0] in [f"--{name}" for name in help_text.SHARED]:
+        count = 1 if "=" in words[0] else 2
+        choosing += words[:count]
+        del words[:count]
+    if not words or words[0] in ("help", "version"):
+        return [f"--{words[0]}", *words[1:]] if words else ["--help"]
+    return [words[0], *choosing, *words[1:]]
 
 
 def start(tasks: ModuleType) -> None:
-    """Run the verb that the command line names."""
+    """Run the command that the command line names."""
     # Most objects come from imports and stay. Searching them for garbage, also at the end, takes a sixth of
-    # the time of a short verb.
+    # the time of a short command.
     gc.set_threshold(50_000)
     atexit.register(gc.freeze)
     report.spare_terminal()
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, _interrupt)
     binary = completion.NAME
-    verbs = Collection.from_module(tasks)
-    program = Verbs(
+    commands = Collection.from_module(tasks)
+    program = CommandLine(
         name=binary.removeprefix("./"),
         binary=binary,
         binary_names=[binary],
-        namespace=verbs,
+        namespace=commands,
         version=version(),
     )
     try:
-        program.run([sys.argv[0], "--write-pyc", *(sys.argv[1:] or ["--list"])])
+        program.run([sys.argv[0], "--write-pyc", *as_invoke_reads(sys.argv[1:])])
     except StackError as error:
         report.failure(error)
         sys.exit(error.exit_code)

@@ -1,6 +1,7 @@
-"""The verbs, for `./inv`, for `rabbitry` and for a tasks.py of your own.
+"""The commands, for `./inv`, for `rabbitry` and for a tasks.py of your own.
 
-What a verb does, its options and their help are in the function of its name in rabbitry/commands.
+The first line of a text is the command's line in `--help`. What a command does, its options and their help
+are in the function of its name in rabbitry/commands.
 """
 
 from __future__ import annotations
@@ -14,146 +15,219 @@ SERVERS = "rabbitry.commands.servers"
 
 up = Command(
     "up",
-    "Bring hosts or containers to what the inventory says, and prove the stack by tasks that run.",
-    SETUP,
-)
-smoke = Command(
-    "smoke",
-    "Check the stack by real tasks, one line for each check; the exit code is 0 when all of them pass.",
-    SETUP,
-)
-down = Command("down", "Stop all services; data stays, and `up` starts them again.", SETUP)
-destroy = Command(
-    "destroy",
-    "Remove what `up` installed, or one of several projects, after a question; applications' data is kept.",
+    """Install or update the stack, and check it with real tasks.
+
+    Brings hosts or containers to what the inventory says. A second run changes nothing.
+    """,
     SETUP,
 )
 init = Command(
     "init",
-    "Add the project of this folder to this machine's stack; in another folder, write a team's inventory.",
+    """Add the project in this folder to this machine's stack.
+
+    In a folder without a project, it writes a team's inventory.
+    """,
     SETUP,
 )
-new = Command("new", "Look at a project and write an inventory for it: ./inv new app NAME", SETUP)
+new = Command(
+    "new",
+    """Read a project and write an inventory for it.
+
+    For example:
+
+        ./inv new app shop --source ~/shop
+    """,
+    SETUP,
+)
+smoke = Command(
+    "smoke",
+    """Check the stack with some twenty kinds of real tasks.
+
+    The exit code is 0 when all checks pass.
+    """,
+    SETUP,
+)
+down = Command("down", "Stop all services. Data stays, and `up` starts them again.", SETUP)
+destroy = Command(
+    "destroy",
+    """Remove the stack, or one of its projects.
+
+    It asks first, and keeps the applications' data.
+    """,
+    SETUP,
+)
 describe = Command(
     "describe",
-    "List the services of each host by the inventory, and write the stack's model for the other verbs.",
+    """List each host's services, and what the stack changes.
+
+    It also writes the description of the stack that other commands read.
+    """,
     SETUP,
 )
 images = Command(
     "images",
-    "Build the images of the stack in containers from Debian's packages, for machines without a registry.",
+    """Build the containers' images without a registry.
+
+    They are made of Debian's packages.
+    """,
     SETUP,
 )
 
-env = Command(
-    "env",
-    'Print the variables with which your own programs use the stack: eval "$(./inv env [APP])"',
-    DAILY,
-)
 dev = Command(
     "dev",
-    "Run workers, beat and programs from your working folder, and again at each save: ./inv dev [APP]",
+    """Run your working folder's code, and again at each save.
+
+    Workers, beat and programs run in the foreground, as you.
+    """,
     DAILY,
 )
-run = Command(
-    "run",
-    "Run a command in the release in use, as the application: ./inv run [APP] -- python manage.py shell",
+env = Command(
+    "env",
+    """Print the variables that connect your shell to the stack.
+
+    For example:
+
+        eval "$(./inv env)"
+    """,
     DAILY,
 )
 call = Command(
     "call",
-    """Send one task as the application would, and print its value: ./inv call shop.tasks.add 2 3
+    """Send one task, and print its value or its traceback.
 
-    Without a name, list the tasks with their signatures.
+    It is sent as the application would send it. Without a name, it lists the tasks with their signatures.
+
+        ./inv call shop.tasks.add 2 3
     """,
     DAILY,
 )
-schedule = Command("schedule", "List beat's entries with their last and next runs, or run one now.", DAILY)
-deploy = Command("deploy", "Put new code in use without losing a task: ./inv deploy [APP]", DAILY)
-rollback = Command(
-    "rollback", "Put the release before the current one in use again: ./inv rollback [APP]", DAILY
-)
-restart = Command(
-    "restart",
-    "Restart all services or one, and prove that the stack works again: ./inv restart [SERVICE]",
+schedule = Command("schedule", "List beat's entries with their last and next runs.", DAILY)
+run = Command(
+    "run",
+    """Run a program in the current release, as the application.
+
+    For example:
+
+        ./inv run -- python manage.py shell
+    """,
     DAILY,
 )
+deploy = Command(
+    "deploy",
+    """Put new code in use without losing a task.
 
-status = Command("status", "Show services, releases, queues with their consumers, and alarms.", DIAGNOSIS)
+    A release whose tasks fail is taken back.
+    """,
+    DAILY,
+)
+rollback = Command("rollback", "Go back to the previous release.", DAILY)
+restart = Command("restart", "Restart all services or one, and check that tasks run.", DAILY)
+
+status = Command("status", "Show problems, tasks, queues and services.", DIAGNOSIS)
 tasks = Command(
     "tasks",
-    """Find tasks at workers, in queues and among results: ./inv tasks [ID, or a part of the name]
+    """Find tasks that run, wait, have ended or have failed.
 
-    Without a name, list what workers run and hold.
+    Give an id, or a part of a name. Without either, it lists what workers run and hold.
     """,
     DIAGNOSIS,
 )
 dead_letters = Command(
     "dead_letters",
-    "List tasks that workers refused or never took; show, send or drop some: ./inv dead-letters [ID…]",
+    """List, send again or drop tasks that workers refused.
+
+    Tasks that expired in their queue are among them.
+    """,
     DIAGNOSIS,
 )
-logs = Command(
-    "logs", "Print the last lines of the logs of all services, or of one: ./inv logs [SERVICE]", DIAGNOSIS
-)
-watch = Command("watch", "Show what the watchers of all hosts see now, and what they have told.", DIAGNOSIS)
+logs = Command("logs", "Print the logs of all services, or of one.", DIAGNOSIS)
+watch = Command("watch", "Show each watcher's findings and the alerts it has sent.", DIAGNOSIS)
 doctor = Command(
     "doctor",
-    "Look at every host, change nothing, and name each known trouble with the command that mends it.",
+    """Name each known problem with the command that fixes it.
+
+    It looks at every host, and changes nothing.
+    """,
     DIAGNOSIS,
 )
 explain = Command(
     "explain",
-    'Say which known trouble prints an error: ./inv explain "TEXT", or a log file, or standard input',
+    """Say what an error text or a log means, and how to fix it.
+
+    Give the text, a log file, or standard input.
+
+        ./inv explain "ACCESS_REFUSED - Login was refused"
+    """,
     DIAGNOSIS,
 )
 fix = Command(
-    "fix", "Mend a trouble that `doctor` has named, after showing what that takes: ./inv fix SLUG", DIAGNOSIS
+    "fix",
+    """Fix a problem that `doctor` has named.
+
+    It shows the steps first.
+    """,
+    DIAGNOSIS,
 )
 
 backup = Command(
     "backup",
-    "Save broker, Redis, the applications' data, the inventory and the passwords; or list the backups.",
+    """Back up the stack, or list its backups.
+
+    A backup has RabbitMQ's definitions, Redis, the applications' data, the inventory and the passwords.
+    """,
     SERVERS,
 )
 restore = Command(
     "restore",
-    """Give a stack what a backup holds, on hosts or in containers: ./inv restore [DIR]
+    """Restore a backup, on hosts or in containers.
 
     A machine that knows nothing of the stack gets its inventory and passwords first.
     """,
     SERVERS,
 )
 secrets = Command(
-    "secrets", "Print a password: ./inv secrets app; without a name, list what there is.", SERVERS
+    "secrets",
+    """Print a password, or list their names.
+
+    For example:
+
+        ./inv secrets app
+    """,
+    SERVERS,
 )
 certificates = Command(
     "certificates",
-    "Show each server's certificate: for whom, by whom, until when; the exit code is 0 when all are good.",
+    """Show each server's certificate, its issuer and its end.
+
+    The exit code is 0 when all are good.
+    """,
     SERVERS,
 )
 topology = Command(
     "topology",
-    "Declare what the broker lacks: virtual hosts, users, exchanges, queues, policies. Nothing restarts.",
+    """Declare the virtual hosts, users and queues that are missing.
+
+    Exchanges, bindings and policies too. Nothing restarts.
+    """,
+    SERVERS,
+)
+nodes = Command("nodes", "Show the brokers of a cluster and the queues they lead.", SERVERS)
+maintenance = Command("maintenance", "Take a host out for planned work, or bring it back.", SERVERS)
+reboot = Command("reboot", "Reboot all hosts in turn, without losing a task.", SERVERS)
+rebuild = Command(
+    "rebuild",
+    """Replace the brokers when RabbitMQ cannot open the old data.
+
+    The definitions are exported and imported again, workers empty the queues, and the old data is kept
+    aside.
+    """,
     SERVERS,
 )
 reset = Command(
     "reset",
-    "Delete everything in the broker, also messages, after a question, then declare the inventory again.",
-    SERVERS,
-)
-nodes = Command("nodes", "Show the brokers of a cluster, and which queues each of them leads.", SERVERS)
-maintenance = Command(
-    "maintenance",
-    "Take a host out for planned work, or bring it back with `--end`: ./inv maintenance [HOST]",
-    SERVERS,
-)
-reboot = Command("reboot", "Reboot all hosts in turn, without losing a task: ./inv reboot [HOST…]", SERVERS)
-rebuild = Command(
-    "rebuild",
-    """Replace the brokers by new ones, for a release of RabbitMQ that cannot open the old data.
+    """Delete everything in RabbitMQ, also messages.
 
-    The definitions are exported and imported again, workers empty the queues, and the old data is kept aside.
+    It asks first, and then declares the inventory's objects again.
     """,
     SERVERS,
 )

@@ -13,7 +13,7 @@ import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FOLDER, Entry, Trouble
 
 from rabbitry import report
-from rabbitry.development import filters, inventory_variables, ports, verbs
+from rabbitry.development import command_page, filters, inventory_variables, ports
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import ROOT
@@ -66,7 +66,7 @@ def outdated(root: Path = ROOT) -> dict[Path, str]:
         wanted[root / RELEASES] = releases(json.loads((root / TABLE).read_text(encoding="utf-8")))
     if (root / inventory_variables.DEFAULTS).exists():
         wanted[root / inventory_variables.PAGE] = inventory_variables.page(root)
-        wanted[root / verbs.PAGE] = verbs.page()
+        wanted[root / command_page.PAGE] = command_page.page()
         wanted |= filters.pages(root)
     if (root / ports.PAGE).exists():
         wanted[root / ports.PAGE] = _with_block(root / ports.PAGE, ports.table())

@@ -122,7 +122,7 @@ def test_the_callers_python_is_not_ours(checkout: Checkout) -> None:
 
 
 def test_without_a_verb_the_verbs_are_listed(checkout: Checkout) -> None:
-    assert checkout.run()[1] == "verb tasks.py --list"
+    assert checkout.run()[1] == "verb tasks.py --help"
 
 
 def test_the_collection_is_linked(checkout: Checkout) -> None:

@@ -45,8 +45,11 @@ def test_other_shells_are_refused_by_name() -> None:
 @pytest.mark.parametrize(
     ("words", "said", "hint"),
     [
-        (["upp"], "there is no verb `upp`", "./inv up"),
-        (["frobnicate"], "there is no verb `frobnicate`", "./inv --list"),
+        (["upp"], "there is no command `upp`", "./inv up"),
+        (["frobnicate"], "there is no command `frobnicate`", "./inv --help"),
+        (["start"], "there is no command `start`", "./inv up"),
+        (["stop"], "there is no command `stop`", "./inv down"),
+        (["ps"], "there is no command `ps`", "./inv status"),
         (["up", "--limt", "db1"], "there is no option `--limt`", "./inv up --limit"),
         (["up", "--limit"], "the option `--limit` has no value", "./inv up --help"),
     ],

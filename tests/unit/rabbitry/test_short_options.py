@@ -10,14 +10,16 @@ import pytest
 from invoke.collection import Collection
 
 from rabbitry import short_options, tasks
-from rabbitry.cli import Command, Verbs
+from rabbitry.cli import Command, CommandLine
 from rabbitry.stack.environment import Environment
 
 RISKY = [(verb, *pair) for verb, letters in short_options.RISKY.items() for pair in letters.items()]
 
 
 def run(*words: str) -> None:
-    Verbs(namespace=Collection.from_module(tasks), binary_names=["./inv"]).run(["./inv", *words], exit=False)
+    CommandLine(namespace=Collection.from_module(tasks), binary_names=["./inv"]).run(
+        ["./inv", *words], exit=False
+    )
 
 
 class Keyboard(io.StringIO):
