@@ -14,9 +14,7 @@ from tests.support.repository import files, text
 PAGES = [path for path in files() if path.suffix == ".md" and path.parts[0] != "tests"]
 PAGES += [path for path in files() if path.parts[:2] == ("examples", "team") and path.suffix != ".md"]
 # The installed command has the name of the project, so only pages about it are searched for it.
-INSTALLED = [
-    path for path in PAGES if path.parts[:2] == ("examples", "team") or str(path) == "docs/install.md"
-]
+INSTALLED = [path for path in PAGES if path.parts[:2] == ("examples", "team") or path.parts[0] == "docs"]
 CALL = re.compile(r"\./inv (?=[a-z])([^`\n|&\"#;]*)")
 INSTALLED_CALL = re.compile(r"\brabbitry (?=[a-z])([^`\n|&\"#;]*)")
 COLLECTION = Collection.from_module(tasks)

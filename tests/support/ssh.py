@@ -19,7 +19,7 @@ from tests.support.docker import Result, docker
 from tests.support.hosts import OWNER_LABEL, Boot, Host
 from tests.support.snapshot import Snapshot
 from tests.support.systems import Suite
-from tests.support.terminal import TERMINAL
+from tests.support.terminal import TERMINAL, add_user
 
 # Nobody on the controller is root: whoever enters a host needs no rights at home.
 USER = "me"
@@ -82,8 +82,11 @@ class Site:
 
 
 @contextmanager
-def site(suite: Suite, names: Sequence[str], *, label: str = "ssh") -> Iterator[Site]:
-    """Start a controller and the hosts `names`, known to it by key and name; remove all of it afterwards."""
+def site(suite: Suite, names: Sequence[str], *, label: str = "ssh", laptop: bool = False) -> Iterator[Site]:
+    """Start a controller and the hosts `names`, known to it by key and name; remove all of it afterwards.
+
+    A `laptop` is a controller with systemd and without a clone, whose user may use sudo with `PASSWORD`.
+    """
     _remove_orphans()
     network = f"rabbitry-{label}-{uuid.uuid4().hex[:6]}"
     docker("network", "create", "--label", f"{OWNER_LABEL}={os.getpid()}", network)
@@ -91,14 +94,14 @@ def site(suite: Suite, names: Sequence[str], *, label: str = "ssh") -> Iterator[
     try:
 
         def start(name: str) -> Host:
-            host = _start(suite, network, name, label=label, entered=name in names)
+            host = _start(suite, network, name, label=label, entered=laptop or name in names)
             hosts.append(host)
             return host
 
         with ThreadPoolExecutor(4) as pool:
             controller, *targets = pool.map(start, ["controller", *names])
         built = Site(controller, dict(zip(names, targets, strict=True)))
-        _settle(built)
+        _settle(built, laptop=laptop)
         for name, host in built.targets.items():
             _admit(built, name, host)
         try:
@@ -148,14 +151,16 @@ def _remove_orphans() -> None:
             docker("network", "rm", name, check=False)
 
 
-def _settle(built: Site) -> None:
-    """Give the controller its user with a key and a clone that is ready to run."""
+def _settle(built: Site, *, laptop: bool) -> None:
+    """Give the controller its user with a key, and unless it is a laptop a clone that is ready to run."""
     host = built.controller
-    host.run(f"useradd --create-home --shell /bin/bash {USER}")
-    Checkout.clone_into(host)
-    host.run(
-        f"mv {ROOTS_CLONE} {CLONE} && cd {CLONE} && ./inv --list && chown -R {USER}: {CLONE}", seconds=240
-    )
+    if laptop:
+        add_user(host, USER, "sudo")
+    else:
+        host.run(f"useradd --create-home --shell /bin/bash {USER}")
+        Checkout.clone_into(host)
+        ready = f"mv {ROOTS_CLONE} {CLONE} && cd {CLONE} && ./inv --list && chown -R {USER}: {CLONE}"
+        host.run(ready, seconds=240)
     for name in ("id_ed25519", "stranger"):
         _as_user(host, f"mkdir -p -m 700 ~/.ssh && ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/{name}")
 

@@ -18,7 +18,7 @@ from tests.support.hosts import Host
 
 PASSWORD = "open sesame"
 # The questions of sudo and of the verbs for a password, and the verbs' questions for yes or no.
-ASKS_PASSWORD = re.compile(rb"(password (of|for) \w+|\] Password): $")
+ASKS_PASSWORD = re.compile(rb"(password (of|for) \w+( on [\w., -]+)?|\] Password): $")
 ASKS = re.compile(rb"\[y/N\] $")
 PROMPT = re.compile(rb"<ended (\d+)>$")
 
