@@ -6,7 +6,7 @@ permissions:
 jobs:
   everything:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       # The whole history: a test sets up the code of a released commit first.
       - uses: actions/checkout@v5

@@ -1,10 +1,6 @@
 # Not yet run: no Mac was at hand. tests/macos runs the same steps against stand-ins and says what they cannot show.
 name: macos
-on:  # yamllint disable-line rule:truthy
-  workflow_dispatch:
-  # Homebrew changes without a commit here.
-  schedule:
-    - cron: "17 4 * * 1"
+on: [workflow_dispatch, workflow_call]  # yamllint disable-line rule:truthy
 permissions:
   contents: read
 jobs:

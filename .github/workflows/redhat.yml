@@ -2,7 +2,7 @@
 # init system. The row `vendor` needs the repository's variable RABBITMQ_VENDOR_URL: a mirror that RabbitMQ's page
 # docs/install-rpm names, or one's own. SELinux is off in a container: what it needs is tested by unit tests only.
 name: redhat
-on: [workflow_dispatch]  # yamllint disable-line rule:truthy
+on: [workflow_dispatch, workflow_call]  # yamllint disable-line rule:truthy
 permissions:
   contents: read
 jobs:

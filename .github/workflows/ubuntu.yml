@@ -1,7 +1,7 @@
 # Not yet run: no GitHub runner was at hand. The row `vendor` needs the repository's variable RABBITMQ_VENDOR_URL: a
 # mirror that RabbitMQ's page docs/install-debian names, or one's own.
 name: ubuntu
-on: [workflow_dispatch]  # yamllint disable-line rule:truthy
+on: [workflow_dispatch, workflow_call]  # yamllint disable-line rule:truthy
 permissions:
   contents: read
 jobs:

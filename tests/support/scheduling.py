@@ -9,17 +9,21 @@ EXAMPLES = "tests/examples/"
 APPLICATIONS = "tests/celery/test_applications.py::"
 
 
+def group_of(nodeid: str) -> str:
+    """A test's file or class; all examples are one group, a scenario is alone, and entries go by part."""
+    if "::test_scenario[" in nodeid:
+        return nodeid
+    if "::test_entry[" in nodeid:
+        return nodeid.rpartition(":")[0]
+    if nodeid.startswith(APPLICATIONS):
+        return APPLICATIONS + nodeid.partition("[")[2].partition(":")[0]
+    if nodeid.startswith(EXAMPLES):
+        return EXAMPLES
+    return nodeid.partition("[")[0].rsplit("::", 1)[0]
+
+
 class Scheduling(LoadScopeScheduling):  # type: ignore[misc]
-    """Keeps a file's or class's tests together, all of examples; a scenario is alone, entries go by part."""
+    """Keeps each group on one worker."""
 
     def _split_scope(self, nodeid: str) -> str:
-        if "::test_scenario[" in nodeid:
-            return nodeid
-        if "::test_entry[" in nodeid:
-            return nodeid.rpartition(":")[0]
-        if nodeid.startswith(APPLICATIONS):
-            return APPLICATIONS + nodeid.partition("[")[2].partition(":")[0]
-        if nodeid.startswith(EXAMPLES):
-            return EXAMPLES
-        scope: str = super()._split_scope(nodeid)
-        return scope
+        return group_of(nodeid)

@@ -15,7 +15,7 @@ from tests.support.ward import BREAK, FIX, Ward
 pytestmark = pytest.mark.hosts
 
 # Hosts of a platform that work side by side, where one would take too long.
-PARTS = {"trixie-systemd": 2}
+PARTS = {"trixie-systemd": 4}
 # The default run has one host, and on it one entry of each service.
 SAMPLED = "bookworm-noinit"
 

@@ -1,0 +1,63 @@
+# Not yet run: no GitHub runner was at hand. All tests, the long ones too; CONTRIBUTING.md says what the shards hold.
+name: nightly
+on:  # yamllint disable-line rule:truthy
+  workflow_dispatch:
+  schedule:
+    - cron: "23 1 * * *"
+permissions:
+  contents: read
+jobs:
+  list:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    outputs:
+      shards: ${{ steps.list.outputs.shards }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        shell: bash
+        run: echo "shards=$(./inv test --shard list | jq --raw-input . | jq --slurp --compact-output .)" >>"$GITHUB_OUTPUT"
+  shard:
+    needs: list
+    runs-on: ubuntu-24.04
+    # What fails is run a second time.
+    timeout-minutes: 75
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: ${{ fromJSON(needs.list.outputs.shards) }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring mmdebstrap
+      # With micromamba the tests also take servers and a Python from conda-forge.
+      - run: |
+          conda create --yes --quiet --override-channels --channel conda-forge --prefix "$RUNNER_TEMP/mamba" micromamba
+          sudo install "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin
+      - shell: bash
+        run: sudo ./inv test --shard ${{ matrix.shard }} | tee test.log
+      - name: List the flaky tests
+        if: always()
+        run: sed -n 's/^flaky:/- &/p' test.log >>"$GITHUB_STEP_SUMMARY"
+  newest-ansible:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    container: python:3.14
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - run: git config --global safe.directory '*' && ./inv test --shard list
+      - name: Take the newest ansible-core in place of the locked one
+        run: .venv/bin/uv pip install --upgrade-package ansible-core ansible-core && .venv/bin/ansible --version
+      - run: apt-get update && ./inv up && ./inv smoke
+      - run: ./inv test --suite unit
+  macos:
+    uses: ./.github/workflows/macos.yml
+  ubuntu:
+    uses: ./.github/workflows/ubuntu.yml
+  redhat:
+    uses: ./.github/workflows/redhat.yml
+  roles:
+    uses: ./.github/workflows/roles.yml

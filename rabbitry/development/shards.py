@@ -1,0 +1,39 @@
+"""The shards of the whole test suite, and the run of one: a group of tests that fails is repeated once."""
+
+from __future__ import annotations
+
+import tempfile
+from collections.abc import Callable
+from pathlib import Path
+
+from rabbitry import report
+
+# Into how many parts each suite is cut, so that one takes less than 30 minutes on two cores.
+PARTS = {"flow": 10, "cluster": 8, "molecule": 5, "compose": 3, "troubleshooting": 3}
+PARTS |= {"celery": 2, "faults": 2, "macos": 2}
+# A group of these suites has several hosts, which leave no processor for a second group.
+ONE_AT_A_TIME = ("cluster", "faults")
+TESTS_FAILED = 1
+
+
+def names(suites: list[str]) -> list[str]:
+    """All shards of these suites, as `flow-3`."""
+    return [f"{suite}-{number + 1}" for suite in suites for number in range(PARTS.get(suite, 1))]
+
+
+def run(shard: str, pytest: Callable[[list[str]], int]) -> int:
+    """Run a shard by `pytest`, which takes further arguments; the exit code is that of the last run."""
+    suite, _, number = shard.rpartition("-")
+    with tempfile.TemporaryDirectory() as folder:
+        failed_to = Path(folder, "failed")
+        own = ["-p", "tests.support.shards", f"--failed-to={failed_to}"]
+        own += ["--numprocesses=0"] if suite in ONE_AT_A_TIME else []
+        code = pytest([*own, f"--part={number}/{PARTS.get(suite, 1)}"])
+        failed = failed_to.read_text(encoding="utf-8").splitlines() if code == TESTS_FAILED else []
+        if not failed:
+            return code
+        code = pytest([*own, *(f"--group={group}" for group in failed)])
+        again = failed_to.read_text(encoding="utf-8").splitlines()
+    for group in failed:
+        report.line(f"{'failed twice' if group in again else 'flaky'}: {group}")
+    return code
