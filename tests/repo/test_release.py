@@ -32,8 +32,9 @@ def test_contributing_names_everything_at_the_top() -> None:
     assert sorted(name for name in top if name not in text("CONTRIBUTING.md")) == []
 
 
-def test_readme_is_short() -> None:
-    assert len(text("README.md").splitlines()) <= 120
+def test_the_first_screen_of_readme_has_the_commands_to_run_and_to_test() -> None:
+    first_screen = "\n".join(text("README.md").splitlines()[:50])
+    assert {"up", "test"} <= set(re.findall(r"^\$ \./inv (\w+)", first_screen, re.M))
 
 
 def test_what_readme_links_to_is_there() -> None:

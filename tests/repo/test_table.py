@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import re
 from dataclasses import fields, is_dataclass
 
@@ -11,15 +12,18 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.inputs import 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import STACK
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import DECISIONS
 
-from tests.support.repository import files, load, options, roles, text
+from tests.support.repository import files, load, options, python_files, roles, text
 from tests.unit.plans import planned
 
 TABLE = "plugins/plugin_utils/plan/table.yml"
 MODEL = "inventory/group_vars/all/stack.yml"
 TEMPLATES = "rabbitry/templates/app/inventory"
-# A decision, a key of the application, a field of the plan, or what a verb says about one run.
+# A default that only says "not given". Any other value would be a decision outside of stack.yml.
+NOT_GIVEN = r" \| default\((?:''|false|-1|\[\]|{})\)"
+OF_A_RUN = rf"(?:rabbitry_\w+|\(rabbitry_\w+{NOT_GIVEN}\)\[inventory_hostname\]){NOT_GIVEN}(?: \| int)?"
+# A decision, a key of the application, a field of the plan, or what a command says about one run.
 HANDED_OVER = re.compile(
-    r"{{ (?:stack_\w+|(?:wiring_app|wiring_app_roles|rabbitry_plan)[.\w]+|\(?rabbitry_\w+ \| default\(.*) }}"
+    r"{{ (?:stack_\w+|(?:wiring_app|wiring_app_roles|rabbitry_plan)[.\w]+|" + OF_A_RUN + ") }}"
 )
 # Only the role backup reads this file, so that other playbooks work without it.
 READS_A_FILE = {"backup_key"}
@@ -85,9 +89,12 @@ def test_another_clone_of_the_stack_finds_nothing_to_change() -> None:
 
 
 def test_every_decision_reaches_the_plan_a_role_or_a_playbook() -> None:
-    readers = [TABLE, *(path for path in files() if path.parts[0] == "playbooks")]
-    read = {word for path in readers for word in _words(text(path))}
-    read |= {one.name for one in fields(Decisions)} | set(DECISIONS.values())
+    """Neither a comment nor a field of `Decisions` that the plan never reads counts."""
+    readers = [TABLE, *(path for path in files() if path.parts[0] == "playbooks" and path.suffix == ".yml")]
+    read = {word for path in readers for word in _words(str(load(path)))}
+    plan = [ast.parse(text(path)) for path in python_files("plugins/plugin_utils/plan")]
+    attributes = {node.attr for tree in plan for node in ast.walk(tree) if isinstance(node, ast.Attribute)}
+    read |= {one.name for one in fields(Decisions)} & attributes | set(DECISIONS.values())
     # These two are for use in other decisions.
     assert load(MODEL).keys() - read == {"stack_app_broker_url", "stack_app_backend_url"}
 

@@ -14,7 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding impo
 from rabbitry.commands.diagnosis import explain
 from rabbitry.development.render import PAGE, index
 from rabbitry.doctor.entries import entries
-from tests.support.repository import ROOT, text
+from tests.support.repository import ROOT, files, text
 from tests.support.ward import PLATFORMS
 
 ENTRIES = entries()
@@ -90,8 +90,10 @@ def test_each_check_has_an_entry_and_the_reverse() -> None:
     assert set(checks()) == {slug for slug, entry in ENTRIES.items() if entry.check}
 
 
-def test_there_are_as_many_as_promised() -> None:
-    assert len(ENTRIES) >= 60
+def test_every_folder_is_an_entry() -> None:
+    """A folder whose page is missing or misnamed would be skipped by `doctor`, `explain` and these tests."""
+    paths = [path.parts for path in files() if path.parts[0] == "troubleshooting"]
+    assert {"/".join(parts[1:3]) for parts in paths if len(parts) > 3} == ENTRIES.keys()
 
 
 @pytest.mark.parametrize(
