@@ -1,5 +1,5 @@
 # Reads when beat last sent each entry of its schedule, for a backup. With `rabbitry_history` it restores these times.
-- name: Check whose stack the hosts have
+- name: Check that the hosts belong to this environment
   ansible.builtin.import_playbook: steps/guard.yml
 
 - name: History of beat
@@ -7,7 +7,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Look at the host
+    - name: Inspect the host
       rabbitry.stack.probe:
       register: history_probe
       when: not wiring_contained

@@ -5,7 +5,7 @@
   become: false
   run_once: true
   tasks:
-    - name: Keep the plan
+    - name: Store the plan for this run
       ansible.builtin.import_tasks: tasks/keep_plan.yml
 
     - name: Describe the applications

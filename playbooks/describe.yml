@@ -1,10 +1,10 @@
 # Writes the stack's model. Hosts are only read, for example to find their service manager.
-- name: Check whose stack the hosts have
+- name: Check that the hosts belong to this environment
   ansible.builtin.import_playbook: steps/guard.yml
   vars:
     rabbitry_plans_later: true
 
-- name: Look
+- name: Inspect the hosts
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false
   become: true
@@ -17,12 +17,12 @@
       rabbitry.stack.model:
         makes_keys: true
 
-    - name: Look at the host
+    - name: Inspect the host
       rabbitry.stack.probe:
       register: describe_probe
       when: not wiring_contained
 
-    - name: Look at Docker
+    - name: Inspect Docker
       rabbitry.stack.engine:
       register: describe_engine
       when: wiring_contained
@@ -38,7 +38,7 @@
         cacheable: true
       when: wiring_contained
 
-    - name: Keep the plan
+    - name: Store the plan for this run
       ansible.builtin.import_tasks: tasks/keep_plan.yml
 
     - name: Group hosts and containers
@@ -49,5 +49,5 @@
 - name: Write the files for containers
   ansible.builtin.import_playbook: steps/container_files.yml
 
-- name: Write the model
+- name: Write the description
   ansible.builtin.import_playbook: steps/write_description.yml

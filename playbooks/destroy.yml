@@ -1,12 +1,12 @@
 # Exports the broker's definitions, then removes everything in the ledger of each host. Check mode only writes the plan.
 # The applications' data directories are kept elsewhere, unless `-e rabbitry_delete_data=true` is set.
-- name: Check whose stack the hosts have
+- name: Check that the hosts belong to this environment
   ansible.builtin.import_playbook: steps/guard.yml
   vars:
     # A mistake in a variable must not keep a stack from being removed.
     rabbitry_tolerant: true
     rabbitry_destroys: true
-- name: Begin
+- name: Lock the hosts
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:
     rabbitry_verb: destroy
@@ -31,7 +31,7 @@
     destroy_keeps: "{{ not rabbitry_delete_data | default(false) | bool }}"
   tasks:
     # On all hosts, before any host stops its broker: tasks that are ending still need the servers.
-    - name: Stop what uses the servers
+    - name: Stop the clients of broker and backend
       rabbitry.stack.services:
         state: stopped
         servers: false
@@ -68,5 +68,5 @@
           destroy.json: "{{ groups | rabbitry.stack.stack_hosts | select('in', ansible_play_hosts_all) | map('extract', hostvars) | rabbitry.stack.retired }}"
       run_once: true
 
-- name: End
+- name: Unlock the hosts
   ansible.builtin.import_playbook: steps/end_change.yml

@@ -1,10 +1,10 @@
 # Stops all services in reverse start order and disables them at boot. Data stays.
-- name: Check whose stack the hosts have
+- name: Check that the hosts belong to this environment
   ansible.builtin.import_playbook: steps/guard.yml
   vars:
     # A mistake in a variable must not keep a stack from being stopped.
     rabbitry_tolerant: true
-- name: Begin
+- name: Lock the hosts
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:
     rabbitry_verb: down
@@ -19,7 +19,7 @@
   become: true
   tasks:
     # On all hosts, before any host stops its broker: tasks that are ending still need the servers.
-    - name: Stop what uses the servers
+    - name: Stop the clients of broker and backend
       rabbitry.stack.services:
         state: stopped
         servers: false
@@ -36,5 +36,5 @@
         state: stopped
       when: wiring_contained
 
-- name: End
+- name: Unlock the hosts
   ansible.builtin.import_playbook: steps/end_change.yml

@@ -11,7 +11,7 @@
         test: false
       register: logins_result
 
-    - name: Give them to the verb
+    - name: Return the login settings to the command
       ansible.builtin.set_stats:
         data:
           rabbitry_answers: "{{ {inventory_hostname: logins_result.login} }}"

@@ -1,17 +1,17 @@
 # Removes a lost node from the cluster, by a command on a running broker.
-- name: Check whose stack the hosts have
+- name: Check that the hosts belong to this environment
   ansible.builtin.import_playbook: steps/guard.yml
-- name: Begin
+- name: Lock the hosts
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:
     rabbitry_verb: nodes
 
-- name: A node is forgotten
+- name: Forget the lost node
   hosts: "{{ rabbitry_survivor | default('nobody') }}"
   gather_facts: false
   become: true
   tasks:
-    - name: Look at the host
+    - name: Inspect the host
       rabbitry.stack.preflight:
         alone: true
     - name: Remove the lost node from the cluster
@@ -19,5 +19,5 @@
         name: rabbitry.stack.rabbitmq
         tasks_from: forget_node
 
-- name: End
+- name: Unlock the hosts
   ansible.builtin.import_playbook: steps/end_change.yml

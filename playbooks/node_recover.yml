@@ -1,13 +1,13 @@
 # Lets one broker go on alone when the majority of the nodes is lost. Refused while a majority still has its data, because
 # those nodes only have to be started. Unreachable hosts count as lost.
-- name: Check whose stack the hosts have
+- name: Check that the hosts belong to this environment
   ansible.builtin.import_playbook: steps/guard.yml
-- name: Begin
+- name: Lock the hosts
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:
     rabbitry_verb: nodes
 
-- name: Look for the others
+- name: Find the other nodes
   hosts: brokers
   gather_facts: false
   become: true
@@ -27,18 +27,18 @@
         quiet: true
       run_once: true
 
-- name: One goes on alone
+- name: Recover the node
   hosts: "{{ rabbitry_host | default('nobody') }}"
   gather_facts: false
   become: true
   tasks:
-    - name: Look at the host
+    - name: Inspect the host
       rabbitry.stack.preflight:
         alone: true
-    - name: Let the node go on alone
+    - name: Restart the node as a cluster of one
       ansible.builtin.import_role:
         name: rabbitry.stack.rabbitmq
         tasks_from: recover_alone
 
-- name: End
+- name: Unlock the hosts
   ansible.builtin.import_playbook: steps/end_change.yml

@@ -1,23 +1,23 @@
 # Deletes the data and the services of a broker that was removed from its cluster.
-- name: Check whose stack the hosts have
+- name: Check that the hosts belong to this environment
   ansible.builtin.import_playbook: steps/guard.yml
-- name: Begin
+- name: Lock the hosts
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:
     rabbitry_verb: nodes
 
-- name: A node is emptied
+- name: Delete the node's data
   hosts: "{{ rabbitry_host | default('nobody') }}"
   gather_facts: false
   become: true
   tasks:
-    - name: Look at the host
+    - name: Inspect the host
       rabbitry.stack.preflight:
         alone: true
-    - name: Delete its data and services
+    - name: Delete the node's data and services
       ansible.builtin.import_role:
         name: rabbitry.stack.rabbitmq
         tasks_from: remove_node
 
-- name: End
+- name: Unlock the hosts
   ansible.builtin.import_playbook: steps/end_change.yml

@@ -1,5 +1,5 @@
 # Restores owner and mode of everything in the ledger of each host, then starts services that do not run.
-- name: Check whose stack the hosts have
+- name: Check that the hosts belong to this environment
   ansible.builtin.import_playbook: steps/guard.yml
 
 - name: Permissions
@@ -9,7 +9,7 @@
   tasks:
     - name: Correct owners and modes and write the result
       block:
-        - name: Put owners and modes right
+        - name: Correct owners and modes
           rabbitry.stack.ownership:
             backend_password: "{{ rabbitry_plan.redis.password if 'backends' in group_names and not stack_backend_url else '' }}"
           register: permissions_result

@@ -3,12 +3,12 @@
 # before the old data of all is renamed.
 - name: Check everything first
   ansible.builtin.import_playbook: validate.yml
-- name: Begin
+- name: Lock the hosts
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:
     rabbitry_verb: rebuild
 
-- name: Aside
+- name: Move the old data aside
   hosts: brokers
   gather_facts: false
   become: true
@@ -32,5 +32,5 @@
         name: rabbitry.stack.rabbitmq
         tasks_from: restore
 
-- name: End
+- name: Unlock the hosts
   ansible.builtin.import_playbook: steps/end_change.yml

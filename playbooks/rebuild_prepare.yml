@@ -2,12 +2,12 @@
 # rebuild this is already done on hosts with renamed data; if that is on all hosts, new brokers may run and are not stopped.
 - name: Check everything first
   ansible.builtin.import_playbook: validate.yml
-- name: Begin
+- name: Lock the hosts
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:
     rabbitry_verb: rebuild
 
-- name: Look
+- name: Inspect the hosts
   hosts: brokers
   gather_facts: false
   become: true
@@ -25,5 +25,5 @@
   ansible.builtin.import_playbook: down.yml
   when: groups.rabbitry_moved | default([]) | length < groups.brokers | length
 
-- name: End
+- name: Unlock the hosts
   ansible.builtin.import_playbook: steps/end_change.yml

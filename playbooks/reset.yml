@@ -1,7 +1,7 @@
 # Exports the broker's definitions, empties it and declares the inventory's objects again. All messages are lost.
 - name: Check everything first
   ansible.builtin.import_playbook: validate.yml
-- name: Begin
+- name: Lock the hosts
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:
     rabbitry_verb: reset
@@ -24,5 +24,5 @@
         name: rabbitry.stack.rabbitmq
         tasks_from: reset
 
-- name: End
+- name: Unlock the hosts
   ansible.builtin.import_playbook: steps/end_change.yml

@@ -1,5 +1,5 @@
 # The part of `site` that runs the role celery_beat, for a playbook of your own that begins with `validate`.
-- name: Check whose stack the hosts have
+- name: Check that the hosts belong to this environment
   ansible.builtin.import_playbook: steps/guard.yml
   vars:
     rabbitry_part: scheduler

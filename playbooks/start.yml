@@ -1,5 +1,5 @@
 # Starts all services in their order, after `down` or a refused rebuild has stopped them.
-- name: Check whose stack the hosts have
+- name: Check that the hosts belong to this environment
   ansible.builtin.import_playbook: steps/guard.yml
 
 - name: Start

@@ -1,7 +1,7 @@
 # Declares the inventory's objects in a running broker. Starts and restarts no service.
 - name: Check everything first
   ansible.builtin.import_playbook: validate.yml
-- name: Begin
+- name: Lock the hosts
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:
     rabbitry_verb: topology
@@ -31,7 +31,7 @@
         tasks_from: topology
       when: "'brokers' in rabbitry_plan.groups"
 
-- name: Topology of somebody else's broker
+- name: Managed broker
   hosts: workers
   gather_facts: false
   tasks:
@@ -39,8 +39,8 @@
       ansible.builtin.include_tasks: tasks/declare_managed.yml
       when: rabbitry_plan.broker.is_managed
 
-- name: Write the model
+- name: Write the description
   ansible.builtin.import_playbook: steps/write_description.yml
 
-- name: End
+- name: Unlock the hosts
   ansible.builtin.import_playbook: steps/end_change.yml

@@ -2,7 +2,7 @@
 - name: Check everything first
   ansible.builtin.import_playbook: validate.yml
 
-- name: Plan of somebody else's broker
+- name: Managed broker
   hosts: workers
   gather_facts: false
   tasks:
@@ -12,7 +12,7 @@
         managed_plans: true
       when: rabbitry_plan.broker.is_managed
 
-    - name: Give the plan to the verb
+    - name: Return the differences to the command
       ansible.builtin.set_stats:
         data:
           rabbitry_answers: "{{ {rabbitry_plan.broker.hosts[0]: {'answers': true, 'plan': managed_objects.plan, 'undeclared': [], 'recorded': false}} }}"
@@ -31,7 +31,7 @@
         tasks_from: plan
       when: ansible_facts.rabbitry.stale or (stack_prune and ansible_facts.rabbitry.undeclared | length > 0)
 
-    - name: Give the plan of the host to the verb
+    - name: Return the host's differences to the command
       ansible.builtin.set_stats:
         data:
           rabbitry_answers: "{{ {inventory_hostname: __plan} }}"

@@ -1,5 +1,5 @@
 # Runs all checks on every host before anything is changed, and reports all faults at once.
-- name: Check whose stack the hosts have
+- name: Check that the hosts belong to this environment
   ansible.builtin.import_playbook: steps/guard.yml
   vars:
     rabbitry_plans_later: true
@@ -28,17 +28,17 @@
       run_once: true
       when: ansible_play_hosts | length > 1
 
-    - name: Tell the verb which packages will be upgraded
+    - name: Return the pending package upgrades to the command
       ansible.builtin.set_stats:
         data:
           rabbitry_answers: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['ansible_facts', 'rabbitry', 'newer']))) }}"
       run_once: true
       when: rabbitry_upgrade | default(false)
 
-    - name: Keep the plan
+    - name: Store the plan for this run
       ansible.builtin.import_tasks: tasks/keep_plan.yml
 
-    - name: Tell the roles what follows from the hosts that are left out
+    - name: Adjust the roles to the hosts that are left out
       ansible.builtin.set_fact:
         __celery_app_stands_in: >-
           {{ validate_app_hosts[:1] is subset(rabbitry_without)

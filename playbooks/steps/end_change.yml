@@ -1,5 +1,5 @@
 # Removes the mark of steps/begin_change.yml from each host.
-- name: End
+- name: Unlock the hosts
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false
   become: true

@@ -4,7 +4,7 @@
   ansible.builtin.import_playbook: export_definitions.yml
   when: rabbitry_exports
 
-- name: Refuse
+- name: Safety checks
   hosts: brokers[0]
   gather_facts: false
   become: true
@@ -15,14 +15,14 @@
         msg: "RabbitMQ on host `{{ inventory_hostname }}` did not give its definitions, so nothing was done"
       when: rabbitry_exports and export_kept is skipped
 
-    - name: Refuse while the broker is in trouble
+    - name: Refuse while the broker has a problem
       ansible.builtin.include_role:
         name: rabbitry.stack.rabbitmq
         tasks_from: refuse_while_in_trouble
       when: rabbitry_exports
 
 # The names are those of the described stack: {"beats": {host: [service]}, "workers": {host: [service]}}.
-- name: Hold
+- name: Prepare to drain
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false
   become: true
@@ -66,7 +66,7 @@
       when: rabbitry_services.workers[inventory_hostname] | default([]) | length > 0
 
 # Tasks that a worker had reserved are back in their queues now, and other programs may have sent new ones.
-- name: Drained
+- name: Check the queues
   hosts: brokers[0]
   gather_facts: false
   become: true

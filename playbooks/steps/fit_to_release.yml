@@ -6,7 +6,7 @@
   become: true
   any_errors_fatal: true
   tasks:
-    - name: Fit the stack to a new report
+    - name: Fit the stack to the application's changed settings
       when: ansible_play_hosts | map('extract', hostvars, ['ansible_facts', 'rabbitry_new_queues']) | select('defined') | list | length > 0
       vars:
         wiring_app: "{{ rabbitry_plan.apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
@@ -14,14 +14,14 @@
         - name: Fit the plan to the application
           ansible.builtin.include_tasks: ../tasks/resolve_queues.yml
 
-        - name: Give the application the settings that follow from its own
+        - name: Write the settings derived from the application
           ansible.builtin.include_role:
             name: rabbitry.stack.celery_app
             tasks_from: build_release
           vars: {__celery_app_has_new_settings: true}
           when: rabbitry_refit.settings and group_names | intersect(['workers', 'scheduler', 'dashboard']) | length > 0
 
-        - name: Plan with the report of that import
+        - name: Plan again with the application's settings
           ansible.builtin.include_tasks: ../tasks/keep_plan.yml
           when: rabbitry_refit.settings
 
@@ -57,13 +57,13 @@
       vars: {rabbitmq_wait: true}
       when: rabbitry_plan.broker.is_own_rabbitmq
 
-- name: Describe
+- name: Stack description
   hosts: rabbitry_reported
   gather_facts: false
   become: true
   any_errors_fatal: true
   tasks:
-    - name: Write the model for the other verbs
+    - name: Write the description for the other commands
       ansible.builtin.import_tasks: ../tasks/write_description.yml
 
     # Also if the release is taken back, the next deployment finds the host as the plan has it.
@@ -75,17 +75,17 @@
             fit_releases: "{{ ansible_facts.rabbitry.sealed.digest.split() | select('match', 'application:') | list }}"
           changed_when: false
 
-        - name: Check the host once more
+        - name: Check the host again
           rabbitry.stack.preflight:
             full: true
 
-        - name: Seal the host
+        - name: Record that the host is set up
           rabbitry.stack.seal:
             env: "{{ stack_env }}"
             digest: "{{ fit_parts | map('split', '=') | sort(case_sensitive=true) | map('join', '=') | join(' ') }}"
           vars:
             fit_parts: "{{ ansible_facts.rabbitry.digest.split() | reject('match', 'application:') | list + fit_releases }}"
 
-        - name: Find what the host is with the new release
+        - name: Compute the host's checksums for the new release
           rabbitry.stack.preflight:
             deploys: "{{ rabbitry_app }}"

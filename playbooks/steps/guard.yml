@@ -35,10 +35,10 @@
           rabbitry.stack.model:
           when: not rabbitry_tolerant | default(false)
 
-        - name: Keep the plan
+        - name: Store the plan for this run
           ansible.builtin.import_tasks: ../tasks/keep_plan.yml
 
-    - name: Remember that the host was asked
+    - name: Record that the environment was checked
       ansible.builtin.group_by:
         key: rabbitry_guarded
       changed_when: false

@@ -8,7 +8,7 @@
     # site.yml waits for Redis later. To repair changed settings, and to take a renewed certificate, Redis must run.
     redis_wait: "{{ 'redis' in ansible_facts.rabbitry.drifting or rabbitry_plan.redis.certificate | length > 0 }}"
   tasks:
-    - name: Find the master, which comes last
+    - name: Find the master, to change it last
       ansible.builtin.include_role:
         name: rabbitry.stack.redis
         tasks_from: find_master

@@ -1,6 +1,6 @@
-- name: Describe
+- name: Stack description
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false
   tasks:
-    - name: Write the model for the other verbs
+    - name: Write the description for the other commands
       ansible.builtin.import_tasks: ../tasks/write_description.yml

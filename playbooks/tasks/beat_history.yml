@@ -7,7 +7,7 @@
         name: rabbitry.stack.celery_beat
         tasks_from: read_history
 
-    - name: Give the history to the verb
+    - name: Return the history to the command
       ansible.builtin.set_stats:
         data:
           rabbitry_answers: "{{ {wiring_app.label: celery_beat_history} }}"

@@ -9,7 +9,7 @@
   register: gate_started
   when: ansible_facts.rabbitry.hop | length > 0 or 'rabbitmq' in ansible_facts.rabbitry.drifting
 
-- name: Group them with the brokers of a running cluster
+- name: Group the started brokers with those of a running cluster
   ansible.builtin.group_by:
     key: rabbitry_member
   changed_when: false

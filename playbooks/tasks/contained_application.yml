@@ -10,7 +10,7 @@
   vars:
     __celery_app_kept: "{{ wiring_app.label in rabbitry_plan.kept }}"
 
-- name: Add it to the other applications
+- name: Add the application to the list
   ansible.builtin.set_fact:
     contents_apps: "{{ [contents_before, [contents_this]] | flatten(levels=1) }}"
   vars:

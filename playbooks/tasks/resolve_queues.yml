@@ -1,5 +1,5 @@
 # Fits the plan to what this run has found in the applications: their queues, limits and pools.
-- name: Compare the plan with the one that follows from the reports
+- name: Check whether the applications' settings change the plan
   ansible.builtin.set_fact:
     rabbitry_refit: "{{ rabbitry_plan | rabbitry.stack.plan_differences(lookup('rabbitry.stack.plan')) }}"
   no_log: true

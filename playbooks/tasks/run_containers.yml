@@ -57,7 +57,7 @@
     record: "{{ rabbitry_plan.containers.directory }}/released.json"
     facts: {directory: "{{ stack_state_dir }}", apps: "{{ rabbitry_plan.apps }}"}
 
-- name: Plan with the reports of that import
+- name: Plan again with the applications' settings
   ansible.builtin.include_tasks: keep_plan.yml
   when: rabbitry_refit.settings | default(false)
 

@@ -17,7 +17,7 @@
   when: passwords_there is not skipped
 
 # An application keeps the defaults that it was set up with.
-- name: Learn how the applications were set up
+- name: Read how the applications were set up
   rabbitry.stack.installed_applications:
     directory: "{{ stack_state_dir }}"
     labels: "{{ stack_apps | select('mapping') | map(attribute='name', default='') | map('string') | list }}"

@@ -52,7 +52,7 @@ def files(root: Path, whole: bool) -> list[str]:
     try:
         names = changed_files(root)
     except StackError as error:
-        report.line(f"All files, because nothing tells which were changed: {error.message}")
+        report.line(f"All files, because git cannot list the changed ones: {error.message}")
         return all_files(root)
     noun = "file" if len(names) == 1 else "files"
     report.line(f"{len(names)} changed {noun}; ruff and mypy look at all")

@@ -109,7 +109,7 @@ HEAD = ["scenario", "platform", *STEPS.values(), "all", "verdict"]
 def molecule(role: str = "", scenario: str = "", platform: str = "", keep: bool = False) -> int:
     """Run the chosen scenarios, by default all; returns 1 when one failed that must not fail.
 
-    --role: the role, which can also stand without the option
+    --role: the role; `--role` may be left out
     --scenario: only this scenario
     --platform: on this platform, such as bookworm-noinit
     --keep: leave the test host running

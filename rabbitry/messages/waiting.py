@@ -74,7 +74,7 @@ def in_rabbitmq(
     if any((found := called.read(one, search.wanted)) and found.end for one in applications):
         return
     if BROKER in stack.managed:
-        why = "somebody else runs RabbitMQ, and only its own host can look into them"
+        why = "RabbitMQ is managed, and reading queues needs access to the broker's host"
         search.unsearched += [Unsearched(app.name, "quorum queues", why) for app in stack.apps]
     else:
         # The clients know a broker that answers.

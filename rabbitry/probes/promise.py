@@ -49,9 +49,11 @@ class Promise:
     details: str = ""
     remark: str = ""
     """A note on a promise that was kept, such as that the workers are slow."""
+    title: str = ""
+    """The sentence that is printed; `name` is for `--json` and never changes."""
 
     def as_dict(self) -> dict[str, Any]:
-        """The promise for `--json`, with rounded seconds and without the traceback."""
+        """The promise for `--json`, with rounded seconds and without title and traceback."""
         document = asdict(self)
-        document.pop("details")
+        del document["details"], document["title"]
         return document | {"seconds": round(self.seconds, 3)}

@@ -9,6 +9,7 @@ import json
 import os
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -73,7 +74,7 @@ def smoke(
                 name="smoke runs",
                 kept=False,
                 seconds=0.0,
-                cause=f"pytest ended with {code}: {printed[-1] if printed else 'it collected no promise'}",
+                cause=f"pytest ended with {code}: {printed[-1] if printed else 'it collected no check'}",
                 details=noise.getvalue(),
             )
         )
@@ -116,12 +117,17 @@ class _Listener:
         self.leave_out = leave_out
         self.streams = sys.stdout, sys.stderr
         self.promises: list[Promise] = []
+        self.docstrings: dict[str, str] = {}
 
     def add(self, promise: Promise) -> None:
+        promise = replace(promise, title=promise.title or promise.name[0].upper() + promise.name[1:])
         self.promises.append(promise)
         out, err = self.streams
         with contextlib.redirect_stdout(out), contextlib.redirect_stderr(err):
             self.tell(promise)
+
+    def pytest_itemcollected(self, item: pytest.Function) -> None:
+        self.docstrings[item.nodeid] = item.function.__doc__ or ""
 
     def pytest_collection_finish(self) -> None:
         """pytest collects garbage several times at its end: spare it the objects of all imports."""
@@ -147,13 +153,14 @@ class _Listener:
             # A test is skipped when the stack does not have its service, such as beat or Flower.
             reason = str(report.longrepr[-1] if isinstance(report.longrepr, tuple) else "")
             if LEFT_OUT in reason:
-                self.leave_out(sentence(report.nodeid), reason.partition(f"{LEFT_OUT}: ")[2])
+                self.leave_out(name_of(report.nodeid), reason.partition(f"{LEFT_OUT}: ")[2])
             return
         properties = dict(report.user_properties)
         cause = str(properties.get("cause", "")) or _first_line(report)
         self.add(
             Promise(
-                name=sentence(report.nodeid),
+                name=name_of(report.nodeid),
+                title=title_of(report.nodeid, self.docstrings[report.nodeid]),
                 kept=report.passed,
                 seconds=report.duration,
                 tried=not cause.startswith("not tried"),
@@ -174,8 +181,15 @@ def _first_line(report: pytest.TestReport) -> str:
     return str(text).strip().splitlines()[0] if str(text).strip() else "unknown"
 
 
-def sentence(nodeid: str) -> str:
-    """A test's node id as a sentence: `…::test_a_worker_takes_tasks[x]` → `a worker takes tasks: x`."""
+def title_of(nodeid: str, docstring: str) -> str:
+    """The first line of a test's docstring, with the test's parameter; empty without a docstring."""
+    sentence = docstring.partition("\n")[0].removesuffix(".")
+    parameter = nodeid.partition("[")[2].removesuffix("]")
+    return f"{sentence}: {parameter}" if sentence and parameter else sentence
+
+
+def name_of(nodeid: str) -> str:
+    """A test's name in `--json`: `…::test_a_worker_takes_tasks[x]` → `a worker takes tasks: x`."""
     name = nodeid.rpartition("::")[2]
     name, _, parameter = name.partition("[")
     words = name.removeprefix("test_").replace("_", " ")

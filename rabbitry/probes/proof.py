@@ -48,7 +48,7 @@ def _prove(
     excuse: Callable[[], str],
     warnings: list[Fault],
 ) -> None:
-    with progress.step("Proof") as phase:
+    with progress.step("Test tasks") as phase:
         try:
             with reach.opened(environment, stack) as there, app_serializer.opened(environment, there.stack):
                 stack, addresses = there.stack, there.addresses

@@ -108,7 +108,7 @@ class SmokeTasks:
         if self.slack < SLOW:
             return ""
         queue, more = self.stack.app.queues[0], self.slack
-        return f"slow: tasks on queue {queue} took {self.pace:.1f} s, so each promise has {more:.0f} s more"
+        return f"slow: tasks on queue {queue} took {self.pace:.1f} s, so each check has {more:.0f} s more"
 
     def send(self) -> None:
         """Send all tasks; does nothing the second time."""

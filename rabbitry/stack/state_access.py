@@ -61,5 +61,5 @@ def _error(path: Path, root: Path) -> StackError:
         folders = [path]
     return StackError(
         f"`{path}` belongs to `{owner}`, so `{getpass.getuser()}` cannot use it on this machine",
-        f"sudo chown -R $(id -un) {shlex.join(map(str, folders))}   # verbs need no sudo in front: they ask",
+        f"sudo chown -R $(id -un) {shlex.join(map(str, folders))}   # then run commands without sudo",
     )

@@ -17,6 +17,7 @@ pytestmark = pytest.mark.promise(deadline=15.0, needs=("broker", "publishing", "
 
 
 def test_the_smoke_task_succeeds(own_task: SmokeTask, clients: Clients, environment: Environment) -> None:
+    """The smoke task succeeds."""
     application, name = Application(environment, clients), own_task.name
     request = Request(
         task=name, args=[*own_task.args], kwargs={**(own_task.kwargs or {})}, queue=own_task.queue

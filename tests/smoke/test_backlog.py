@@ -22,7 +22,10 @@ MOST_TASKS = 400
 def test_a_plain_task_overtakes_a_backlog_of_countdown_tasks(
     clients: Clients, stack: Stack, smoke_tasks: SmokeTasks
 ) -> None:
-    """The countdown tasks are callbacks, so that a worker publishes them with the application's settings."""
+    """A plain task overtakes a backlog of countdown tasks.
+
+    The countdown tasks are callbacks, so that a worker publishes them with the application's settings.
+    """
     probe_tasks, slack = smoke_tasks.probe_tasks, round(smoke_tasks.slack)
     heads = {}
     for queue in stack.app.queues:

@@ -28,6 +28,7 @@ MARGIN = 0.8
 def test_beat_ticks_in_time_and_is_the_only_one(
     smoke_tasks: SmokeTasks, clients: Clients, stack: Stack
 ) -> None:
+    """Beat ticks in time, and is the only one."""
     if stack.app.beat is None:
         pytest.skip("this stack has no beat")
     beat, redis = stack.app.beat, clients.redis()
@@ -68,7 +69,10 @@ def test_beat_ticks_in_time_and_is_the_only_one(
 
 @pytest.mark.promise(deadline=12.0)
 def test_no_other_beat_of_the_application_runs(stack: Stack, connections: list[Connection]) -> None:
-    """A beat that was started by hand sends every scheduled task a second time, but not Rabbitry's tick."""
+    """No other beat of the application runs.
+
+    A beat that was started by hand sends every scheduled task a second time, but not Rabbitry's tick.
+    """
     if stack.app.beat is None:
         pytest.skip("this stack has no beat")
     found = connect.at_once(connections, beats.running)

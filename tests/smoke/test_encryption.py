@@ -25,6 +25,7 @@ def _needs_encryption(stack: Stack) -> None:
 
 @pytest.mark.promise(shared=True)
 def test_every_server_shows_a_certificate_for_its_name(clients: Clients, stack: Stack) -> None:
+    """Every server shows a certificate for its name."""
     from rabbitry.probes.certificates import served
 
     for one in served(stack, clients.addresses):
@@ -43,6 +44,7 @@ def test_every_server_shows_a_certificate_for_its_name(clients: Clients, stack: 
 
 @pytest.mark.promise(shared=True)
 def test_nothing_answers_without_encryption(stack: Stack) -> None:
+    """Nothing answers without encryption."""
     from rabbitry.probes.certificates import open_plain_ports
 
     if found := open_plain_ports(stack):

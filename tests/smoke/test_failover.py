@@ -16,6 +16,7 @@ HINT = "./inv doctor"
 
 @pytest.mark.promise(shared=True)
 def test_enough_sentinels_name_the_same_master(clients: Clients, stack: Stack) -> None:
+    """Enough Sentinels name the same master."""
     group = stack.replication
     if group is None:
         pytest.skip("this stack has one Redis")
@@ -45,6 +46,7 @@ def test_enough_sentinels_name_the_same_master(clients: Clients, stack: Stack) -
 
 @pytest.mark.promise(needs=("redis",), shared=True)
 def test_the_other_redis_follow_the_master(clients: Clients, stack: Stack) -> None:
+    """The Redis replicas follow the master."""
     group = stack.replication
     if group is None:
         pytest.skip("this stack has one Redis")

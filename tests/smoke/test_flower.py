@@ -19,6 +19,7 @@ def _needs_flower(stack: Stack) -> None:
 
 
 def test_flower_refuses_a_client_without_the_password(clients: Clients, stack: Stack) -> None:
+    """Flower refuses a client without the password."""
     name = flower.service(stack)
     for page in ("/", "/api/workers"):
         with blaming(name, stack.where(stack.app.flower)):
@@ -29,4 +30,5 @@ def test_flower_refuses_a_client_without_the_password(clients: Clients, stack: S
 
 @pytest.mark.promise(needs=("broker", "publishing", "flower"))
 def test_flower_lists_every_worker_with_its_queues(smoke_tasks: SmokeTasks) -> None:
+    """Flower lists every worker with its queues."""
     flower.check_workers(smoke_tasks)

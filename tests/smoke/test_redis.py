@@ -14,6 +14,7 @@ SERVICE = "redis-server"
 
 @pytest.mark.promise(needs=("redis",), shared=True, own="redis-server")
 def test_redis_refuses_a_client_without_the_password(clients: Clients) -> None:
+    """Redis refuses a client without the password."""
     for password, how in ((None, "without a password"), ("wrong", "with a wrong password")):
         try:
             clients.redis(username=None, password=password).ping()
@@ -29,6 +30,7 @@ def test_redis_refuses_a_client_without_the_password(clients: Clients) -> None:
 
 @pytest.mark.promise(needs=("redis",), shared=True, own="redis-server")
 def test_redis_saves_its_data_to_disk(clients: Clients) -> None:
+    """Redis saves its data to disk."""
     store = clients.redis()
     before = store.time()[0]
     if not store.info("persistence")["rdb_bgsave_in_progress"]:
@@ -49,6 +51,7 @@ def test_redis_saves_its_data_to_disk(clients: Clients) -> None:
 
 @pytest.mark.promise(needs=("redis",), shared=True, own="redis-server")
 def test_redis_keeps_results_when_memory_runs_out(clients: Clients) -> None:
+    """Redis keeps results when memory runs out."""
     policy = clients.redis().info("memory")["maxmemory_policy"]
     if policy != "noeviction":
         raise Broken(f"{SERVICE} may throw results away: its eviction policy is {policy}", service=SERVICE)

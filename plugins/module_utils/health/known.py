@@ -164,5 +164,5 @@ KNOWN = (
     Trouble(slug='redis/sentinel_quorum', why='more than half of the sentinels have to agree', severity='threatens', fix='automatic', command='', explains=('beat/none_active', 'beat/down')),
     Trouble(slug='redis/server_down', why='somebody stopped it or it ended, so that no results can be stored or read', severity='stops', fix='automatic', command='', explains=('celery/connection_refused', 'celery/no_answer', 'celery/worker_down', 'beat/down', 'flower/down', 'host/changed_by_hand')),
     Trouble(slug='redis/visibility_timeout', why='a message that is not acknowledged within `visibility_timeout`, an hour by default, is given to another worker', severity='harms', fix='by hand', command='REDISCLI_AUTH="$(./inv secrets redis)" redis-cli -n 0 ZRANGE unacked_index 0 -1 WITHSCORES', explains=()),
-    Trouble(slug='watch/down', why='nobody is told of troubles on this host until its service runs again; tasks and workers are not touched by that', severity='threatens', fix='automatic', command='', explains=()),
+    Trouble(slug='watch/down', why='this host sends no alerts until the watcher runs again; tasks and workers are not affected', severity='threatens', fix='automatic', command='', explains=()),
 )

@@ -14,7 +14,7 @@ NEEDED = {
     "results": "store results",
     "chords": "end chords",
     "tasks": "carry tasks",
-    "ticks": "tell whether beat runs",
+    "ticks": "check whether beat runs",
     "beats": "let several beats take turns",
 }
 DISPENSABLE = {

@@ -31,13 +31,13 @@ def call(
 ) -> int:
     """Send a task; `task` has its name and arguments as a shell quotes them; more may follow after `--`.
 
-    --task: its name and arguments (2, "a text", '{"a": 1}', name=Ada), also without the option
+    --task: the task's name and arguments (2, "a text", '{"a": 1}', name=Ada), also without the option
     --app: the application, if several have the task
-    --queue: send it to this queue instead of that of its route
-    --countdown: let it begin after so many seconds
-    --timeout: stop waiting after so many seconds, with exit code 3; else a minute after the longest task
-    --no-wait: print the task's identifier, and do not wait for its end
-    --json: print the end, or the list of tasks, as JSON
+    --queue: send the task to this queue instead of its usual one
+    --countdown: delay the task by this many seconds
+    --timeout: seconds to wait, then exit with code 3; by default `stack_longest_task` plus a minute
+    --no-wait: print the task's ID and do not wait for its result
+    --json: print the result, or the list of tasks, as JSON
     """
     words = [*_words(task), *(sys.argv[sys.argv.index("--") + 1 :] if "--" in sys.argv else ())]
     wish = ending.Wish(

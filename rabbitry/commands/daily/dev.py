@@ -19,7 +19,7 @@ SECONDS = 5.0
 def dev(environment: Environment, app: str = "", debug: bool = False) -> None:
     """Run workers, beat and programs as the user until Ctrl-C; the stack's own rest meanwhile.
 
-    --app: the application, of several; it can also stand without the option
+    --app: the application, if the stack has several; `--app` may be left out
     --debug: give the terminal to a task's breakpoint(), and lift the time limits
     """
     # Imported here, because each command line with `dev` in it imports this module.

@@ -17,7 +17,7 @@ def restart(environment: Environment, service: str = "") -> None:
 
     Before RabbitMQ or Redis restarts, the workers finish their tasks and stop; they start again after it.
 
-    --service: part of the service's name, which can also stand without the option
+    --service: part of the service's name; `--service` may be left out
     """
     stack = Stack.load(environment.stack)
     stack = stack.without(absent.left_out(environment))

@@ -19,8 +19,8 @@ def run(
 
     StackError without a command, and for an unknown application, host or stack.
 
-    --app: the application, of several; it can also stand without the option
-    --host: the host to run it on; without it, the first one that runs the application
+    --app: the application, if the stack has several; `--app` may be left out
+    --host: the host to run the command on; by default the first host of the application
     """
     command = list(argv[argv.index("--") + 1 :]) if "--" in argv else []
     if not command:

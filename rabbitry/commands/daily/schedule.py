@@ -59,11 +59,11 @@ def schedule(
 ) -> int:
     """List the entries; the exit code is 1 if those of an application are not known.
 
-    --app: only this application, of several
-    --run: send this entry's task now and wait for its end; its next run stays as it is
-    --timeout: with --run, stop waiting after so many seconds, with exit code 3
-    --no-wait: with --run, print the task's identifier, and do not wait for its end
-    --json: print the entries, or the end of the task, as JSON
+    --app: only this application
+    --run: send this entry's task now and wait for the result; the schedule does not change
+    --timeout: with --run, seconds to wait, then exit with code 3
+    --no-wait: with --run, print the task's ID and do not wait for its result
+    --json: print the entries, or the task's result, as JSON
     """
     wish = ending.Wish(
         waits=not no_wait, timeout=ending.seconds("timeout", timeout, "schedule"), as_json=as_json

@@ -60,13 +60,13 @@ class Match:
 def explain(text: str = "", file: str = "") -> int:
     """Print the troubles whose symptoms are in a text, the likeliest first; returns 0, or 2 without any.
 
-    --text: the error, or the name of a file; it can also stand without the option
-    --file: a file, whatever its name looks like
+    --text: the error message, or the name of a log file; `--text` may be left out
+    --file: read this file, even if its name looks like an error message
     """
     with report.progress() as shown:
         found = rank(_told(_parts(text, file), shown.tell), entries())
     if not found:
-        report.line(f"none of the {len(entries())} known troubles prints this")
+        report.line(f"none of the {len(entries())} known problems prints this")
         report.line(f"\n{report.paint('hint:', 'yellow')} ./inv doctor")
         return NO_MATCH
     for match in found[:MOST_MATCHES]:

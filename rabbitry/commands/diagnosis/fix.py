@@ -35,18 +35,18 @@ FIX_HEADING = re.compile(r"^## Fix\n(?P<text>.*?)(?=^## |\Z)", re.M | re.S)
 def mend(
     environment: Environment, slug: str, *, host: str = "", check: bool = False, yes: bool = False
 ) -> None:
-    """Run the fix of the entry `slug` on hosts with that trouble; StackError if it has to be mended by hand.
+    """Run the fix of the entry `slug` on hosts with that trouble; StackError if it has to be fixed by hand.
 
     With `check` the fix is only shown; without `yes` the user is asked first.
     """
     entry = entries()[slug]
     if entry.fix == "by hand":
         raise StackError(
-            f"`{slug}` has to be mended by hand: {entry.page} says how", entry.command or f"less {entry.page}"
+            f"`{slug}` has to be fixed by hand: {entry.page} says how", entry.command or f"less {entry.page}"
         )
     found = _look(environment, slug, host) if entry.check else []
     if entry.check and not found:
-        report.line(f"{slug} is not found{f' on {host}' if host else ''}: nothing to mend")
+        report.line(f"{slug} is not found{f' on {host}' if host else ''}: nothing to fix")
         return
     if by_hand := [Fault(one.wrong, one.command, one.evidence) for one in found if one.by_hand]:
         raise StackError.of(by_hand)
@@ -97,7 +97,7 @@ def mend_all(environment: Environment, *, host: str = "", check: bool = False, y
         report.line(f"left to you: {one.slug} on {one.host}: {one.wrong}")
         report.line(f"  hint: {one.command}")
     if not findings and not done:
-        report.line("nothing to mend")
+        report.line("nothing to fix")
     elif not left:
         _try(environment, tuple(dict.fromkeys(word for entry in done for word in entry.promises)))
     return 1 if left else 0
@@ -164,7 +164,7 @@ def _try(environment: Environment, promises: Sequence[str]) -> None:
     from rabbitry.commands.setup.smoke import smoke
 
     if promises and smoke(environment, only=promises):
-        raise StackError("not every promise is kept", "./inv doctor")
+        raise StackError("a check still fails after the fix", "./inv doctor")
 
 
 RESTORED = "permissions.json"
@@ -182,14 +182,14 @@ def fix(
 ) -> int:
     """Mend one trouble or all that `doctor` finds; the exit code is 1 when troubles are left.
 
-    --name: the trouble, such as celery/worker_down; it can also stand without the option
-    --all: mend everything that is safe to mend without a decision of yours
+    --name: the problem, such as celery/worker_down; `--name` may be left out
+    --all: fix every problem that is safe to fix automatically
     --host: only on this host
     --check: only show what would be done
-    --yes: do not ask
+    --yes: do not ask for confirmation
     """
     if not abilities(environment).fixes:
-        raise StackError("`fix` works on hosts: in containers `up` mends", "./inv up")
+        raise StackError("`fix` works on hosts only: in containers `up` fixes problems", "./inv up")
     if all:
         return mend_all(environment, host=host, check=check, yes=yes)
     if name in entries():

@@ -24,8 +24,8 @@ DELAYED = re.compile(r".*/celery_delayed_\d+")
 def backup(environment: Environment, to: str = "", key: str = "", *, list: bool = False) -> None:
     """Write a backup into a new directory, and say what is missing.
 
-    --to: the new directory to write; without it, one below .state
-    --key: encrypt with the key in this file; `prompt` asks for it
+    --to: the directory to create; by default a new one in .state
+    --key: encrypt with the key in this file; `prompt` asks for the key
     --list: only show the backups of this machine and of the hosts
     """
     if list:
@@ -43,8 +43,7 @@ def backup(environment: Environment, to: str = "", key: str = "", *, list: bool 
     report.line(f"{', '.join(parts)}, inventory and passwords: {place}")
     if BROKER in stack.managed:
         report.note(
-            "not in the backup: the definitions of RabbitMQ, which somebody else runs; "
-            "`up` declares the stack's own"
+            "not in the backup: the definitions of the managed RabbitMQ; `up` declares the stack's own"
         )
     for remark in (*manifest["remarks"], *missing_messages(stack, manifest["messages"])):
         report.note(remark)

@@ -37,10 +37,10 @@ def certificates(
 ) -> int:
     """Show, print the trusted CAs, or replace; returns 1 when clients refuse a certificate.
 
-    --json: print them as JSON
+    --json: print the certificates as JSON
     --ca: print the CAs that clients are to trust, as PEM
-    --renew: replace all certificates now; `up` does that by itself, with a third of their time left
-    --new-ca: replace the CA, in three steps between which every client is served
+    --renew: replace all certificates now; `up` renews them when a third of their lifetime is left
+    --new-ca: replace the CA, in three steps so that clients keep working
     """
     stack = current(environment)
     if stack.tls is None:

@@ -24,9 +24,9 @@ def maintenance(environment: Environment, host: str = "", *, end: bool = False, 
     Its workers finish their tasks, and other hosts take over from its broker, Redis and beat. It stays out,
     without alerts, also across reboots and `up`. StackError where a majority would be lost.
 
-    --host: the host, which can also stand without the option
-    --end: bring the host back, and wait until the next one may go
-    --yes: do not ask if tasks have to wait meanwhile
+    --host: the host's name; `--host` may be left out
+    --end: bring the host back, and wait until another host can be taken out safely
+    --yes: do not ask for confirmation if tasks will have to wait
     """
     stack = Stack.load(environment.stack)
     turn.refuse_containers(stack)

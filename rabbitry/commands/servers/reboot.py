@@ -28,8 +28,8 @@ def reboot(environment: Environment, hosts: str = "", *, yes: bool = False) -> N
 
     After an interruption it goes on with the host at which it was. A host that is in maintenance stays so.
 
-    --hosts: only these, separated by commas; they can also stand without the option
-    --yes: do not ask
+    --hosts: only these hosts, separated by commas; `--hosts` may be left out
+    --yes: do not ask for confirmation
     """
     stack = Stack.load(environment.stack)
     turn.refuse_containers(stack)

@@ -75,7 +75,7 @@ def rebuild(
     --wait: seconds that the workers get to empty the queues
     --without-export: export no definitions, because the broker does not start any more
     --definitions: import this file, which an earlier run has exported
-    --yes: do not ask
+    --yes: do not ask for confirmation
     """
     stack = current(environment)
     stack.must_have("nodes")

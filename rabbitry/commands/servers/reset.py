@@ -18,7 +18,7 @@ def reset(environment: Environment, *, yes: bool = False) -> None:
 
     StackError when the user declines, the definitions cannot be exported, or no task runs afterwards.
 
-    --yes: do not ask
+    --yes: do not ask for confirmation
     """
     stack = current(environment)
     stack.must_have("reset")
@@ -37,4 +37,4 @@ def reset(environment: Environment, *, yes: bool = False) -> None:
         ansible.run("reset", environment, listen=progress.hear)
         prove(environment, stack, progress)
     exported = max((environment.state / "backup").glob("definitions-*.json"))
-    report.line(f"the broker holds what is declared and nothing else; what it held before: {exported}")
+    report.line(f"the broker now has only the declared objects; its former definitions: {exported}")

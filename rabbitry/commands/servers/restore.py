@@ -45,9 +45,9 @@ def restore(
     --env: the environment, inventory/NAME.yml with its own passwords and state
     --inventory: another inventory file
     --on: `hosts` or `compose`, for containers of this machine
-    --source: the backup, DIR or HOST:DIR; without it, the newest. It can also stand without the option
-    --key: the file with the key of an encrypted backup; `prompt` asks for it
-    --yes: do not ask
+    --source: the backup, DIR or HOST:DIR; by default the newest. `--source` may be left out
+    --key: the file with the key of an encrypted backup; `prompt` asks for the key
+    --yes: do not ask for confirmation
     --overwrite: also undo later changes of users, rights, policies, results and locks
     """
     options = f" --key {shlex.quote(key)}" * bool(key) + " --overwrite" * overwrite
@@ -115,7 +115,7 @@ def _remarks(restoring: Restoring, command: str) -> Iterator[str]:
     manifest = restoring.backup.manifest
     yield from (*manifest.get("remarks", ()), *restoring.data.remarks)
     if restoring.backup.has_definitions and BROKER in restoring.clients.stack.managed:
-        yield "left out: the definitions of RabbitMQ, which somebody else runs"
+        yield "left out: the definitions of the managed RabbitMQ"
     if manifest.get("host") and not manifest["only_data"]:
         for host in (one for one in manifest["app_hosts"] if one != manifest["host"]):
             yield f"files of the application on {host} are in its own daily backups, named TIME-{host}"

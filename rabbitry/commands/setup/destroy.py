@@ -71,13 +71,13 @@ def destroy(
 
     For a project that shares the stack with other applications, only that project is removed.
 
-    --yes: do not ask
+    --yes: do not ask for confirmation
     --delete-data: keep no copy of the applications' data directories
     --verbose: list every service, package and file before the question
     --app: take this project out of the stack; in a project's folder that is the default
     --all: in a project's folder, remove the whole stack with all projects
     --host: remove the stack only from this host, which has left the inventory
-    --forget: with `--host`, for one that is gone for good: only stop naming it
+    --forget: with `--host`, only delete the record of a host that is gone for good
     """
     if forget and not host:
         raise StackError("`--forget` needs `--host`", "./inv status   # names the hosts that have left")
@@ -170,13 +170,11 @@ def _destroy_stack(environment: Environment, *, yes: bool, delete_data: bool, ve
         path.unlink(missing_ok=True)
     _show_kept(done)
     if managed:
-        report.line(
-            f"removed; what the stack has left in somebody else's {' and '.join(managed)} stays there"
-        )
+        report.line(f"removed; the stack's data in the managed {' and '.join(managed)} stays there")
     if exported := sorted(set(backup.glob("definitions-*.json")) - before):
         report.line(f"removed; the broker's definitions: {exported[-1]}")
     elif any(host.removes(BROKER) for host in hosts):
-        report.line("removed; the broker's definitions: it did not answer, none kept")
+        report.line("removed; the broker did not answer, so its definitions were not saved")
     elif not managed:
         report.line("removed")
 

@@ -13,7 +13,7 @@ from rabbitry.stack.model import Stack
 def down(environment: Environment, *, drain: int = 0) -> None:
     """Stop every service; queues, results and configuration stay.
 
-    --drain: seconds in which the workers may first end all tasks; nothing else is stopped before
+    --drain: first give the workers up to this many seconds to finish all tasks
     """
     if drain and not abilities(environment).drain:
         raise StackError("`--drain` is for a stack on hosts", "./inv down")

@@ -34,7 +34,7 @@ def init(from_: str = "", root: Path | None = None, join: str = "") -> None:
     """Write the files that do not exist yet: in a project its settings, elsewhere those of a team's folder.
 
     --from: also copy inventory, variables, passwords and backups from this clone of Rabbitry
-    --join: add the project to this machine's stack of this environment; only `local` is joined unasked
+    --join: add the project to this environment's stack on this machine; automatic only for `local`
     """
     if not IS_INSTALLED:
         raise StackError("the checkout has its inventory already", "./inv new app shop")

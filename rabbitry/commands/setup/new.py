@@ -47,9 +47,9 @@ def new(what: str = "", source: str = "", root: Path = ROOT, join: str = "") -> 
 
     StackError names all faults at once; nothing is written then, and no file is ever overwritten.
 
-    --what: `app` and the name, which can also stand without the option
+    --what: `app` and the application's name; `--what` may be left out
     --source: the project's folder, `git+https://…@ref`, or a package such as `shop==1.4.2`
-    --join: add the project to this machine's stack of this environment; only `local` is joined unasked
+    --join: add the project to this environment's stack on this machine; automatic only for `local`
     """
     words = what.split()
     if len(words) != 2:

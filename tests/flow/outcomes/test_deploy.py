@@ -121,11 +121,11 @@ def test_smoke_tasks_must_succeed_in_deploy_and_in_smoke(shop):
     said = shop.inv("deploy", check=False)
     assert said.rc == 1 and shop.release() == before, said
     assert "the smoke task `shop.check` failed: AssertionError: version 7 is too old" in said.text
-    said = shop.inv("smoke", "--only", "smoke_task", check=False)
+    said = shop.inv("smoke", check=False)
     assert said.rc == 1 and "`shop.check` failed: AssertionError: version 6 is too old" in said.text, said
     shop.write(8)
     shop.inv("deploy")
-    assert "+ the smoke task succeeds: shop.check" in shop.inv("smoke", "--only", "smoke_task").out
+    assert "+ The smoke task succeeds: shop.check" in shop.inv("smoke").out
 
 
 def test_the_playbook_alone_takes_it_back_too_and_the_option_keeps_it(shop):

@@ -61,11 +61,11 @@ def test_phases_are_lines_with_times(capsys: Capture) -> None:
             Play("Nobody"),
         ):
             progress.hear(event)
-        with pytest.raises(StackError), progress.step("Proof"):
+        with pytest.raises(StackError), progress.step("Test tasks"):
             raise StackError("no")
     assert capsys.readouterr().err.splitlines() == [
         "+ Broker                      0.0 s  1 changed",
-        "x Proof                       0.0 s  failed",
+        "x Test tasks                  0.0 s  failed",
     ]
 
 

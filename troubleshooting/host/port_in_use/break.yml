@@ -8,7 +8,7 @@
       ansible.builtin.systemd_service:
         name: redis-server
         state: stopped
-    - name: Start a server of somebody else's
+    - name: Start another server on the port
       ansible.builtin.command: systemd-run --unit=trouble-stranger /usr/bin/python3 -m http.server --bind 127.0.0.1 --directory /var/empty 6379
       changed_when: true
     - name: Wait until it listens

@@ -1,4 +1,4 @@
-# There is nothing to mend but the habit: the script goes.
+# There is nothing to fix but the habit: the script goes.
 - name: Forget the script
   hosts: brokers
   gather_facts: false

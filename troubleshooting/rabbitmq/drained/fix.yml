@@ -4,7 +4,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Look at the host
+    - name: Inspect the host
       rabbitry.stack.preflight:
         alone: true
     - name: Revive the node

@@ -58,7 +58,7 @@ def test_all_that_linters_say_is_reported_and_one_complaint_fails(
     monkeypatch.setattr(lint, "commands", lambda *_: linters)
     assert lint.lint() == 1
     first, *lines = capsys.readouterr().out.splitlines()
-    assert first.startswith("All files, because nothing tells which were changed: ")
+    assert first.startswith("All files, because git cannot list the changed ones: ")
     assert [line.split()[:2] for line in lines[:2]] == [["+", "quiet"], ["=", "idle"]]
     assert lines[2:4] == ["one", "two"]
     assert lines[4].startswith("x loud ")

@@ -13,7 +13,7 @@ import pytest
 from rabbitry.errors import StackError
 from rabbitry.probes import clients
 from rabbitry.probes.promise import Promise
-from rabbitry.probes.promises import as_json, sentence, smoke
+from rabbitry.probes.promises import as_json, name_of, smoke, title_of
 from rabbitry.probes.proof import prove_queues
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
@@ -56,6 +56,8 @@ def test_a_stack_that_is_down_is_named_at_once(tmp_path: Path, closed: int) -> N
     promises = smoke(_environment(tmp_path, closed), junit=str(tmp_path / "junit.xml"), tell=told.append)
     assert promises == told
     assert len(promises) >= 19
+    titles = {promise.name: promise.title for promise in promises}
+    assert titles["beat ticks in time and is the only one"] == "Beat ticks in time, and is the only one"
     assert {promise.name for promise in promises if promise.kept} <= NEEDS_NO_SERVER
     assert promises[0].cause == f"rabbitmq-server refuses connections at 127.0.0.1:{closed}"
     assert promises[0].hint == "./inv logs rabbitmq-server"
@@ -87,12 +89,17 @@ def test_the_verdict_for_machines() -> None:
     verdict = json.loads(as_json([kept, broken], "local", 2.0))
     assert verdict["kept"] is False
     assert verdict["promises"][0]["seconds"] == 0.123
-    assert "details" not in verdict["promises"][1]
+    assert not {"details", "title"} & verdict["promises"][1].keys()
 
 
-def test_a_test_name_is_a_sentence() -> None:
-    assert sentence("x.py::test_beat_ticks") == "beat ticks"
-    assert sentence("x.py::test_a_worker[w from q]") == "a worker: w from q"
+def test_the_name_for_machines_is_that_of_the_test() -> None:
+    assert name_of("x.py::test_beat_ticks") == "beat ticks"
+    assert name_of("x.py::test_a_worker[w from q]") == "a worker: w from q"
+
+
+def test_the_printed_sentence_is_the_first_line_of_the_docstring() -> None:
+    assert title_of("x.py::test_api", "The API answers, at once.\n\nWhy.") == "The API answers, at once"
+    assert title_of("x.py::test_a_worker[w from q]", "A worker runs.") == "A worker runs: w from q"
 
 
 def test_the_proof_names_a_broker_that_is_down(closed: int) -> None:

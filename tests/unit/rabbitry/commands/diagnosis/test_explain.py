@@ -87,7 +87,7 @@ def test_a_file_and_standard_input_are_read(
         assert said.startswith("celery/refused   ")
         assert "found: x: [Errno 111] Connection refused" in said
     assert explain.explain("nothing known") == explain.NO_MATCH
-    assert "none of the 7 known troubles prints this" in capsys.readouterr().out
+    assert "none of the 7 known problems prints this" in capsys.readouterr().out
 
 
 SAID = "Fehler: für später\nx: [Errno 111] Connection refused “so”\n"

@@ -145,7 +145,7 @@ def test_one_host_is_enough_when_it_is_named(site: Site) -> None:
 def test_nothing_is_done_where_nothing_is_found(site: Site, capsys: pytest.CaptureFixture[str]) -> None:
     assert fix.fix(ENVIRONMENT, "redis/save", yes=True) == 0
     assert site.did == []
-    assert "nothing to mend" in capsys.readouterr().out
+    assert "nothing to fix" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize("check", [True, False])
@@ -179,7 +179,7 @@ def test_a_trouble_that_stays_is_no_success(site: Site) -> None:
 def test_a_promise_that_is_not_kept_is_no_success(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("rabbitry.commands.setup.smoke.smoke", lambda environment, only: 1)
     site.has("redis/save")
-    with pytest.raises(StackError, match="not every promise is kept"):
+    with pytest.raises(StackError, match="a check still fails after the fix"):
         fix.fix(ENVIRONMENT, "redis/save", yes=True)
 
 
@@ -249,7 +249,7 @@ def test_all_without_consent_changes_nothing(
 
 def test_all_with_nothing_to_mend(site: Site, capsys: pytest.CaptureFixture[str]) -> None:
     assert fix.fix(ENVIRONMENT, all=True, yes=True) == 0
-    assert "nothing to mend" in capsys.readouterr().out
+    assert "nothing to fix" in capsys.readouterr().out
 
 
 def test_a_page_that_cannot_be_read_is_named(tmp_path: Path) -> None:
@@ -267,5 +267,5 @@ def test_a_page_that_cannot_be_read_is_named(tmp_path: Path) -> None:
 
 def test_in_containers_up_mends(site: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("rabbitry.hosts.inventory.runs_on", lambda environment: "compose")
-    with pytest.raises(StackError, match="in containers `up` mends"):
+    with pytest.raises(StackError, match="in containers `up` fixes problems"):
         fix.fix(Environment("local", Path("local.yml")), "redis/asked")
