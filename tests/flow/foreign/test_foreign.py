@@ -41,7 +41,9 @@ def test_a_redis_that_drops_tasks_is_refused(used: Company) -> None:
     used.redis("config", "set", "maxmemory-policy", "allkeys-lru")
     refused = used.checkout.inv("up", seconds=500, check=False)
     used.redis("config", "set", "maxmemory-policy", "noeviction")
-    assert refused.rc == 1 and "it drops tasks and results when it is full" in " ".join(refused.err.split())
+    assert refused.rc == 1 and "`maxmemory-policy allkeys-lru`: it drops tasks" in " ".join(
+        refused.err.split()
+    )
 
 
 def test_with_all_rights_the_whole_stack_works(used: Company) -> None:
