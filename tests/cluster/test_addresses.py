@@ -24,7 +24,7 @@ def test_a_cluster_by_addresses_works() -> None:
         site.inv("up", "--env", ENV, seconds=UP)
         status = json.loads(site.targets["a2"].run("rabbitmqctl -q cluster_status --formatter json").out)
         assert sorted(status["running_nodes"]) == sorted(f"rabbit@{one}" for one in addresses.values())
-        assert "promises kept" in site.inv("smoke", "--env", ENV, seconds=QUICK).text
+        assert "checks passed" in site.inv("smoke", "--env", ENV, seconds=QUICK).text
         site.inv("up", "--env", ENV, seconds=UP)
         assert site.changed(ENV) == 0
-        assert "no trouble found" in site.inv("doctor", "--env", ENV, seconds=QUICK).text
+        assert "no problem found" in site.inv("doctor", "--env", ENV, seconds=QUICK).text

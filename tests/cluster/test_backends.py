@@ -114,5 +114,5 @@ class TestBackends:
     def test_all_is_in_order(self, site: ssh.Site) -> None:
         site.inv("up", "--full", "--env", ENV, seconds=UP)
         assert site.changed(ENV) == 0
-        assert "promises kept" in site.inv("smoke", "--env", ENV, seconds=QUICK).text
-        assert "no trouble found" in site.inv("doctor", "--env", ENV, seconds=QUICK).text
+        assert "checks passed" in site.inv("smoke", "--env", ENV, seconds=QUICK).text
+        assert "no problem found" in site.inv("doctor", "--env", ENV, seconds=QUICK).text

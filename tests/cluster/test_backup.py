@@ -137,7 +137,7 @@ class Drill:
         wait_until(lambda: self.times_sent(site) > self.told["sent"], 30, "beat goes on where it was")
 
     def test_smoke_is_green_and_nothing_is_left_to_do(self, site: ssh.Site) -> None:
-        assert "promises kept" in self.inv(site, "smoke").text
+        assert "checks passed" in self.inv(site, "smoke").text
         self.inv(site, "up", seconds=UP)
         assert site.changed(ENV) == 0
 

@@ -96,12 +96,12 @@ class TestThreeBrokers:
         assert "401" in host.run(["python3", "-c", fetch], check=False).err
 
     def test_smoke_is_green_and_a_second_run_changes_nothing(self, site: ssh.Site) -> None:
-        assert "promises kept" in site.inv("smoke", "--env", "trio", seconds=QUICK).text
+        assert "checks passed" in site.inv("smoke", "--env", "trio", seconds=QUICK).text
         site.inv("up", "--env", "trio", seconds=UP)
         assert site.changed("trio") == 0
         site.inv("up", "--full", "--env", "trio", seconds=UP)
         assert site.changed("trio") == 0
-        assert "no trouble found" in site.inv("doctor", "--env", "trio", seconds=QUICK).text
+        assert "no problem found" in site.inv("doctor", "--env", "trio", seconds=QUICK).text
 
     def test_a_killed_leader_loses_no_confirmed_message(self, site: ssh.Site) -> None:
         with Stream(site, "killed") as stream:
@@ -151,7 +151,7 @@ class TestThreeBrokers:
         assert told.rc == 1 and "not running" in told.text, told
         site.inv("nodes", "--replace", "q3", "--yes", "--env", "trio", seconds=UP)
         assert all(one == NODES for one in members(site))
-        assert "promises kept" in site.inv("smoke", "--env", "trio", seconds=QUICK).text
+        assert "checks passed" in site.inv("smoke", "--env", "trio", seconds=QUICK).text
 
     def test_a_lost_majority_does_not_lose_the_messages(self, site: ssh.Site) -> None:
         recover = ("nodes", "--recover", "q1", "--yes", "--env", "trio")
@@ -171,7 +171,7 @@ class TestThreeBrokers:
     def test_hosts_that_were_lost_join_again(self, site: ssh.Site) -> None:
         site.inv("up", "--env", "trio", seconds=UP)
         assert all(one == NODES for one in members(site))
-        assert "promises kept" in site.inv("smoke", "--env", "trio", seconds=QUICK).text
+        assert "checks passed" in site.inv("smoke", "--env", "trio", seconds=QUICK).text
 
     @pytest.mark.parametrize("slug", TROUBLES)
     def test_a_trouble_of_one_node_is_named_and_mended(self, site: ssh.Site, slug: str) -> None:

@@ -39,7 +39,7 @@ def all_workers_consume(site: ssh.Site) -> None:
 def test_they_form_one_cluster_that_keeps_every_promise(site: ssh.Site) -> None:
     site.inv("up", "--env", "trio", seconds=UP)
     assert all(one == NODES for one in members(site)), members(site)
-    assert "promises kept" in site.inv("smoke", "--env", "trio", seconds=QUICK).text
+    assert "checks passed" in site.inv("smoke", "--env", "trio", seconds=QUICK).text
 
 
 def test_a_dead_node_is_replaced(site: ssh.Site) -> None:
@@ -67,5 +67,5 @@ def test_a_lost_majority_does_not_lose_the_messages(site: ssh.Site) -> None:
 def test_hosts_that_were_lost_join_again(site: ssh.Site) -> None:
     site.inv("up", "--env", "trio", seconds=UP)
     assert all(one == NODES for one in members(site)), members(site)
-    assert "promises kept" in site.inv("smoke", "--env", "trio", seconds=QUICK).text
-    assert "no trouble found" in site.inv("doctor", "--env", "trio", seconds=QUICK).text
+    assert "checks passed" in site.inv("smoke", "--env", "trio", seconds=QUICK).text
+    assert "no problem found" in site.inv("doctor", "--env", "trio", seconds=QUICK).text

@@ -35,7 +35,7 @@ class TestThreeHosts:
     def test_up_smoke_and_nothing_left_to_do(self, three: Three) -> None:
         assert "1 of 1 queues carried a task" in three.inv("up", seconds=UP).text
         said = three.inv("smoke").text
-        assert "enough sentinels name the same master" in said and "promises kept" in said, said
+        assert "Enough Sentinels name the same master" in said and "checks passed" in said, said
         three.inv("up", seconds=UP)
         assert three.changed() == 0
 
@@ -98,7 +98,7 @@ class TestThreeHosts:
             three.inv("up", seconds=UP)
         record_property("failover", ("password of Redis changed", *figures(told, 0)))
         assert three.master() == before and wait_until(three.whole, 30)
-        assert "promises kept" in three.inv("smoke").text
+        assert "checks passed" in three.inv("smoke").text
         three.inv("up", seconds=UP)
         assert three.changed() == 0
 
@@ -145,9 +145,9 @@ class TestThreeHosts:
         wait_until(lambda: three.ticks()[-1][0] > mark, 30, "one of them ticks again")
 
     def test_smoke_and_doctor_find_all_in_order(self, three: Three) -> None:
-        assert "promises kept" in three.inv("smoke").text
+        assert "checks passed" in three.inv("smoke").text
         # The tests above may have ended the same beat twice, which counts as crashing for a short time.
-        wait_until(lambda: "no trouble found" in three.inv("doctor").text, 60, "doctor finds nothing")
+        wait_until(lambda: "no problem found" in three.inv("doctor").text, 60, "doctor finds nothing")
 
 
 def figures(told: dict[str, Any], seconds: float) -> tuple[str, ...]:

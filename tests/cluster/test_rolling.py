@@ -169,5 +169,5 @@ class TestHostByHost:
         assert all(after[name][0] > before[name][1] for name in ("w2", "w3")), (before, after)
         rolls.inv("up")
         assert rolls.site.changed(ENV) == 0
-        assert "promises kept" in rolls.inv("smoke").text
-        assert "no trouble found" in rolls.inv("doctor").text
+        assert "checks passed" in rolls.inv("smoke").text
+        assert "no problem found" in rolls.inv("doctor").text

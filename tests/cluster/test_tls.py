@@ -76,8 +76,8 @@ class TestTls:
             # A node wants a certificate from everybody.
             assert "alert" in refused(host, (BETWEEN_NODES,))[str(BETWEEN_NODES)]
         said = three.inv("smoke").text
-        assert "enough sentinels name the same master" in said and "promises kept" in said, said
-        assert "no trouble found" in three.inv("doctor").text
+        assert "Enough Sentinels name the same master" in said and "checks passed" in said, said
+        assert "no problem found" in three.inv("doctor").text
         three.inv("up", seconds=UP)
         assert three.changed() == 0
 
@@ -137,7 +137,7 @@ class TestTls:
             figures(record_property, f"TLS: to `{tls}`", {"sent": len(sent), "lost": left, "gap": gap})
 
     def test_all_is_in_order(self, three: Three) -> None:
-        assert "promises kept" in three.inv("smoke").text
-        assert "no trouble found" in three.inv("doctor").text
+        assert "checks passed" in three.inv("smoke").text
+        assert "no problem found" in three.inv("doctor").text
         three.inv("up", seconds=UP)
         assert three.changed() == 0

@@ -142,8 +142,8 @@ class TestUpgrade:
     def test_a_second_run_changes_nothing(self, site: ssh.Site) -> None:
         inv(site, "up", "--upgrade")
         assert site.changed(ENV) == 0
-        assert "promises kept" in inv(site, "smoke").text
-        assert "no trouble found" in inv(site, "doctor").text
+        assert "checks passed" in inv(site, "smoke").text
+        assert "no problem found" in inv(site, "doctor").text
 
     def test_the_first_host_that_does_not_come_back_ends_it(self, site: ssh.Site) -> None:
         for host in site.targets.values():
@@ -168,7 +168,7 @@ class TestUpgrade:
         assert all(back <= gone for _, back, _ in others)
         inv(site, "up", "--upgrade")
         assert site.changed(ENV) == 0
-        assert "promises kept" in inv(site, "smoke").text
+        assert "checks passed" in inv(site, "smoke").text
 
 
 @pytest.mark.hosts
@@ -190,4 +190,4 @@ def test_one_host_without_an_init_system_runs_what_is_new() -> None:
         assert len(now) == len(pids) == 3 and not now & pids
         checkout.inv("up", "--upgrade", seconds=UP)
         assert checkout.changed() == 0
-        assert "promises kept" in checkout.inv("smoke", seconds=QUICK).text
+        assert "checks passed" in checkout.inv("smoke", seconds=QUICK).text

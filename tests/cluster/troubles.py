@@ -20,7 +20,7 @@ Step = Callable[[ssh.Site], object]
 def doctor_names(site: ssh.Site, *slugs: str) -> bool:
     """Assert that doctor finds just these troubles of RabbitMQ; a busy machine may have others."""
     said = site.inv("doctor", *ENV, seconds=300, check=False).text
-    assert re.search(r"checks on \d+ hosts|no trouble found", said), said
+    assert re.search(r"checks on \d+ hosts|no problem found", said), said
     assert set(re.findall(r"^x (rabbitmq/\S+)", said, re.M)) == set(slugs), said
     return True
 

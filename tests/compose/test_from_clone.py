@@ -65,7 +65,7 @@ def test_a_second_up_changes_nothing_and_needs_no_clone(clone: Called, folder: C
     try:
         folder.inv("up", seconds=UP)
         assert folder.changed() == []
-        assert "promises kept" in folder.inv("smoke").text
+        assert "checks passed" in folder.inv("smoke").text
         folder.inv("destroy", "--yes", seconds=300)
         assert folder.left() == {}
     finally:

@@ -99,7 +99,7 @@ def test_another_folder_is_told_who_has_the_passwords(installed: Called, tmp_pat
 
 def test_the_stack_is_looked_after(installed: Called) -> None:
     installed.inv("smoke")
-    assert "no trouble found" in installed.inv("doctor").text
+    assert "no problem found" in installed.inv("doctor").text
     assert installed.inv("run", "--", "which", "python").out == "/opt/rabbitry/venv/bin/python\n"
     installed.inv("backup")
     installed.inv("restore", "--yes")

@@ -108,7 +108,7 @@ class TestApart:
 
     def test_the_others_are_well(self, example: Example) -> None:
         example.inv("smoke")
-        wait_until(lambda: "no trouble found" in example.inv("doctor").out, 60, "doctor finds nothing")
+        wait_until(lambda: "no problem found" in example.inv("doctor").out, 60, "doctor finds nothing")
         example.inv("up")
         assert example.changed() == 0
 

@@ -74,8 +74,8 @@ def test_a_task_of_the_project_s_own_changes_its_database(checkout: Checkout) ->
 
 def test_doctor_finds_nothing_and_its_evidence_has_no_password(checkout: Checkout) -> None:
     said = checkout.inv("doctor", "--env", NAME, "--save", "evidence.json").out
-    assert "no trouble found" in said
-    assert "no trouble found" in checkout.inv("doctor", "--env", NAME, "--from", "evidence.json").out
+    assert "no problem found" in said
+    assert "no problem found" in checkout.inv("doctor", "--env", NAME, "--from", "evidence.json").out
     evidence = checkout.host.read("/root/rabbitry/evidence.json")
     secrets = json.loads(checkout.host.read(f"/root/rabbitry/.state/{NAME}/secrets.json"))
     forms = [form for secret in secrets.values() for form in (secret, quote(secret, safe=""))]

@@ -92,7 +92,7 @@ def newest() -> Iterator[Checkout]:
 
 def test_up_ends_with_every_promise_kept(newest: Checkout) -> None:
     newest.inv("up", seconds=UP)
-    assert "promises kept" in newest.inv("smoke", seconds=QUICK).out
+    assert "checks passed" in newest.inv("smoke", seconds=QUICK).out
 
 
 def test_a_task_of_the_project_s_own_runs(newest: Checkout) -> None:
@@ -112,7 +112,7 @@ def test_a_backup_is_restored_after_a_worker_was_restarted(newest: Checkout) -> 
 def test_a_second_up_changes_nothing_and_doctor_is_silent(newest: Checkout) -> None:
     newest.inv("up", "--full", seconds=UP)
     assert newest.changed() == 0
-    assert "no trouble found" in newest.inv("doctor", seconds=QUICK).out
+    assert "no problem found" in newest.inv("doctor", seconds=QUICK).out
 
 
 @pytest.mark.long
@@ -133,5 +133,5 @@ def test_pruning_leaves_flower_its_events(newest: Checkout) -> None:
     newest.inv("topology", seconds=QUICK)
     assert plan(newest) == []
     before = heard(newest)
-    assert "promises kept" in newest.inv("smoke", seconds=QUICK).out
+    assert "checks passed" in newest.inv("smoke", seconds=QUICK).out
     wait_until(lambda: heard(newest) > before, 30, "Flower hears of the tasks that smoke has sent")

@@ -62,7 +62,7 @@ def flow(request: pytest.FixtureRequest) -> Iterator[Flow]:
 
 def promised() -> list[str]:
     """What README says that `up` ends with."""
-    return re.search(r"```console\n(= Proof.*?)```", text("README.md"), re.S)[1].split("\n")
+    return re.search(r"```console\n(= Test tasks.*?)```", text("README.md"), re.S)[1].split("\n")
 
 
 def alike(line: str) -> str:
@@ -100,7 +100,7 @@ class Steps:
         flow.checkout.inv("smoke", seconds=SMOKE)
 
     def test_doctor_finds_nothing(self, flow: Flow) -> None:
-        assert "no trouble found" in flow.checkout.inv("doctor").out
+        assert "no problem found" in flow.checkout.inv("doctor").out
 
     def test_a_second_up_changes_nothing(self, flow: Flow) -> None:
         said = flow.checkout.inv("up", seconds=QUICK).text
@@ -134,7 +134,7 @@ class Steps:
     def test_smoke_is_green_after_the_kills(self, flow: Flow) -> None:
         wait_until(lambda: ports_of(flow.now()) >= PORTS, 60, "every port listens again")
         flow.checkout.inv("smoke", seconds=SMOKE)
-        assert "no trouble found" in flow.checkout.inv("doctor").out
+        assert "no problem found" in flow.checkout.inv("doctor").out
 
     def test_a_killed_supervisor_finds_its_programs_again(self, flow: Flow) -> None:
         if flow.host.boot == "systemd":
@@ -156,7 +156,7 @@ class Steps:
             lambda: flow.checkout.inv("smoke", seconds=SMOKE).rc == 0, 60, "smoke is green after the boot"
         )
         assert keepsake.find(flow.host) == keepsake.ALL_THERE
-        assert "no trouble found" in flow.checkout.inv("doctor").out
+        assert "no problem found" in flow.checkout.inv("doctor").out
 
     def test_up_after_a_reboot_changes_nothing(self, flow: Flow) -> None:
         flow.checkout.inv("up", seconds=QUICK)

@@ -66,7 +66,7 @@ class Steps:
 
     def test_the_stack_works(self, upgraded: Upgraded) -> None:
         upgraded.stack.inv("status")
-        assert "no trouble found" in upgraded.stack.inv("doctor").out
+        assert "no problem found" in upgraded.stack.inv("doctor").out
 
     @pytest.mark.parametrize("verb", json_keys.WITHOUT_A_FAULT)
     def test_verbs_answer_after_up_with_every_released_key(self, upgraded: Upgraded, verb: str) -> None:

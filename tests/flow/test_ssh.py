@@ -119,7 +119,7 @@ class TestOneHostBySudoWithAPassword:
 
     def test_smoke_needs_no_password(self, site: ssh.Site) -> None:
         said = site.inv("smoke", "--env", "vps", seconds=QUICK)
-        assert "promises kept" in said.out
+        assert "checks passed" in said.out
         running = site.controller.run("cat /proc/[0-9]*/cmdline | tr '\\0' ' '", check=False).out
         assert "rabbitry: the tunnel" not in running
 
@@ -142,7 +142,7 @@ class TestOneHostBySudoWithAPassword:
 
     def test_doctor_finds_nothing(self, site: ssh.Site) -> None:
         said = site.typed("doctor", "--env", "vps", answers=[ssh.PASSWORD]).out
-        assert "no trouble found" in said, said
+        assert "no problem found" in said, said
 
     def test_restart_proves_that_it_works_again(self, site: ssh.Site) -> None:
         said = site.typed("restart", "stack-worker", "--env", "vps", answers=[ssh.PASSWORD], seconds=QUICK)

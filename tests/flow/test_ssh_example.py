@@ -62,7 +62,7 @@ class TestTheExampleOfThreeHosts:
     def test_smoke_is_green(self, site: ssh.Site) -> None:
         said = site.inv("smoke", "--env", "mine", seconds=QUICK).out
         for name in (WORK1, WORK2):
-            assert f"+ a worker takes tasks: stack-worker-default from queue default on {name}" in said
+            assert f"+ A worker takes tasks: stack-worker-default from queue default on {name}" in said
 
     def test_a_second_up_changes_nothing(self, site: ssh.Site) -> None:
         site.inv("up", "--env", "mine", seconds=QUICK)
@@ -78,7 +78,7 @@ class TestTheExampleOfThreeHosts:
 
     def test_doctor_finds_nothing(self, site: ssh.Site) -> None:
         said = site.inv("doctor", "--env", "mine").out
-        assert re.search(r"no trouble found: \d+ checks on 3 hosts", said), said
+        assert re.search(r"no problem found: \d+ checks on 3 hosts", said), said
 
     def test_a_host_that_is_gone_is_told_beside_the_others(self, site: ssh.Site) -> None:
         site.targets[WORK2].run(["systemctl", "stop", "ssh.service", "ssh.socket"], check=False)

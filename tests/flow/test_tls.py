@@ -87,8 +87,8 @@ class TestFromTheFirstUp:
 
     def test_smoke_keeps_its_promises(self, encrypted: tuple[Checkout, Result]) -> None:
         said = encrypted[0].inv("smoke", seconds=SMOKE).text
-        assert "every server shows a certificate for its name" in said
-        assert "nothing answers without encryption" in said
+        assert "Every server shows a certificate for its name" in said
+        assert "Nothing answers without encryption" in said
 
     def test_a_second_up_changes_nothing(self, encrypted: tuple[Checkout, Result]) -> None:
         checkout, _ = encrypted
@@ -163,8 +163,8 @@ class TestCompany:
     """`stack_tls_source` names the files of a company's own CA."""
 
     def test_everything_trusts_it(self, company: Checkout) -> None:
-        assert "every server shows a certificate for its name" in company.inv("smoke", seconds=SMOKE).text
-        assert "no trouble found" in company.inv("doctor", seconds=QUICK).text
+        assert "Every server shows a certificate for its name" in company.inv("smoke", seconds=SMOKE).text
+        assert "no problem found" in company.inv("doctor", seconds=QUICK).text
         assert "Company Servers" in company.inv("certificates").text
         company.inv("up", "--full", seconds=UP)
         assert company.changed() == 0

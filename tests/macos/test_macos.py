@@ -109,7 +109,7 @@ class TestAppleSilicon:
         flow.mac.inv("smoke", seconds=SMOKE)
 
     def test_doctor_finds_nothing(self, flow: Flow) -> None:
-        assert "no trouble found" in flow.mac.inv("doctor", seconds=SMOKE).out
+        assert "no problem found" in flow.mac.inv("doctor", seconds=SMOKE).out
 
     def test_a_second_up_changes_nothing(self, flow: Flow) -> None:
         flow.mac.inv("up", seconds=QUICK)
@@ -132,7 +132,7 @@ class TestAppleSilicon:
         flow.host.run("hostname dhcp-17.cafe.example")
         # doctor lets a worker be silent for its first 20 seconds.
         wait_until(lambda: int(flow.mac.run(f"ps -o etimes= -p {worker}").out) > 20, 60, "the worker is old")
-        assert "no trouble found" in flow.mac.inv("doctor", seconds=SMOKE).out
+        assert "no problem found" in flow.mac.inv("doctor", seconds=SMOKE).out
         flow.mac.inv("status", seconds=QUICK)
         flow.mac.inv("smoke", seconds=SMOKE)
         flow.mac.inv("up", "--full", seconds=UP)

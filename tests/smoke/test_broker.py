@@ -22,12 +22,14 @@ from rabbitry.stack.model import Stack
 
 @pytest.mark.promise(needs=("management",), shared=True)
 def test_the_broker_raises_no_alarm(clients: Clients, stack: Stack) -> None:
+    """The broker raises no alarm."""
     with blaming("rabbitmq-server", stack.where(stack.endpoints.management)):
         clients.check_alarms()
 
 
 @pytest.mark.promise(needs=("amqp", "publishing"))
 def test_a_message_is_published_with_a_confirm_consumed_and_acknowledged(clients: Clients) -> None:
+    """A message is published, confirmed, consumed and acknowledged."""
     connection = clients.amqp()
     try:
         channel = connection.channel()
@@ -48,6 +50,7 @@ def test_a_message_is_published_with_a_confirm_consumed_and_acknowledged(clients
 
 @pytest.mark.promise(needs=("amqp", "publishing"))
 def test_direct_fanout_and_topic_exchanges_route_what_they_must_and_nothing_else(clients: Clients) -> None:
+    """Direct, fanout and topic exchanges route correctly."""
     connection = clients.amqp()
     try:
         channel = connection.channel()
@@ -95,6 +98,7 @@ def _route(
 
 @pytest.mark.promise(needs=("management",))
 def test_bindings_lead_each_task_to_one_queue(clients: Clients, stack: Stack) -> None:
+    """Bindings lead each task to one queue."""
     with blaming("rabbitmq-server", stack.where(stack.endpoints.management)):
         objects = broker_effect.read(clients)
     if faults := broker_effect.route_faults(stack, objects):
@@ -103,6 +107,7 @@ def test_bindings_lead_each_task_to_one_queue(clients: Clients, stack: Stack) ->
 
 @pytest.mark.promise(needs=("management",))
 def test_the_policy_of_each_queue_keeps_dead_letters(clients: Clients, stack: Stack) -> None:
+    """The policy of each queue keeps dead letters."""
     with blaming("rabbitmq-server", stack.where(stack.endpoints.management)):
         objects = broker_effect.read(clients)
     if faults := broker_effect.policy_faults(stack, objects):
@@ -111,6 +116,7 @@ def test_the_policy_of_each_queue_keeps_dead_letters(clients: Clients, stack: St
 
 @pytest.mark.promise(needs=("amqp",), own="rabbitmq-server")
 def test_a_wrong_password_and_the_guest_account_are_refused(clients: Clients, stack: Stack) -> None:
+    """A wrong password and the guest account are refused."""
     user = stack.app.account.username
     for name, password in ((user, uuid.uuid4().hex), ("guest", "guest")):
         try:
@@ -124,6 +130,7 @@ def test_a_wrong_password_and_the_guest_account_are_refused(clients: Clients, st
 
 @pytest.mark.promise(needs=("management",), shared=True)
 def test_the_monitoring_user_reads_the_management_api(clients: Clients, stack: Stack) -> None:
+    """The monitoring user can read the management API."""
     with blaming("rabbitmq-server", stack.where(stack.endpoints.management)):
         overview = clients.management("overview")
     version = overview.get("rabbitmq_version") or overview.get("lavinmq_version")
@@ -133,7 +140,10 @@ def test_the_monitoring_user_reads_the_management_api(clients: Clients, stack: S
 
 @pytest.mark.promise(needs=("management",), shared=True, own="rabbitmq-server")
 def test_every_node_runs_and_every_queue_has_its_members_and_a_leader(clients: Clients, stack: Stack) -> None:
-    """This is checked for a single broker too, because a queue without a leader accepts no messages."""
+    """Every node runs, and every queue has its members and a leader.
+
+    This is checked for a single broker too, because a queue without a leader accepts no messages.
+    """
     with blaming("rabbitmq-server", stack.where(stack.endpoints.management)):
         nodes = clients.management("nodes")
         queues = clients.management("queues?columns=name,vhost,type,members,online,leader")

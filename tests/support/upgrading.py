@@ -68,8 +68,8 @@ def is_back(host: Host, said: str) -> None:
 
 def is_proven(host: Host, inv: Inv, changed: Callable[[], int]) -> None:
     """Assert that the stack works, and that another run has nothing to change."""
-    assert "promises kept" in inv("smoke", seconds=300).text
-    assert "no trouble found" in inv("doctor", seconds=300).text
+    assert "checks passed" in inv("smoke", seconds=300).text
+    assert "no problem found" in inv("doctor", seconds=300).text
     inv("up", "--full", seconds=900)
     assert changed() == 0
     flags = host.run("rabbitmqctl -q list_feature_flags name state stability --formatter csv").out

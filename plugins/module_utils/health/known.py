@@ -1,4 +1,4 @@
-"""The known troubles, for the checks. Written by `./inv render` from troubleshooting/."""
+"""The known problems, for the checks. Written by `./inv render` from troubleshooting/."""
 
 from .entry import Trouble
 

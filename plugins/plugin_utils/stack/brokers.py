@@ -39,10 +39,10 @@ BROKERS: dict[str, dict[str, Any]] = {
 }
 # What a broker lacks for this stack when somebody else runs it, whatever its kind.
 MANAGED = {
-    "accounts": "somebody else runs the broker, whose virtual hosts, accounts and limits are theirs",
-    "drain": "somebody else runs the broker, which does not tell the tasks that workers still hold",
-    "reset": "somebody else runs the broker, and nothing in it is emptied from here",
-    "nodes": "somebody else runs the broker, and its nodes are theirs",
+    "accounts": "the broker is managed, so its operator sets virtual hosts, accounts and limits",
+    "drain": "the broker is managed, and does not report the tasks that workers still hold",
+    "reset": "the broker is managed, and Rabbitry empties nothing in it",
+    "nodes": "the broker is managed, so its operator adds and removes nodes",
 }
 
 

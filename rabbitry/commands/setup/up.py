@@ -117,13 +117,13 @@ def show(environment: Environment, stack: Stack, log: Path | None = None) -> Non
     for host, command in connect.tunnel_commands(environment, stack):
         report.line(f"From here the URLs of {host} work while this runs:")
         report.line(f"  {command}\n")
-    told = "./inv watch" if stack.watched else "nobody, until `stack_watch_notify` names somebody"
+    alerts = "./inv watch" if stack.watched else "off until `stack_watch_notify` has an address"
     report.table(
         [
             *(("vhost", f"`{app.vhost}`") for app in stack.apps if stack.has_amqp),
             *((app.name, f"`{app.module}` in {app.home}") for app in stack.apps),
             ("logs", f"./inv logs [service] [-f]{this_run}"),
-            *([("told of troubles", told)] if stack.abilities.watcher else []),
+            *([("alerts", alerts)] if stack.abilities.watcher else []),
             ("next", "./inv smoke, ./inv status"),
         ]
     )
@@ -161,13 +161,13 @@ def up(
 ) -> None:
     """Set up or change the stack as the inventory declares it.
 
-    --check: only tell what would change
-    --full: repeat every step, also where nothing differs
-    --limit: change this host only, or these, separated by commas
+    --check: only show what would change
+    --full: run every step, even where nothing has changed
+    --limit: change only these hosts, separated by commas
     --upgrade: install newer packages of RabbitMQ and Redis, one host after another
     --new-passwords: replace all generated passwords
-    --watch: then run `dev`; in containers, mount the application's code and restart them when it changes
-    --verbose: print a line for each task
+    --watch: then run `dev`; in containers, mount the application's code and restart on each change
+    --verbose: print a line for each Ansible task
     """
     if watch and not abilities(environment).mounted_code:
         refuse_other_hosts(environment)

@@ -92,7 +92,7 @@ argument_specs:
         elements: int
         default: []
       backup_tls:
-        description: Whether the API and Redis speak TLS at these ports, with certificates that this host trusts.
+        description: Whether the API and Redis use TLS on these ports, with certificates that this host trusts.
         type: bool
         default: false
       backup_wait_for:

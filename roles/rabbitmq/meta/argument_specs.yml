@@ -42,11 +42,11 @@ argument_specs:
       rabbitmq_tls:
         type: bool
         default: false
-        description: Whether `rabbitmq_port` and `rabbitmq_management_port` speak TLS; that needs a `rabbitmq_certificate`.
+        description: Whether `rabbitmq_port` and `rabbitmq_management_port` use TLS; that needs a `rabbitmq_certificate`.
       rabbitmq_tls_port:
         type: int
         default: 0
-        description: A second port of AMQP, which speaks TLS, beside a plain `rabbitmq_port`; 0 is none.
+        description: A second AMQP port, with TLS, beside a plain `rabbitmq_port`; 0 is none.
       rabbitmq_management_tls_port:
         type: int
         default: 0
@@ -55,7 +55,7 @@ argument_specs:
         type: dict
         default: {}
         no_log: true
-        description: What it shows to TLS clients, as the PEM texts `certificate`, `key` and `ca`; a new one is taken without a restart.
+        description: The server's TLS certificate, as the PEM texts `certificate`, `key` and `ca`; a new one is taken without a restart.
       rabbitmq_node_name:
         type: str
         default: rabbit@localhost
@@ -84,7 +84,7 @@ argument_specs:
       rabbitmq_cluster_tls:
         type: bool
         default: false
-        description: Whether the nodes of a cluster speak TLS with each other, by `rabbitmq_certificate`. All of them must be stopped to change it.
+        description: Whether the nodes of a cluster use TLS with each other, by `rabbitmq_certificate`. All of them must be stopped to change it.
       rabbitmq_cookie:
         type: str
         default: ""
@@ -279,7 +279,7 @@ argument_specs:
         type: bool
         default: false
         description: >-
-          Whether objects that nobody declared are deleted; a queue with messages or consumers and a virtual host
+          Whether undeclared objects are deleted; a queue with messages or consumers and a virtual host
           with such a queue or with clients are kept, with a warning.
       rabbitmq_start_timeout:
         type: int
@@ -301,8 +301,8 @@ argument_specs:
         default: ""
       rabbitmq_wait:
         description: >-
-          Whether to wait for the broker and declare what it holds; otherwise only one that ran before is told at
-          once, and the caller does so later, by the entry point accounts.
+          Whether to wait for the broker and declare its objects. If false, only a broker that was already running
+          gets them at once; otherwise the caller runs the entry point accounts later.
         type: bool
         default: true
       rabbitmq_aside:
@@ -321,4 +321,4 @@ argument_specs:
       rabbitmq_restored_export:
         type: str
         default: ""
-        description: File of the controller's with exported definitions, of which tasks/restore.yml gives back what nobody declared.
+        description: File on the controller with exported definitions; tasks/restore.yml restores the undeclared ones.

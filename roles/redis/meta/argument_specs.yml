@@ -22,16 +22,16 @@ argument_specs:
       redis_tls:
         type: bool
         default: false
-        description: Whether `redis_port` speaks TLS; that needs a `redis_certificate`.
+        description: Whether `redis_port` uses TLS; that needs a `redis_certificate`.
       redis_tls_port:
         type: int
         default: 0
-        description: A second port, which speaks TLS, beside a plain `redis_port`; 0 is none.
+        description: A second port, with TLS, beside a plain `redis_port`; 0 is none.
       redis_certificate:
         type: dict
         default: {}
         no_log: true
-        description: What it shows to TLS clients, as the PEM texts `certificate`, `key` and `ca`; a new one is taken without a restart.
+        description: The server's TLS certificate, as the PEM texts `certificate`, `key` and `ca`; a new one is taken without a restart.
       redis_password:
         type: str
         default: ""
@@ -42,7 +42,7 @@ argument_specs:
         default: ""
         no_log: true
         description: >-
-          The password before `redis_password`: the running Redis is told the new one without a restart, and takes
+          The password before `redis_password`: the running Redis gets the new one without a restart, and accepts
           both until the entry point settings is run.
       redis_data_dir:
         type: str
@@ -78,15 +78,15 @@ argument_specs:
       redis_address:
         type: str
         default: ""
-        description: This host's own among them, by which the others and the clients find it.
+        description: This host's entry in `redis_nodes`, by which other hosts and clients reach it.
       redis_sentinel_port:
         type: int
         default: 26379
-        description: Port on which Sentinel listens, with TLS if `redis_port` speaks it.
+        description: Port on which Sentinel listens, with TLS if `redis_port` has TLS.
       redis_sentinel_tls_port:
         type: int
         default: 0
-        description: A second port of Sentinel, which speaks TLS, beside a plain `redis_sentinel_port`; 0 is none.
+        description: A second Sentinel port, with TLS, beside a plain `redis_sentinel_port`; 0 is none.
       redis_master_name:
         type: str
         default: stack

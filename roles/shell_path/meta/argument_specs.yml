@@ -34,7 +34,7 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Further ones behind them, such as `/opt/rabbitry/venv/bin` for `celery`.
+        description: Further directories, later on PATH, such as `/opt/rabbitry/venv/bin` for `celery`.
       shell_path_front:
         type: bool
         description: >-

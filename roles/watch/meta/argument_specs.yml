@@ -15,7 +15,7 @@ argument_specs:
         default: {}
         no_log: true
       watch_notify:
-        description: Whom to tell, addresses that begin with `mailto:`, `https:`, `http:`, `slack:` or `apprise:`.
+        description: Where alerts go, as addresses that begin with `mailto:`, `https:`, `http:`, `slack:` or `apprise:`.
         type: list
         elements: str
         default: []
@@ -38,11 +38,11 @@ argument_specs:
         type: int
         default: 9672
       watch_program:
-        description: What stands before the verbs in the commands of messages.
+        description: The program that starts each command in an alert.
         type: str
         default: ./inv
       watch_option:
-        description: What stands behind them, such as ` --env shop`.
+        description: Options added to each command in an alert, such as ` --env shop`.
         type: str
         default: ""
       watch_python:

@@ -64,7 +64,7 @@ def test_code_and_packages_are_put_back(stack: Checkout, verb: str) -> None:
     assert host.read(CODE) == code and host.exists(f"{SITE}/idna")
     assert worker.pid() != worker_pid and broker.pid() == broker_pid
     host.run(["grep", "-r", f"before {verb}", "/opt/rabbitry/repair/replaced"])
-    assert "no trouble found" in stack.inv("doctor").text
+    assert "no problem found" in stack.inv("doctor").text
 
 
 def test_a_drop_in_and_an_account_of_redis_are_named_and_stay(stack: Checkout) -> None:

@@ -113,7 +113,7 @@ def test_with_rights_on_its_own_objects_only_policies_are_left_to_the_administra
 def test_nothing_of_theirs_is_stopped_or_removed(used: Company) -> None:
     for verb in ("reset", "rebuild", "nodes"):
         refused = used.checkout.inv(verb, check=False)
-        assert refused.rc == 1 and "somebody else runs the broker" in refused.err, verb
+        assert refused.rc == 1 and "the broker is managed" in refused.err, verb
     used.checkout.inv("destroy", "--yes", seconds=300)
     assert "default" in used.ctl("list_queues", "-p", "own", "name")
     assert used.redis("ping").strip() == "PONG"

@@ -19,8 +19,8 @@ def test_a_stack_with_valkey_is_whole_and_leaves_nothing(broker: str) -> None:
         stack.host.write(f"{CLONE}/inventory/group_vars/local.yml", yaml.safe_dump(decisions))
         stack.inv("up", seconds=UP)
         stack.host.run("dpkg-query --status valkey-server")
-        assert "promises kept" in stack.inv("smoke", seconds=SMOKE).text
-        assert "no trouble found" in stack.inv("doctor").text
+        assert "checks passed" in stack.inv("smoke", seconds=SMOKE).text
+        assert "no problem found" in stack.inv("doctor").text
         stack.inv("up", "--full", seconds=UP)
         assert stack.changed() == 0
         stack.inv("destroy", "--yes", seconds=UP)

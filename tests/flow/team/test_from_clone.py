@@ -52,7 +52,7 @@ def test_passwords_and_backups_have_come_along(clone: Checkout, tool: Tool) -> N
     data.redis("SET", "kept", "by nobody")
     tool("restore", "--yes")
     assert data.redis("GET", "kept") == "by the user"
-    assert "promises kept" in tool("smoke").text
+    assert "checks passed" in tool("smoke").text
 
 
 def test_a_decision_of_the_folder_counts_from_now_on(clone: Checkout, tool: Tool) -> None:

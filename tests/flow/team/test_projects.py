@@ -164,7 +164,7 @@ def test_the_first_project_lost_no_task_and_no_process(laptop: Laptop) -> None:
     results = json.loads(laptop.host.read(f"{DATA}/results.json"))
     print(f"{len(results)} tasks were sent meanwhile; before and after:\n{laptop.pids}")
     assert len(results) > 10 and results == [["shop", number] for number in range(len(results))]
-    assert "no trouble found" in laptop.shell.type("rabbitry doctor").text
+    assert "no problem found" in laptop.shell.type("rabbitry doctor").text
 
 
 def test_the_last_project_takes_the_stack_along(laptop: Laptop) -> None:

@@ -49,7 +49,7 @@ def test_passwords_that_the_colleague_has_replaced_are_told_before_any_change(ru
     assert secrets(running, SECOND) == secrets(running, CLONE)
     running.inv("up", seconds=UP)
     assert running.changed() == 0
-    assert "promises kept" in running.inv("smoke").text
+    assert "checks passed" in running.inv("smoke").text
 
 
 def test_an_up_that_was_killed_is_told_to_both(running: Checkout) -> None:
@@ -65,7 +65,7 @@ def test_an_up_that_was_killed_is_told_to_both(running: Checkout) -> None:
     (hint,) = re.findall(r"hint: (RABBITRY_TAKE_OVER=1 \./inv up --full) +#", busy.err)
     running.host.run(hint, cwd=CLONE, seconds=UP, env=ENVIRONMENT)
     for found in (running.inv("doctor"), second(running, "doctor", check=False)):
-        assert "no trouble found" in found.out, found
+        assert "no problem found" in found.out, found
     second(running, "up")
 
 
@@ -77,4 +77,4 @@ def test_a_playbook_goes_on_whose_verb_was_killed_and_is_alone(running: Checkout
     refused = running.inv("up", check=False)
     assert refused.rc == 1 and "is at work in the environment `local`" in refused.err, refused
     wait_until(lambda: running.inv("up", check=False).rc == 0, UP, "the playbook has ended", 3)
-    assert "no trouble found" in running.inv("doctor").text
+    assert "no problem found" in running.inv("doctor").text

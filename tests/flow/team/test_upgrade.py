@@ -74,7 +74,7 @@ def test_check_tells_what_the_release_changes_and_changes_nothing(upgraded: Upgr
 
 
 def test_verbs_look_at_the_stack_that_the_first_release_set_up(upgraded: Upgraded) -> None:
-    assert "no trouble found" in upgraded.tool("doctor").text
+    assert "no problem found" in upgraded.tool("doctor").text
     upgraded.tool("status")
 
 
@@ -85,7 +85,7 @@ def test_up_keeps_what_the_servers_hold(upgraded: Upgraded) -> None:
 
 
 def test_the_stack_works_and_a_second_up_changes_nothing(upgraded: Upgraded) -> None:
-    assert "promises kept" in upgraded.tool("smoke").text
+    assert "checks passed" in upgraded.tool("smoke").text
     upgraded.tool("up", "--full", seconds=UP)
     assert upgraded.tool.changed() == 0
 

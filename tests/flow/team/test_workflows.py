@@ -98,7 +98,7 @@ def test_the_stack_of_a_development_container_starts_with_it(container: Host) ->
         run(container, described[event], **options)
     container.reboot()
     run(container, described["postStartCommand"], **options)
-    assert "promises kept" in run(container, "rabbitry smoke", **options).out
+    assert "checks passed" in run(container, "rabbitry smoke", **options).out
 
 
 def test_a_workflow_brings_hosts_to_what_a_repository_says() -> None:
