@@ -168,7 +168,7 @@ def _meaning(option: Mapping[str, Any]) -> str:
 PAGE = f"{FOLDER}/README.md"
 # What the checks need of the entries, as Python: hosts have no YAML parser, and get no files but modules.
 KNOWN = "plugins/module_utils/health/known.py"
-KNOWN_HEAD = '''"""The known troubles, for the checks. Written by `./inv render` from troubleshooting/."""
+KNOWN_HEAD = '''"""The known problems, for the checks. Written by `./inv render` from troubleshooting/."""
 
 from .entry import Trouble
 
@@ -176,11 +176,11 @@ from .entry import Trouble
 # fmt: off
 KNOWN = (
 '''
-INDEX_HEAD = """# Known troubles
+INDEX_HEAD = """# Known problems
 
 Written by `./inv render` from the pages below; edit those.
 
-- `./inv doctor` looks at every host, changes nothing, and names what it finds with the command that mends it.
+- `./inv doctor` looks at every host, changes nothing, and names what it finds with the command that fixes it.
 - `./inv explain "<pasted error>"` finds the page by what was printed, also in a file or on stdin.
 - `./inv fix SLUG` does what the page's section *Fix* says; `./inv fix --all` does all that is safe.
 """
@@ -191,7 +191,7 @@ def index(known: Mapping[str, Entry]) -> str:
     """The whole page: a table of entries for each service, then every symptom with a link to its entry."""
     parts = [INDEX_HEAD]
     for service, group in groupby(known.values(), key=lambda entry: entry.slug.partition("/")[0]):
-        parts.append(f"\n## {service}\n\n| Trouble | Mended by |\n| --- | --- |\n")
+        parts.append(f"\n## {service}\n\n| Problem | Fixed by |\n| --- | --- |\n")
         parts += [f"| [{one.title}]({one.slug}/README.md) | {MARKS[one.fix]} |\n" for one in group]
     parts.append("\n## By what is printed\n\n`…` stands for what varies.\n\n")
     pairs = [(symptom, entry) for entry in known.values() for symptom in entry.symptoms]

@@ -1,38 +1,38 @@
 # The decisions of a stack: the only file that most users edit.
-# A group or a host may override any of them; `./inv describe` prints what became of them.
+# A group or a host may override any of them; `./inv describe` prints the result.
 
 ## Environment and containers
 # The environment's name: keeps secrets and state apart. `inv` gives the inventory file's name.
 stack_env: "{{ lookup('ansible.builtin.env', 'RABBITRY_ENV', default=inventory_file | basename | splitext | first) }}"
-# What carries it: the hosts themselves, or containers of this machine (`./inv up --on compose` says so as well).
+# Where the stack runs: `hosts`, or `compose` for containers on this machine (as with `./inv up --on compose`).
 stack_runs_on: "{{ lookup('ansible.builtin.env', 'RABBITRY_ON') or 'hosts' }}"
 # Memory that a container may use.
 stack_container_memory: 1GB
-# Brokers of a stack in containers: 1, or 3 as a cluster that works on when one of them is gone.
+# Brokers of a stack in containers: 1, or 3 as a cluster that survives the loss of one.
 stack_broker_nodes: 1
 
 ## The broker
-# What carries the tasks: `rabbitmq`; or `redis`, which has the results anyway, and is enough for a small project.
-# docs/redis-as-broker.md says what it cannot promise.
+# The broker: `rabbitmq`, or `redis`, which stores the results anyway and is enough for a small project.
+# docs/redis-as-broker.md lists its limits.
 stack_broker: rabbitmq
-# `valkey` in the place of Redis, where Debian or Ubuntu has both. It cannot read the data of an existing Redis.
+# `valkey` instead of Redis, where Debian or Ubuntu has both. It cannot read the data of an existing Redis.
 stack_redis_package: ""
 
-## Servers that somebody else runs
-# Addresses in the place of the groups `brokers` and `backends`: docs/managed-servers.md says what they need, and where the
-# passwords can be. Of several nodes write all, with `;` between them: amqps://shop@one.example.org/shop;amqps://shop@…
+## Managed servers
+# URLs of servers to use instead of the groups `brokers` and `backends`: docs/managed-servers.md says what they need, and where
+# to put the passwords. Separate several nodes with `;`: amqps://shop@one.example.org/shop;amqps://shop@…
 stack_broker_url: ""
-# RabbitMQ's management API, as https://broker.example.org. Without it `status` and `smoke` leave out what only it can tell.
+# RabbitMQ's management API, as https://broker.example.org. Without it `status` and `smoke` skip the checks that need it.
 stack_broker_api_url: ""
 # redis://redis.example.org:6379/0; the number is that of the first database.
 stack_backend_url: ""
-# Where that Redis has the tasks, with `stack_broker: redis`. `separate`: in database 15 and downwards. `shared`: beside the results.
+# Where a managed Redis keeps the tasks, with `stack_broker: redis`. `separate`: in database 15 and downwards. `shared`: beside the results.
 stack_broker_database: separate
 # With amqps:// and rediss://, the file of this machine with the CA that signed their certificates. Empty: one that the hosts trust.
 stack_managed_ca: ""
 
 ## Addresses and ports
-# Where things listen. Loopback: nobody outside this machine reaches them.
+# The address that services listen on. With loopback, other machines cannot reach them.
 stack_bind: 127.0.0.1
 # Where the other hosts find this one; a private network's address, say.
 stack_address: "{{ ansible_host | default(inventory_hostname) }}"
@@ -47,8 +47,8 @@ stack_sentinel_port: 26379
 stack_flower_port: 5555
 
 ## Encryption
-# `only`: AMQP, the management API, Redis and Flower speak TLS, and every client checks the name. `both`: they also speak it,
-# on the ports below, beside the plain ones above; an existing stack goes from `off` to `both` to `only`. Empty is `off`, with a
+# `only`: AMQP, the management API, Redis and Flower use TLS, and every client checks the host name. `both`: TLS
+# on the ports below, beside the plain ports above; an existing stack goes from `off` to `both` to `only`. Empty is `off`, with a
 # note where there are several hosts.
 stack_tls: ""
 stack_amqp_tls_port: 5671
@@ -60,7 +60,7 @@ stack_sentinel_tls_port: 26380
 stack_tls_source: {}
 # Further names and addresses by which clients call the hosts: `[broker.example.org]`.
 stack_tls_names: []
-# Whether the nodes of a RabbitMQ cluster speak TLS with each other too; the whole cluster has to stop to change it.
+# Whether the nodes of a RabbitMQ cluster use TLS with each other too; the whole cluster has to stop to change it.
 stack_cluster_tls: false
 
 ## Accounts of the broker
@@ -73,9 +73,9 @@ stack_monitor_user: monitor
 stack_flower_user: flower
 
 ## Objects of the broker
-# More of the broker, as data: further virtual hosts, users, exchanges and so on, by RabbitMQ's own keys. An entry
+# Further virtual hosts, users, exchanges and so on, by RabbitMQ's own keys. An entry
 # without `vhost` is on stack_vhost; a user without `password` gets a generated one (`./inv secrets user/NAME`).
-# `./inv topology --plan` tells how the broker differs. roles/rabbitmq/README.md shows an example of each.
+# `./inv topology --plan` shows how the broker differs. roles/rabbitmq/README.md shows an example of each.
 stack_vhosts: []
 stack_users: []
 stack_exchanges: []
@@ -85,14 +85,14 @@ stack_bindings: []
 stack_policies: []
 stack_operator_policies: []
 stack_parameters: []
-# Whether what nobody declared is deleted. A queue that has messages or consumers stays, and is named.
+# Whether undeclared objects are deleted. A queue with messages or consumers stays, with a warning.
 stack_prune: false
 
 ## Packages of RabbitMQ
 # Where RabbitMQ's packages come from: the distribution, or a pinned release of the vendor's (or of a mirror).
 stack_rabbitmq_source: distribution
 stack_rabbitmq_vendor_url: ""
-# The vendor mends the newest series only. Brokers of 4.2 and 4.3 move to it with their data, and never back.
+# Only the newest series gets the vendor's fixes. Brokers of 4.2 and 4.3 move to it with their data, and never back.
 stack_rabbitmq_vendor_version: 4.4.1
 stack_rabbitmq_vendor_erlang_version: 27.3.4
 # Empty: the vendor's own signing key.
@@ -142,11 +142,11 @@ stack_app_packages: []
 stack_app_directories: []
 # Folders beside its code that it writes to, besides those that `up` finds: `[upload]`. They outlive releases.
 stack_app_writable: []
-# What of a directory or repository is not deployed, by patterns like those of .gitignore: `[fixtures/, "*.mp4"]`.
+# Files that are not deployed, as .gitignore patterns: `[fixtures/, "*.mp4"]`.
 stack_app_exclude: []
-# Releases that stay on each host, with the one in use: `./inv rollback` leads back to them.
+# Releases that stay on each host, with the one in use: `./inv rollback` can return to them.
 stack_app_keep_releases: 3
-# Seconds from its start in which a worker of a new release must consume its queues, or `./inv deploy` takes it back.
+# Seconds from its start in which a worker of a new release must consume its queues, or `./inv deploy` rolls back.
 stack_app_deploy_deadline: 60
 # Tasks of the application that `./inv deploy` and `./inv smoke` send and must see succeed: `[{name: shop.tasks.check_database}]`.
 # Further keys: args, kwargs, queue, and timeout, by default 30 seconds. Their arguments are no place for secrets.
@@ -161,7 +161,7 @@ stack_app_collectstatic: true
 stack_app_release_commands: "{{ ['python -m django migrate --noinput'] if stack_app_django_settings else [] }}"
 # Where the application's results go: the stack's Redis, whatever its settings say, or where its settings say.
 stack_app_results: redis
-# What stands for a setting that the application leaves open: `celery`, Celery's default, or `stack`, the queue `default`, quorum
+# Defaults for settings that the application omits: `celery` for Celery's own, or `stack` for the queue `default`, quorum
 # queues, time limits and more. Empty: `stack` where a release up to 1.0 has set the application up, else `celery`.
 stack_app_defaults: ""
 # Beat's scheduler, as for `celery beat -S`: `django`, say. Empty: as the application's settings say.
@@ -182,7 +182,7 @@ stack_exchange: tasks
 stack_dead_letter_limit: "{{ 100000 | rabbitry.stack.unasked }}"
 # The application's queues. Empty: all that it declares or sends tasks to, which `up` finds out.
 stack_queues: "{{ ['default', 'math'] if stack_app_source == '' else [] }}"
-# Who consumes them; a worker without `queues` takes all that no other one names.
+# The workers. A worker without `queues` consumes all queues that no other worker names.
 stack_workers:
   - name: default
     queues: "{{ stack_queues }}"
@@ -216,9 +216,9 @@ stack_flower_enabled: true
 # The path that Flower is found at behind a proxy, as /flower; empty is the top.
 stack_flower_url_prefix: ""
 
-## Watching
-# Whom the watcher tells, once, when something is wrong: `["mailto:ops@example.org", "https://example.org/hook"]`, also
-# `slack:` and `apprise:` before such an address. Secret ones belong into a vault, like the passwords in vault.example.yml.
+## Alerts and metrics
+# Where the watcher sends an alert, once for each problem: `["mailto:ops@example.org", "https://example.org/hook"]`, also
+# `slack:` and `apprise:` before such an address. Secret addresses belong in a vault, like the passwords in vault.example.yml.
 stack_watch_notify: []
 # Other thresholds for the alerts about tasks, the schedule, dead letters, hosts and backups; docs/watching.md has all keys:
 # `{wait_seconds: 900, ignore: [shop.import_*]}`.
@@ -226,20 +226,20 @@ stack_alerts: {}
 # A dead man's switch: an address that a host calls every minute, and its /fail while something is wrong. Each host needs its
 # own: "https://hc-ping.com/KEY/{{ inventory_hostname }}?create=1".
 stack_watch_ping: ""
-# Whether a worker that runs and takes nothing is restarted, at most three times an hour.
+# Whether a stalled worker, which runs but takes no tasks, is restarted, at most three times an hour.
 stack_watch_restart: false
 # Whether Prometheus reads the stack: RabbitMQ has metrics too, and `up` writes targets, alert rules and a dashboard. The hosts
 # of the group `monitoring` get a Prometheus, and one host in it is enough for this to be true.
 stack_metrics: "{{ groups['monitoring'] | default([]) | length > 0 }}"
 # Whether each host has the watcher, a small service: by default where one of the lines above asks for it.
 stack_watch: "{{ stack_runs_on == 'hosts' and (stack_watch_notify != [] or stack_watch_ping != '' or stack_watch_restart | bool or stack_metrics | bool) }}"
-# The port of its metrics for Prometheus.
+# The watcher's metrics port, for Prometheus.
 stack_watch_port: 9672
 
 ## Backups
 # A backup of RabbitMQ and Redis each day, on the first broker's host; {} is none. `{at: "03:15"}` is enough, further keys are
 # directory (/var/backups/rabbitry), days, weeks and months (7, 4, 6: how many stay), key (a file of this machine with the
-# encryption key) and command, which takes the backup's directory `$1` to another place: 'rsync -a "$1" nas:/backup/'.
+# encryption key) and command, which copies the backup's directory `$1` elsewhere: 'rsync -a "$1" nas:/backup/'.
 stack_backup: {}
 
 ## Shells of users

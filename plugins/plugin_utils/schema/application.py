@@ -9,7 +9,7 @@ SOURCE = {
         "where the application comes from; empty is the sample", empty=True, secret=True, example="../app"
     ),
     "stack_app_install": Option(
-        "whether its files are copied, or a wheel is built of them and installed",
+        "whether the application is copied, or built as a wheel and installed",
         choices=("auto", "copy", "wheel"),
         example="auto",
     ),
@@ -76,7 +76,7 @@ SOURCE = {
         Option("a folder of the project", form="inner path", example="upload"),
     ),
     "stack_app_exclude": list_of(
-        "what of a directory or repository is not deployed",
+        "patterns of files that are not deployed",
         Option("a pattern like those of .gitignore", example='"*.mp4"'),
     ),
 }
@@ -89,7 +89,7 @@ RELEASE = {
         example="shop.settings",
     ),
     "stack_app_secret_key": Option(
-        "what a Django project signs with", form="password", empty=True, secret=True
+        "the SECRET_KEY of a Django project", form="password", empty=True, secret=True
     ),
     "stack_app_build_commands": list_of(
         "commands that build each new release on each host",
@@ -108,7 +108,7 @@ RELEASE = {
         example="[python manage.py migrate --noinput]",
     ),
     "stack_app_defaults": Option(
-        "what stands for a setting that the application leaves open; empty is as it was set up",
+        "whose defaults fill the settings that the application omits; empty is as it was set up",
         choices=("celery", "stack"),
         empty=True,
         example="celery",
@@ -128,8 +128,8 @@ RELEASE = {
                 "name": Option("the task's name", required=True, example="shop.tasks.check_database"),
                 "args": Option("its arguments", type="list", empty=True, example="[2, 3]"),
                 "kwargs": Option("its keyword arguments", type="dict", example="{quick: true}"),
-                "queue": Option("its queue, in place of the routes' one", form="queue", example="default"),
-                "timeout": number("seconds in which it must have succeeded", 30, maximum=3600),
+                "queue": Option("the task's queue, if not its usual one", form="queue", example="default"),
+                "timeout": number("seconds in which the task must succeed", 30, maximum=3600),
             },
             example="{name: shop.tasks.check_database}",
         ),
@@ -150,25 +150,25 @@ WORKER = {
         "the worker's name, part of its service's name", form="slug", required=True, example="default"
     ),
     "queues": list_of(
-        "the queues that it consumes; without them all that no other worker names",
+        "the worker's queues; by default all that no other worker names",
         Option("the name of a queue", form="queue", example="default"),
     ),
     "concurrency": number(
-        "how many tasks it runs at once; 0 is as the application says", 2, minimum=0, maximum=10000
+        "tasks that the worker runs at once; 0 is the application's setting", 2, minimum=0, maximum=10000
     ),
     "pool": Option("how it runs tasks", choices=POOLS, example="prefork"),
     "autoscale": Option(
         'most and fewest processes, as `"8,2"`', form="autoscale", scalars=True, empty=True, example='"8,2"'
     ),
     "time_limit": number("seconds after which a task is killed", 300, minimum=0, maximum=WEEK),
-    "soft_time_limit": number("seconds after which a task is told to end", 270, minimum=0, maximum=WEEK),
+    "soft_time_limit": number(
+        "seconds after which a task gets SoftTimeLimitExceeded", 270, minimum=0, maximum=WEEK
+    ),
     "max_tasks_per_child": number("tasks after which a child process is replaced", 1000, minimum=0),
     "max_memory_per_child": number("KiB after which a child process is replaced", 200000, minimum=0),
-    "memory_limit": Option("memory for all its processes together", form="memory limit", example="2GB"),
+    "memory_limit": Option("memory for all processes of the worker", form="memory limit", example="2GB"),
     "log_level": Option("what it logs", choices=LEVELS, example="INFO"),
-    "quiet": Option(
-        "whether it runs without heartbeat events, gossip and mingle", type="bool", example="true"
-    ),
+    "quiet": Option("whether the worker omits heartbeats, gossip and mingle", type="bool", example="true"),
 }
 
 PROGRAM = {
@@ -176,20 +176,20 @@ PROGRAM = {
         "the program's name, part of its service's name", form="slug", required=True, example="web"
     ),
     "command": Option(
-        "what it runs in the release; `$PORT` is its port",
+        "the command to run in the release; `$PORT` is the program's port",
         type="raw",
         form="command",
         required=True,
         example="gunicorn shop.wsgi --workers 2",
     ),
-    "port": number("where it listens, on `stack_bind`", 8000, minimum=1024, maximum=65535),
-    "socket": Option("whether it listens at a Unix socket in place of a port", type="bool", example="true"),
-    "health": Option("the path that answers 200 when it works", form="page", example="/healthz"),
-    "domain": Option("the name by which `health` is asked for", form="address", example="shop.example.org"),
-    "replicas": number("how many run on each host, on ports that count up", 2, maximum=32),
+    "port": number("the program's port, on `stack_bind`", 8000, minimum=1024, maximum=65535),
+    "socket": Option("whether the program listens on a Unix socket, not a port", type="bool", example="true"),
+    "health": Option("the path of the health check, which answers 200", form="page", example="/healthz"),
+    "domain": Option("the host name for the health check", form="address", example="shop.example.org"),
+    "replicas": number("instances on each host, on consecutive ports", 2, maximum=32),
     "memory_limit": Option("memory for each replica", form="memory limit", example="2GB"),
     "hosts": Option(
-        "hosts or groups that run it",
+        "hosts or groups that run the program",
         type="list",
         elements=Option("a host or a group", example="web1"),
         example="[web1]",

@@ -34,8 +34,8 @@ def _limits(description: str, counted: Mapping[str, str]) -> Option:
 VHOST = {"vhost": Option("the virtual host; left out, stack_vhost", form="broker name")}
 ARGUMENTS = {"arguments": Option("its arguments, such as x-message-ttl", type="dict")}
 LIFETIME = {
-    "durable": Option("whether it outlives a restart", type="bool", example="true"),
-    "auto_delete": Option("whether it goes with its last user", type="bool", example="false"),
+    "durable": Option("whether it survives a broker restart", type="bool", example="true"),
+    "auto_delete": Option("whether it is deleted when no longer used", type="bool", example="false"),
 }
 TOPIC = {
     **VHOST,
@@ -52,9 +52,9 @@ PERMISSION = {
 POLICY = {
     **VHOST,
     "name": _name("the name of the policy", "short"),
-    "pattern": _regex("the names that it concerns"),
+    "pattern": _regex("the names that the policy matches"),
     "apply-to": Option("what it concerns", choices=APPLY, example="queues"),
-    "priority": Option("which of several wins: the highest", type="int", example="1"),
+    "priority": Option("the priority; the highest one wins", type="int", example="1"),
     "definition": Option("what it sets", type="dict", required=True, example="{max-length: 9}"),
 }
 
@@ -92,8 +92,8 @@ QUEUE = {
 }
 BINDING = {
     **VHOST,
-    "source": _name("the exchange that it leads from", "events"),
-    "destination": _name("the queue or exchange that it leads to", "events.disk"),
+    "source": _name("the source exchange", "events"),
+    "destination": _name("the destination queue or exchange", "events.disk"),
     "destination_type": Option("what it leads to", choices=("queue", "exchange"), example="queue"),
     "routing_key": Option("its key", empty=True, example='"*.error"'),
     **ARGUMENTS,

@@ -29,12 +29,12 @@ BACKUP = {
     "directory": Option(
         "where the backups are on the host", form="absolute path", example="/var/backups/rabbitry"
     ),
-    "days": number("of how many last days the newest one stays", 7),
-    "weeks": number("of how many last weeks the newest one stays", 4, minimum=0),
-    "months": number("of how many last months the newest one stays", 6, minimum=0),
+    "days": number("daily backups to keep", 7),
+    "weeks": number("weekly backups to keep", 4, minimum=0),
+    "months": number("monthly backups to keep", 6, minimum=0),
     "key": Option("a file of this machine with the encryption key", type="path", example="~/backup.key"),
     "command": Option(
-        "shell command that takes the directory `$1` to another place",
+        "shell command that copies the backup's directory `$1` elsewhere",
         secret=True,
         example="""'rsync -a "$1" nas:/backup/'""",
     ),
@@ -81,21 +81,21 @@ def _server(description: str) -> Option:
 
 
 MANAGED = {
-    "stack_broker_url": _server("a RabbitMQ that somebody else runs, in the place of the group `brokers`"),
-    "stack_broker_api_url": _server("its management API, where there is one"),
+    "stack_broker_url": _server("the URL of a managed RabbitMQ, instead of the group `brokers`"),
+    "stack_broker_api_url": _server("the URL of the managed RabbitMQ's management API"),
     "stack_broker_database": Option(
-        "whether tasks have a database of their own in that Redis, or share the one of the results",
+        "whether tasks and results have separate databases in the managed Redis",
         choices=("separate", "shared"),
         example="shared",
     ),
     "stack_managed_ca": Option(
-        "the file of this machine with the CA of these servers; empty is what the hosts trust",
+        "local file with the CA of the managed servers; empty is what the hosts trust",
         type="path",
         form="absolute path",
         empty=True,
         example="/etc/ssl/company-ca.crt",
     ),
-    "stack_backend_url": _server("a Redis that somebody else runs, in the place of the group `backends`"),
+    "stack_backend_url": _server("the URL of a managed Redis, instead of the group `backends`"),
 }
 
 STACK = (
@@ -112,7 +112,7 @@ STACK = (
         ),
         "stack_broker": Option("what carries the tasks", choices=tuple(BROKERS), example="redis"),
         "stack_redis_package": Option(
-            "the server in the place of Redis; empty is the system's own",
+            "a package to use instead of Redis; empty is the system's own",
             choices=("valkey",),
             empty=True,
             example="valkey",
@@ -131,7 +131,7 @@ STACK = (
         "stack_sentinel_port": port("the port of Sentinel, where several hosts run Redis", 26379),
         "stack_flower_port": port("the port of Flower", 5555),
         "stack_tls": Option(
-            "whether servers speak TLS, beside plain ports or on their own",
+            "whether servers use TLS, beside plain ports or alone",
             type="raw",
             form="encryption",
             empty=True,
@@ -147,15 +147,15 @@ STACK = (
             options={
                 name: Option(what, type="path", form="absolute path", example=f"/etc/ssl/{name}.pem")
                 for name, what in (
-                    ("certificate", "the certificate, with those of CAs below the trusted one behind it"),
-                    ("key", "its key, without a password"),
+                    ("certificate", "the certificate, followed by its intermediate certificates"),
+                    ("key", "the private key, without a password"),
                     ("ca", "the CA that clients are to trust"),
                 )
             },
             example="{certificate: /etc/ssl/db.crt, key: /etc/ssl/db.key, ca: /etc/ssl/company-ca.crt}",
         ),
         "stack_cluster_tls": Option(
-            "whether the nodes of a RabbitMQ cluster speak TLS with each other", type="bool"
+            "whether the nodes of a RabbitMQ cluster use TLS with each other", type="bool"
         ),
         "stack_tls_names": list_of(
             "further names that the hosts' certificates are for",
@@ -183,7 +183,7 @@ STACK = (
         ),
         "stack_rabbitmq_vendor_version": Option("the release of RabbitMQ", form="version", example="4.2.10"),
         "stack_rabbitmq_vendor_erlang_version": Option(
-            "the release of Erlang that it runs on", form="version", example="27.3.4"
+            "the Erlang release for the vendor's RabbitMQ", form="version", example="27.3.4"
         ),
         "stack_vhost": Option("the application's virtual host", form="broker name", example="app"),
         "stack_user": Option("the application's account at the broker", form="broker name", example="app"),
@@ -193,7 +193,7 @@ STACK = (
         ),
         "stack_flower_user": Option("the account of Flower's pages", form="ascii login", example="flower"),
         "stack_app_keep_releases": number("releases that stay on a host", 3, minimum=2, maximum=100),
-        "stack_app_deploy_deadline": number("seconds that a worker of a new release gets", 60, maximum=3600),
+        "stack_app_deploy_deadline": number("seconds for a new release's worker to start", 60, maximum=3600),
         "stack_home": Option(
             "where the application is installed; empty is the platform's own place",
             type="path",
@@ -304,10 +304,10 @@ STACK = (
 # An application among several: its name, and the decisions of the only one by shorter names.
 APP = {
     "name": Option(
-        "its name, part of its services' names", form="application", required=True, example="shop"
+        "the application's name, used for its services", form="application", required=True, example="shop"
     ),
     **{key: STACK[variable] for key, variable in DECISIONS.items()},
-    "db": number("the number of its database at Redis", 1, minimum=0, maximum=15),
+    "db": number("the application's Redis database number", 1, minimum=0, maximum=15),
 }
 STACK["stack_apps"] = list_of(
     "the applications, where there are several",

@@ -1,4 +1,4 @@
-"""The variables that decide whom the stack tells of troubles, and who reads its metrics."""
+"""The variables that decide where alerts go, and who reads its metrics."""
 
 from __future__ import annotations
 
@@ -22,10 +22,10 @@ ALERTS = {
 
 WATCH = {
     "stack_watch": Option(
-        "whether each host has a service that tells what is wrong", type="bool", example="true"
+        "whether each host runs the watcher, which sends alerts", type="bool", example="true"
     ),
     "stack_watch_notify": Option(
-        "whom it tells",
+        "where alerts go",
         type="list",
         elements=Option("an address", form="notification", secret=True, example="mailto:ops@example.org"),
         empty=True,
@@ -33,7 +33,7 @@ WATCH = {
         example='["mailto:ops@example.org"]',
     ),
     "stack_watch_ping": Option(
-        "the address that it calls every minute, so that silence tells; empty for none",
+        "a dead man's switch that the watcher calls every minute; empty for none",
         form="web address",
         empty=True,
         secret=True,
@@ -43,7 +43,9 @@ WATCH = {
         "other thresholds for alerts", type="dict", options=ALERTS, empty=True, example="{wait_seconds: 900}"
     ),
     "stack_dead_letter_limit": number("how many dead letters RabbitMQ keeps", 100000, maximum=10**9),
-    "stack_watch_restart": Option("whether it restarts stalled workers", type="bool", example="true"),
+    "stack_watch_restart": Option(
+        "whether the watcher restarts stalled workers", type="bool", example="true"
+    ),
     "stack_metrics": Option("whether Prometheus reads the stack", type="bool", example="true"),
-    "stack_watch_port": port("the port of its metrics", 9672),
+    "stack_watch_port": port("the watcher's metrics port", 9672),
 }

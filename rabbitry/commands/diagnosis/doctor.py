@@ -42,11 +42,11 @@ def doctor(
 ) -> int:
     """Print the findings; 0 without findings, 1 with a fault, 2 when some checks were only not possible.
 
-    --slug: look for these troubles only; slugs can also stand without the option
-    --host: look at this host only
+    --slug: check only for these problems; `--slug` may be left out
+    --host: check only this host
     --json: print the findings as JSON
-    --save: also write what was collected into this file, without passwords
-    --from: check what `--save` has written on another machine, and ask no host
+    --save: also write the collected evidence to this file, without passwords
+    --from: check a file that `--save` wrote, instead of the hosts
     """
     began = time.monotonic()
     chosen = choose(slug.split())
@@ -144,7 +144,7 @@ def _show(collected: StackEvidence, findings: Sequence[Finding], count: int, sec
         report.line()
     where = f"{count} checks on {hosts} host{'s' * (hosts != 1)} in {seconds:.1f} s"
     if not findings:
-        report.line(report.paint(f"no trouble found: {where}", "green"))
+        report.line(report.paint(f"no problem found: {where}", "green"))
         return
     faults = sum(not one.blind for one in findings)
     blind = len(findings) - faults

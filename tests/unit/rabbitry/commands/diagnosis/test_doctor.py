@@ -167,7 +167,7 @@ def test_the_exit_code_is_the_verdict(
     monkeypatch.setattr(doctor, "entries", lambda: KNOWN)
     assert doctor.doctor(ENVIRONMENT, from_=str(tmp_path / "e.json")) == code
     said = capsys.readouterr().out
-    assert said.startswith("no trouble found: 0 checks" if not checks else "x b/other   localhost")
+    assert said.startswith("no problem found: 0 checks" if not checks else "x b/other   localhost")
     assert doctor.doctor(ENVIRONMENT, from_=str(tmp_path / "e.json"), as_json=True) == code
     assert len(json.loads(capsys.readouterr().out)["findings"]) == code
 
