@@ -124,7 +124,7 @@ class Watcher:
 
     def _delivered(self, target: str, fault: str) -> None:
         if fault:
-            say(f"{shown(target)} was not told: {fault}")
+            say(f"the alert to {shown(target)} was not delivered: {fault}")
 
 
 def _unjudged(look: Look) -> Sequence[str]:

@@ -76,15 +76,15 @@ def dead_letters(
     The exit code is 1 when one of them could not be sent, or not be looked at. StackError for an unknown
     identifier.
 
-    --id: those with these identifiers, which can also stand without the option
-    --task: those of the task with this name
-    --all: every one
-    --app: those of this application, of several
-    --show: print them whole, with the error if there is a record of it
-    --send: send them again to the queue that each came from; one whose expiry is over gets none
-    --drop: delete them, after a question
-    --yes: do not ask
-    --json: print them as JSON
+    --id: only the dead letters with these task IDs; `--id` may be left out
+    --task: only the dead letters of the task with this name
+    --all: all dead letters
+    --app: only the dead letters of this application
+    --show: print each message in full, with its error if that was recorded
+    --send: send each message back to its queue; an expiry time that has passed is removed
+    --drop: delete the messages, after confirmation
+    --yes: do not ask for confirmation
+    --json: print the dead letters as JSON
     """
     choice = Choice(tuple(id.split()), task, all, app)
     _check(choice, show=show, send=send, drop=drop)

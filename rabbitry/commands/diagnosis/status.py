@@ -20,8 +20,8 @@ from rabbitry.status.page import Page
 def status(environment: Environment, as_json: bool = False, html: str = "") -> int:
     """Print the stack's state; returns 0 when no check has a finding.
 
-    --json: print it as JSON
-    --html: write it to this file as a page, with charts
+    --json: print the status as JSON
+    --html: write the status to this file as a web page, with charts
     """
     if html and not (folder := Path(html).absolute().parent).is_dir():
         hint = f"mkdir -p {shlex.quote(str(folder))}"

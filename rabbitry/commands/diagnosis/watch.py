@@ -26,8 +26,8 @@ def watch(environment: Environment, *, test: bool = False, as_json: bool = False
 
     With `test` a message goes to all that they tell, and the exit code is 0 when all have taken it.
 
-    --test: send a test to all that are told of troubles
-    --json: print it as JSON
+    --test: send a test alert to every address of `stack_watch_notify`
+    --json: print the watchers' reports as JSON
     """
     stack = current(environment)
     refuse_without(stack)
@@ -38,9 +38,7 @@ def watch(environment: Environment, *, test: bool = False, as_json: bool = False
         report.document(env=stack.env, healthy=not faults, hosts=answers)
         return 1 if faults else 0
     if test:
-        report.table(
-            list(_tested(answers)) or [("-", "nobody is told", "-")], ("host", "who is told", "took it")
-        )
+        report.table(list(_tested(answers)) or [("-", "none", "-")], ("host", "alert address", "delivered"))
     else:
         _show(answers, time.time())
     for fault in faults:
@@ -54,7 +52,7 @@ def refuse_without(stack: Stack) -> None:
         raise StackError("containers have no watcher", "./inv doctor")
     if not stack.watched:
         hint = './inv up   # after `stack_watch_notify: ["mailto:you@example.org"]` in your group_vars'
-        raise StackError("no host of this stack has a watcher: nobody is told of troubles", hint)
+        raise StackError("no host of this stack has a watcher, so no alerts are sent", hint)
 
 
 def _faults(answers: Answers) -> Iterator[Fault]:
@@ -63,7 +61,7 @@ def _faults(answers: Answers) -> Iterator[Fault]:
         if answer.get("state") != "running":
             state = answer.get("state", "missing")
             verb = "fix watch/down" if answer["watched"] else "up"
-            yield Fault(f"the watcher of {host} is {state}: it tells nothing", f"./inv {verb}")
+            yield Fault(f"the watcher of {host} is {state} and sends no alerts", f"./inv {verb}")
         for one in answer.get("sees", ()):
             yield Fault(f"{host}: {one['wrong']}", one["command"])
 
@@ -72,7 +70,8 @@ def _refusals(answers: Answers) -> Iterator[Fault]:
     for host, target, fault in _tested(answers):
         if fault != "yes":
             yield Fault(
-                f"{target} did not take the message of {host}: {fault}", "$EDITOR inventory/group_vars"
+                f"the alert from {host} to {target} was not delivered: {fault}",
+                "$EDITOR inventory/group_vars",
             )
 
 
@@ -92,7 +91,7 @@ def _show(answers: Answers, now: float) -> None:
         )
         for host, answer in answers.items()
     ]
-    report.table(rows, ("host", "watcher", "silent", "tells"))
+    report.table(rows, ("host", "watcher", "silent", "alerts go to"))
     messages = [
         (one["time"], line)
         for answer in answers.values()
@@ -103,5 +102,5 @@ def _show(answers: Answers, now: float) -> None:
         report.line()
         report.table(
             [(f"{age(now - then)} ago", line) for then, line in sorted(messages, key=lambda one: one[0])],
-            ("told", "message"),
+            ("sent", "alert"),
         )

@@ -7,7 +7,7 @@ argument_specs:
         type: path
         required: true
       monitoring_port:
-        description: Port of Prometheus, on the loopback address; it asks nobody for a password.
+        description: Port of Prometheus, on the loopback address; it needs no password.
         type: int
         default: 9090
       monitoring_retention:

@@ -175,7 +175,7 @@ def test_what_was_not_delivered_is_in_the_log(
     taken.take(Message("", "", {}))
     wait_until(lambda: seen, 5, "it is delivered")
     output = wait_until(lambda: capsys.readouterr().out, 5, "the log has a line")
-    assert output == "https://example.org was not told: refused\n"
+    assert output == "the alert to https://example.org was not delivered: refused\n"
 
 
 def test_a_full_disk_is_told_although_nothing_can_be_written(

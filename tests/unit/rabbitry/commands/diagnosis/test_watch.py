@@ -85,12 +85,13 @@ def test_a_test_names_who_did_not_take_it(
     assert answers(monkeypatch, taken) == []
     assert watch.watch(ENVIRONMENT, test=True) == 1
     assert (
-        "slack:example.org did not take the message of localhost: it answers 404" in capsys.readouterr().err
+        "the alert from localhost to slack:example.org was not delivered: it answers 404"
+        in capsys.readouterr().err
     )
 
 
 def test_without_a_watcher_it_says_how_to_get_one(monkeypatch: pytest.MonkeyPatch) -> None:
     answers(monkeypatch, {}, watched=False)
-    with pytest.raises(StackError, match="nobody is told of troubles") as error:
+    with pytest.raises(StackError, match="no alerts are sent") as error:
         watch.watch(ENVIRONMENT)
     assert "stack_watch_notify" in error.value.hint
