@@ -28,7 +28,7 @@
             tasks_from: build_release
       always:
         # The running services were not changed, even if the build has failed.
-        - name: Seal the host as it was
+        - name: Record that the host still has the old release
           rabbitry.stack.seal:
             env: "{{ stack_env }}"
             digest: "{{ ansible_facts.rabbitry.sealed.digest }}"

@@ -1,18 +1,18 @@
 # Puts an older release in use again. `rabbitry_pairs` has the release and the virtual environment for each host. The source
 # is not read, because a rollback must work even if the source is broken or missing.
-- name: Check whose stack the hosts have
+- name: Check that the hosts belong to this environment
   ansible.builtin.import_playbook: steps/guard.yml
-- name: Begin
+- name: Lock the hosts
   ansible.builtin.import_playbook: steps/begin_change.yml
   vars:
     rabbitry_verb: rollback
 
-- name: Look
+- name: Inspect the hosts
   hosts: workers:scheduler:dashboard
   gather_facts: false
   become: true
   tasks:
-    - name: Look at the host
+    - name: Inspect the host
       rabbitry.stack.probe:
       register: rollback_probe
 
@@ -21,7 +21,7 @@
         rabbitry: "{{ rollback_probe.facts }}"
         cacheable: true
 
-    - name: Keep the plan
+    - name: Store the plan for this run
       ansible.builtin.import_tasks: tasks/keep_plan.yml
 
 - name: Workers
@@ -51,5 +51,5 @@
         tasks_from: replace_beat_and_flower
       when: inventory_hostname in rabbitry_pairs
 
-- name: End
+- name: Unlock the hosts
   ansible.builtin.import_playbook: steps/end_change.yml

@@ -40,9 +40,9 @@ def deploy(
     StackError when the release does not work; every host then has its former release again. The exit
     code is 3 when the release is in use, and a task had to be killed.
 
-    --app: the application, of several; it can also stand without the option
+    --app: the application, if the stack has several; `--app` may be left out
     --list: only show which releases were in use, and when
-    --json: print them as JSON
+    --json: print the list of releases as JSON
     --despite-failures: keep the release even if its tasks fail, and send no smoke tasks
     """
     stack = releases.choose(environment, app)

@@ -22,10 +22,10 @@ def rollback(
     StackError when a host does not have that release; nothing is changed then. The exit code is 3 when
     the release is in use, and a task had to be killed.
 
-    --app: the application, of several; it can also stand without the option
-    --to: the release to use, by the beginning of its digest
+    --app: the application, if the stack has several; `--app` may be left out
+    --to: the release to use: the first characters of its digest
     --list: only show which releases were in use, and when
-    --json: print them as JSON
+    --json: print the list of releases as JSON
     """
     stack = releases.choose(environment, app)
     if list or as_json:

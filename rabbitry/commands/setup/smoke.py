@@ -17,7 +17,7 @@ def smoke(
     """Check every promise, or those with a word of `only` in their names; returns 1 when one is broken.
 
     --json: print the results as JSON
-    --junit: write the results to this file, as JUnit's XML
+    --junit: write the results to this file, as JUnit XML
     """
     stack = current(environment)
     from rabbitry.probes import app_serializer, promises, reach
@@ -41,17 +41,17 @@ def smoke(
     if as_json:
         report.line(promises.as_json(kept, environment.name, seconds))
     else:
-        verdict = f"{broken} of {len(kept)} promises broken" if broken else f"{len(kept)} promises kept"
+        verdict = f"{broken} of {len(kept)} checks failed" if broken else f"{len(kept)} checks passed"
         report.line(report.paint(f"{verdict} in {seconds:.1f} s", "red" if broken else "green"))
         if left_out:
             reasons = "; ".join(dict.fromkeys(left_out.values()))
-            report.line(f"{len(left_out)} promises left out: {reasons}")
+            report.line(f"{len(left_out)} checks left out: {reasons}")
     return 1 if broken else 0
 
 
 def _tell(promise: Promise) -> None:
     mark, colour = ("+", "green") if promise.kept else ("x", "red") if promise.tried else ("-", "dim")
-    report.line(f"{report.paint(mark, colour)} {promise.name}  {promise.seconds:.2f} s")
+    report.line(f"{report.paint(mark, colour)} {promise.title}  {promise.seconds:.2f} s")
     if promise.remark:
         report.line(f"    {promise.remark}")
     if not promise.kept and promise.cause:
