@@ -254,9 +254,19 @@ def is_drained(question: Question, answer: Mapping[str, Any]) -> bool:
     own = rabbitmq.endpoints(question)
     if "nodes" in answer:
         return any(one["being_drained"] for one in answer["nodes"] if one["name"] == own.get("node"))
-    # A drain closes the API's port too. The tool costs a second, and is for a node that has started.
-    is_closed = "refuses connections" in answer.get("fault", "")
-    return is_closed and supervisor.states([BROKER])[BROKER]["running"] and drained.is_drained(_ctl)
+    # A drain closes the API's port too.
+    if (
+        "refuses connections" not in answer.get("fault", "")
+        or not supervisor.states([BROKER])[BROKER]["running"]
+    ):
+        return False
+    # The tool takes seconds on a busy host, and is for a node of which no other one can tell.
+    for other in (one for one in question.stack["brokers"] if one != own):
+        with suppress(management_api.ApiError, KeyError):
+            api = question.management(other["management"], "monitor", TIMEOUT)
+            nodes = api.request("GET", "/api/nodes?columns=name,being_drained")
+            return any(one["being_drained"] is True for one in nodes if one["name"] == own["node"])
+    return drained.is_drained(_ctl)
 
 
 def _ctl(*words: str) -> str:

@@ -1,0 +1,33 @@
+"""A host finds out that its broker is drained, whose own API is closed then."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import broker_status
+from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
+
+CLOSED = {"fault": "the management API refuses connections at q1:15672"}
+BROKERS = [{"node": name, "amqp": {"on": name}, "management": {}} for name in ("q1", "q2")]
+HOSTS = [{"name": "q1", "services": [{"name": "rabbitmq-server"}]}]
+
+
+@pytest.mark.parametrize(
+    ("other_says", "tool_says", "runs", "expected"),
+    [
+        ({"being_drained": True}, "", True, True),
+        ({"being_drained": False}, '{"is_under_maintenance": true}', True, False),
+        # The API of RabbitMQ 3.10 does not tell.
+        ({}, '{"is_under_maintenance": true}', True, True),
+        ({}, '{"is_under_maintenance": false}', True, False),
+        ({"being_drained": True}, "", False, False),
+    ],
+)
+def test_another_node_is_asked_before_the_tool(monkeypatch, other_says, tool_says, runs, expected):
+    api = SimpleNamespace(request=lambda method, path: [{"name": "q1", **other_says}])
+    monkeypatch.setattr(Question, "management", lambda *arguments: api)
+    monkeypatch.setattr(broker_status, "_ctl", lambda *words: tool_says)
+    monkeypatch.setattr(broker_status.supervisor, "states", lambda names: {names[0]: {"running": runs}})
+    question = Question({"brokers": BROKERS, "hosts": HOSTS, "endpoints": {}}, {}, "q1")
+    assert broker_status.is_drained(question, CLOSED) is expected
