@@ -13,7 +13,7 @@
       ansible.builtin.include_tasks: tasks/run_containers.yml
 
 # The watchers of these hosts would report what the run stops on other hosts, such as the only worker of a queue.
-- name: Hosts without work
+- name: Unchanged hosts
   hosts: rabbitry_settled
   gather_facts: false
   become: true
@@ -72,11 +72,11 @@
       ansible.builtin.include_tasks: tasks/resolve_queues.yml
       when: groups.rabbitry_stale | map('extract', hostvars, ['ansible_facts', 'rabbitry_new_queues']) | select('defined') | list | length > 0
 
-    - name: Give the applications the settings that follow from their own
+    - name: Write the settings derived from the applications
       ansible.builtin.include_tasks: tasks/build_applications.yml
       when: rabbitry_refit.settings | default(false) and 'celery_app' in ansible_facts.rabbitry.roles
 
-    - name: Plan with the reports of that import
+    - name: Plan again with the applications' settings
       ansible.builtin.include_tasks: tasks/keep_plan.yml
       when: rabbitry_refit.settings | default(false)
 
@@ -118,12 +118,12 @@
       ansible.builtin.import_tasks: tasks/dashboard.yml
 
 # The description comes before the wait, so that other verbs can examine services that do not start.
-- name: Describe
+- name: Stack description
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false
   become: true
   tasks:
-    - name: Write the model for the other verbs
+    - name: Write the description for the other commands
       ansible.builtin.import_tasks: tasks/write_description.yml
 
     - name: Make a backup each day
@@ -175,7 +175,7 @@
     - name: Record that the host is set up
       ansible.builtin.import_tasks: tasks/seal_host.yml
 
-- name: Hosts without work
+- name: Unchanged hosts
   hosts: rabbitry_settled
   gather_facts: false
   become: true

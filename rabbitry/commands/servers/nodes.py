@@ -40,11 +40,11 @@ def nodes(
     An interrupted change can be repeated. StackError when the user declines, and when the cluster needs the
     node.
 
-    --remove: this host's broker gives its queues to the others and leaves the cluster
-    --replace: the cluster forgets this host's lost broker, and a new one is set up there
-    --recover: this host's broker goes on alone, when most of the others are lost for good
-    --yes: do not ask
-    --json: print them as JSON
+    --remove: move this host's queues to the other brokers, and remove its broker from the cluster
+    --replace: remove this host's lost broker from the cluster, and set up a new one there
+    --recover: run this host's broker alone, after most brokers were lost for good
+    --yes: do not ask for confirmation
+    --json: print the nodes as JSON
     """
     # With lost hosts the model cannot be updated, so use the last one.
     stack = Stack.load(environment.stack) if recover else current(environment)
