@@ -62,7 +62,7 @@ def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line(
         "markers",
         "promise(deadline, needs, shared, own): seconds; required servers; whether all applications share "
-        "it; the service that it examines, which is left out when somebody else runs that",
+        "it; the service that it examines, if the check is left out for a managed one",
     )
     config.stash[FAULTS] = {}
     config.stash[SLACK] = {}
@@ -131,7 +131,7 @@ def _guarded(item: pytest.Function, call: Any) -> None:
     if missing := [one for one in settings.get("needs", ()) if one in RABBITMQ and one not in known]:
         pytest.skip(f"the stack has no {missing[0]}")
     if (service := settings.get("own")) in _stack(config).managed:
-        pytest.skip(f"{LEFT_OUT}: somebody else runs {service}")
+        pytest.skip(f"{LEFT_OUT}: {service} is managed")
     for need in settings.get("needs", ()):
         if fault := config.stash[FAULTS].get(f"flower/{name}" if need == "flower" else need):
             raise Broken(f"not tried: {fault.cause}", service=fault.service, hint=fault.hint)
@@ -142,7 +142,7 @@ def _guarded(item: pytest.Function, call: Any) -> None:
         overall.extend(own.timeout)
     seconds = min(settings.get("deadline", DEADLINE) + slack, overall.left)
     try:
-        within(seconds, call, "the promise")
+        within(seconds, call, "the check")
     except (Broken, pytest.fail.Exception, pytest.skip.Exception):
         raise
     except Refused as error:
@@ -152,7 +152,7 @@ def _guarded(item: pytest.Function, call: Any) -> None:
     except DeadlinePassed:
         raise Broken(f"there was no answer within {seconds:.0f} s") from None
     except AssertionError as error:
-        raise Broken(str(error).splitlines()[0] if str(error) else "not as promised") from error
+        raise Broken(str(error).splitlines()[0] if str(error) else "the check failed") from error
     except Exception as error:
         raise explain(error, _stack(config)) from error
 

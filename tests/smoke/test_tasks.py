@@ -20,6 +20,7 @@ pytestmark = pytest.mark.promise(deadline=8.0, needs=("broker", "publishing", "r
 def test_a_worker_takes_tasks(
     consumption: tuple[Worker, str], smoke_tasks: SmokeTasks, clients: Clients, stack: Stack
 ) -> None:
+    """A worker takes tasks."""
     worker, queue = consumption
     # A worker may run on several hosts with the same name, and each of them must answer.
     wanted = sum(other.name == worker.name and queue in other.queues for other in stack.app.workers)
@@ -36,6 +37,7 @@ def test_a_worker_takes_tasks(
 def test_a_result_is_stored_and_read_back(
     smoke_tasks: SmokeTasks, clients: Clients, probe_tasks: ProbeTasks
 ) -> None:
+    """A result is stored and read back."""
     task = smoke_tasks.get("add")
     result = clients.celery.AsyncResult(task.id)
     try:
@@ -50,7 +52,10 @@ def test_a_result_is_stored_and_read_back(
 
 @pytest.mark.promise(deadline=20.0, needs=("broker", "publishing", "redis"))
 def test_hundreds_of_short_tasks_drain_on_every_worker(smoke_tasks: SmokeTasks) -> None:
-    """This comes early: meanwhile the tasks of the following promises wait for their time."""
+    """Every worker finishes hundreds of short tasks.
+
+    This comes early: meanwhile the tasks of the following promises wait for their time.
+    """
     smoke_tasks.send()
     many_tasks.drain(smoke_tasks)
     smoke_tasks.drained = smoke_tasks.age
@@ -59,11 +64,13 @@ def test_hundreds_of_short_tasks_drain_on_every_worker(smoke_tasks: SmokeTasks) 
 def test_a_task_that_fails_twice_succeeds_the_third_time(
     smoke_tasks: SmokeTasks, probe_tasks: ProbeTasks
 ) -> None:
+    """A task that fails twice succeeds the third time."""
     retries = probe_tasks.answer(smoke_tasks.get("flaky"), seconds=2 * RETRY_DELAY + smoke_tasks.timeout)
     assert retries == 2, f"the task was tried again {retries!r} times instead of 2"
 
 
 def test_a_chord_gathers_its_results(smoke_tasks: SmokeTasks, probe_tasks: ProbeTasks) -> None:
+    """A chord gathers its results."""
     total = probe_tasks.answer(smoke_tasks.get("chord"), seconds=1 + smoke_tasks.timeout)
     assert total == 12, f"0+0, 1+1, 2+2 and 3+3 gathered give {total!r} instead of 12"
 
@@ -71,6 +78,7 @@ def test_a_chord_gathers_its_results(smoke_tasks: SmokeTasks, probe_tasks: Probe
 def test_a_countdown_task_arrives_and_not_early(
     smoke_tasks: SmokeTasks, probe_tasks: ProbeTasks, stack: Stack
 ) -> None:
+    """A countdown task arrives, and not early."""
     plain, later = smoke_tasks.get("stamp"), smoke_tasks.get("countdown")
     # The worker's clock may differ from the controller's: the plain task shows by how much at most.
     ahead = probe_tasks.answer(plain, seconds=smoke_tasks.timeout) - plain.sent

@@ -50,16 +50,16 @@ def tasks(
 ) -> int:
     """Find the tasks that `name` chooses, or do one thing with them; `name` has their identifiers then.
 
-    --name: a task's identifier or a part of its name; it can also stand without the option
-    --app: only this application, of several
-    --depth: how many of the oldest messages in each queue of RabbitMQ are searched; 5000 without it
-    --failed: group the failures of the last days by task and exception; a name chooses among them
-    --revoke: let workers throw the tasks with these identifiers away instead of running them
-    --terminate: with --revoke, also end those that run
+    --name: a task's ID or part of its name; `--name` may be left out
+    --app: only this application
+    --depth: how many of the oldest messages to search in each RabbitMQ queue; by default 5000
+    --failed: group the failures of the last days by task and exception; a name filters the list
+    --revoke: make workers discard the tasks with these IDs instead of running them
+    --terminate: with --revoke, also stop tasks that are running
     --again: send these tasks again, if a dead letter or a result still has their arguments; with --failed,
       the failed tasks that `stack_keep_failed_arguments` has kept
-    --empty: delete the messages of this queue, after a question
-    --yes: do not ask
+    --empty: delete the messages of this queue, after confirmation
+    --yes: do not ask for confirmation
     --json: print what was found as JSON
     """
     actions = {"failed": failed, "revoke": revoke, "again": again and not failed, "empty": empty}
@@ -252,7 +252,7 @@ def send_again(environment: Environment, ids: Sequence[str], *, app: str = "") -
         for one in dict.fromkeys(ids):
             if one in kept:
                 try:
-                    report.line(f"{one} was sent again" + ("" if kept[one]() else " by somebody else"))
+                    report.line(f"{one} was sent again" + ("" if kept[one]() else " by another user"))
                 except Refused as error:
                     refused.append(Fault(f"the task `{one}` was not sent: {error}", f"{COMMAND} --failed"))
                 continue

@@ -96,14 +96,14 @@ argument_specs:
         type: str
         default: ""
       celery_app_trusted_ca_file:
-        description: Where they stand on the host, as URLs and settings name it.
+        description: Path of the trusted CAs on the host, as used in URLs and settings.
         type: str
         default: ""
       celery_app_settings:
         description: What the filter celery_settings makes of the decisions; read on the host by `stack_settings`.
         type: dict
       celery_app_own_queues:
-        description: Whether workers consume all queues that the application declares; it then gives them the type of the stack's.
+        description: Whether workers consume all queues that the application declares; the queues then get the stack's queue type.
         type: bool
         default: false
       celery_app_defaults:
@@ -171,7 +171,7 @@ argument_specs:
         elements: str
         default: []
       celery_app_exclude:
-        description: What of a directory or repository is not deployed, by patterns like those of .gitignore.
+        description: Files of a directory or repository that are not deployed, as .gitignore patterns.
         type: list
         elements: str
         default: []
