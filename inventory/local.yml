@@ -1,4 +1,4 @@
-# This machine carries the whole stack. The default of every verb.
+# This machine carries the whole stack. The default of every command.
 # What it decides differently from group_vars/all/stack.yml goes into group_vars/local.yml.
 all:
   children:

@@ -1,9 +1,9 @@
-# Tells a verb how Ansible would log in to each host and become root there. Connects to no host, and writes no file.
+# Tells a command how Ansible would log in to each host and become root there. Connects to no host, and writes no file.
 - name: Logins
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false
   become: true
-  # The inventory's passwords for sudo go to the verb through a pipe.
+  # The inventory's passwords for sudo go to the command through a pipe.
   no_log: true
   tasks:
     - name: Read the settings of the login

@@ -15,7 +15,7 @@ NEWEST_PYTHON = (3, 15)
 def too_new() -> StackError:
     """The error for a Python in which no known Ansible runs."""
     newest = ".".join(map(str, NEWEST_PYTHON))
-    command, _, source = installation.mending(f"=={installation.version()}").rpartition(" install ")
+    command, _, source = installation.install_hint(f"=={installation.version()}").rpartition(" install ")
     source = source.removeprefix("--force ")
     fetch = " --fetch-missing-python" if command == "pipx" else ""
     return StackError(
@@ -26,11 +26,11 @@ def too_new() -> StackError:
 
 
 def main() -> None:
-    """Run the verb on the command line for the team's folder around the current directory."""
+    """Run the given command for the team's folder around the current directory."""
     if sys.version_info[:2] > NEWEST_PYTHON:
         report.failure(too_new())
         sys.exit(1)
-    # Imported after the check, since nothing says that the verbs' libraries work in a newer Python.
+    # Imported after the check, since nothing says that the commands' libraries work in a newer Python.
     from rabbitry import tasks
     from rabbitry.cli import start
 

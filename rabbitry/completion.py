@@ -1,4 +1,4 @@
-"""Scripts that let shells complete verbs, options and values of `rabbitry` and `./inv`."""
+"""Scripts that let shells complete commands, options and values of `rabbitry` and `./inv`."""
 
 from __future__ import annotations
 

@@ -22,7 +22,7 @@ class Fault:
 
 
 class StackError(Exception):
-    """Ends a verb with an error message instead of a traceback; `exit_code` is the exit code of `inv`."""
+    """Ends a command with an error message instead of a traceback; `exit_code` is the exit code of `inv`."""
 
     def __init__(
         self,

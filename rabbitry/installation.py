@@ -19,7 +19,7 @@ HERE = Path(__file__).resolve().parents[1]
 # The Ansible collection in an installed package, where Ansible finds it through Python's path.
 PACKAGED = HERE / "ansible_collections" / "rabbitry" / "stack"
 IS_INSTALLED = PACKAGED.is_dir()
-# The folder with the release's playbooks, roles, smoke tests and known troubles.
+# The folder with the release's playbooks, roles, smoke tests and known problems.
 PRODUCT = PACKAGED if IS_INSTALLED else HERE
 COLLECTIONS = HERE if IS_INSTALLED else HERE / ".ansible" / "collections"
 # The file that marks a team's folder, and that tells Ansible to use the release's defaults.
@@ -30,7 +30,7 @@ DEFAULTS = HERE / "rabbitry" / "templates" / "rabbitry.yml"
 OWN = Path(".rabbitry")
 LINK = OWN / "stack.json"
 REQUIRES = re.compile(r"""^requires: *["']?([^"'#\n]*)""", re.M)
-# A command with a verb in a text; texts always have the form for a checkout, `./inv VERB`.
+# One of our commands in a text; texts always have the form for a checkout, `./inv COMMAND`.
 CALL = re.compile(r"(?P<sudo>\bsudo )?(?<![\w/])\./inv(?= )")
 # The path of a page or an example in a text, as it is in a checkout.
 PAGE = re.compile(r"(?<![\w/.-])(?:troubleshooting/\w+/\w+/README\.md|inventory/(?:cluster\.)?example\.yml)")
@@ -130,7 +130,7 @@ def check_version(root: Path) -> None:
         message = f"`requires` in `{mark}` is `{wanted}`, which is not a range of versions"
         raise StackError(message, f"$EDITOR {shlex.quote(str(mark))}   # >={version()}, say") from error
     if not versions.contains(version(), prereleases=True):
-        hint = mending(wanted)
+        hint = install_hint(wanted)
         if Version(version()) > Version(_first(wanted)):
             hint += f"   # or, when the whole team moves to it, include {version()} in `requires`"
         raise StackError(f"`{mark}` works with Rabbitry {wanted}, and this is {version()}", hint)
@@ -142,7 +142,7 @@ def _first(wanted: str) -> str:
     return (named[0] if named else version()).strip(".")
 
 
-def mending(wanted: str) -> str:
+def install_hint(wanted: str) -> str:
     """The command that installs a version in the range `wanted`, from the same source as this one."""
     if Path(sys.prefix, "uv-receipt.toml").is_file():
         command = "uv tool install --force"

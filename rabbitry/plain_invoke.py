@@ -1,4 +1,4 @@
-"""Hands `invoke VERB` in a checkout over to `./inv VERB`, which brings the packages that the verbs need.
+"""Hands `invoke COMMAND` in a checkout over to `./inv COMMAND`, which installs the needed packages.
 
 Whichever Python has Invoke runs this file, so it needs only Python 3.9 and the standard library.
 """

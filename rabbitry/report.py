@@ -91,7 +91,7 @@ def plain(text: str) -> str:
 
 
 def complete_commands(complete: Callable[[str], str] | None) -> None:
-    """From now on let `complete` add options to each `./inv VERB` that is printed; None ends that."""
+    """From now on let `complete` add options to each `./inv COMMAND` that is printed; None ends that."""
     global _complete
     _complete = complete
 
@@ -119,7 +119,7 @@ def _ascii_replacement(error: UnicodeError) -> tuple[str, int]:
 
 
 def line(text: str = "") -> None:
-    """Print one line of a verb's answer to standard output."""
+    """Print one line of a command's answer to standard output."""
     foreign(completed(text))
 
 
@@ -129,7 +129,7 @@ def foreign(text: str) -> None:
 
 
 def document(**content: object) -> None:
-    """Print a verb's answer as a JSON document."""
+    """Print a command's answer as a JSON document."""
     foreign(json.dumps(_with_completed_commands({"schema": 1, **content}), indent=2))
 
 

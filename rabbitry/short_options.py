@@ -1,11 +1,11 @@
-"""The one-letter forms of the verbs' options. They are those of release 1.0.0; a new option has none."""
+"""The one-letter forms of the commands' options. They are those of release 1.0.0; a new option has none."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
 
-# Of all verbs that work on a stack.
+# Of all commands that work on a stack.
 OF_ENVIRONMENT = {"env": "e", "inventory": "i", "on": "o"}
 LETTERS: Mapping[str, Mapping[str, str]] = {
     "backup": {"to": "t", "key": "k"},
@@ -55,21 +55,21 @@ RISKY: Mapping[str, Mapping[str, str]] = {
 }
 
 
-def shown(verb: str) -> dict[str, str]:
+def shown(command: str) -> dict[str, str]:
     """{option: its letter}, as the help and the manual have them."""
-    return {**OF_ENVIRONMENT, **LETTERS.get(verb, {})}
+    return {**OF_ENVIRONMENT, **LETTERS.get(command, {})}
 
 
-def accepted(verb: str) -> dict[str, str]:
+def accepted(command: str) -> dict[str, str]:
     """{option: its letter}, as the command line takes them."""
-    return {**shown(verb), **RISKY.get(verb, {})}
+    return {**shown(command), **RISKY.get(command, {})}
 
 
-def risky(verb: str, given: Mapping[str, object], words: Sequence[str]) -> dict[str, str]:
+def risky(command: str, given: Mapping[str, object], words: Sequence[str]) -> dict[str, str]:
     """{option: its letter} for those of the `given` options that the command line has as a risky letter."""
     return {
         option: letter
-        for option, letter in RISKY.get(verb, {}).items()
+        for option, letter in RISKY.get(command, {}).items()
         if given.get(option.replace("-", "_"))
         and any(re.match(f"-[a-z]*{letter}", word) for word in words)
         and f"--{option}" not in (word.partition("=")[0] for word in words)

@@ -1,4 +1,4 @@
-# Refuses while a run from another checkout works on a host, and marks each host as being changed by the verb `rabbitry_verb`.
+# Refuses while a run from another checkout works on a host, and marks each host as being changed by the command `rabbitry_verb`.
 # steps/end_change.yml removes the mark. The mark of an unfinished `up` stays.
 - name: Lock the hosts
   hosts: brokers:backends:workers:scheduler:dashboard

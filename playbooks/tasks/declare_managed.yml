@@ -1,4 +1,4 @@
-# Declares what the applications need at somebody else's broker; with `managed_plans` it only compares.
+# Declares what the applications need at a managed broker; with `managed_plans` it only compares.
 - name: Declare the stack's objects at the broker
   rabbitry.stack.managed_objects:
     directory: "{{ stack_state_dir }}"

@@ -1,4 +1,4 @@
-# Writes the stack's model for the other verbs to .state/<env>/stack.json, and its passwords to secrets.json.
+# Writes the stack's model for the other commands to .state/<env>/stack.json, and its passwords to secrets.json.
 - name: Write stack.json and secrets.json
   rabbitry.stack.document:
     directory: "{{ stack_state_dir }}"
@@ -15,5 +15,5 @@
         rabbitry_plan.apps, described_hosts | rabbitry.stack.with_absent_hosts(described_absent, described_before)) }}
   become: false
   run_once: true
-  # In check mode no container is started, so the other verbs must not expect any.
+  # In check mode no container is started, so the other commands must not expect any.
   when: not (ansible_check_mode and wiring_contained)

@@ -58,7 +58,7 @@ class ActionModule(ActionBase):
         return ssh_access.judge(access, text) if text else (ssh_access.ENTERED, None)
 
     def login(self, access: ssh_access.HostAccess, given: Vars) -> ssh_access.Login:
-        """What a verb needs to log in and become root by itself."""
+        """What a command needs to log in and become root by itself."""
         connection, become = self._connection, self._connection.become
         is_plain = bool(access.ssh) and not any(map(connection.get_option, NOT_PLAIN))
         sudo = password = ""

@@ -44,5 +44,5 @@ class ActionModule(ModuleRunner):
             plan += [{"action": "remove", "what": what} for what in answer["removed"]]
             plan += [{"action": "refuse", "what": "", **fault.as_dict()} for fault in faults]
         failure = refusal(faults) if faults and not plans else {}
-        told = {"plan": plan, "changed": False} if plans else {}
-        return {**result, **answer, **failure, **told, "notes": [note.as_dict() for note in notes]}
+        planned = {"plan": plan, "changed": False} if plans else {}
+        return {**result, **answer, **failure, **planned, "notes": [note.as_dict() for note in notes]}

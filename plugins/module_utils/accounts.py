@@ -15,7 +15,7 @@ class AccountError(HintedError):
     """An account tool refused; the message names the account and carries the tool's own words."""
 
 
-# A user as the module `place` is told to create it: {name, group, home, shell, comment, groups}.
+# A user as the module `place` takes it: {name, group, home, shell, comment, groups}.
 User = Mapping[str, Any]
 
 

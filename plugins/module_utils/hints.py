@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import re
 
-# Verbs that work on no stack, and so take no environment.
+# Commands that work on no stack, and so take no environment.
 WITHOUT_STACK = ("bench", "explain", "init", "lint", "molecule", "new", "render", "test")
-# A command of ours in a text: its verb, then its words up to what ends a command in a shell or in a sentence.
-COMMAND = re.compile(r"\./inv (?P<verb>[a-z][a-z-]*)(?=(?P<words>(?:(?!\./inv | -- )[^\n`&|;#])*))")
+# One of our commands in a text: its name, then its words up to where a shell or a sentence ends it.
+COMMAND = re.compile(r"\./inv (?P<name>[a-z][a-z-]*)(?=(?P<words>(?:(?!\./inv | -- )[^\n`&|;#])*))")
 CHOOSES_ENVIRONMENT = re.compile(r" (?:--env|-e|--inventory|-i)[ =]")
 
 
@@ -18,7 +18,7 @@ def completed(text: str, option: str, on: str = "") -> str:
     """
 
     def complete(command: re.Match[str]) -> str:
-        if command["verb"] in WITHOUT_STACK:
+        if command["name"] in WITHOUT_STACK:
             return command[0]
         environment = "" if CHOOSES_ENVIRONMENT.search(command["words"]) else option
         return command[0] + environment + (f" --on {on}" if on and " --on" not in command["words"] else "")

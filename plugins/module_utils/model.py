@@ -1,4 +1,4 @@
-"""The model of a stack for verbs and checks: dataclasses, read from the stack.json that Ansible writes."""
+"""The model of a stack for commands and checks: dataclasses, read from the stack.json that Ansible writes."""
 
 from __future__ import annotations
 
@@ -228,7 +228,7 @@ class Host:
 
 @dataclass(frozen=True)
 class Abilities:
-    """What a stack can do where it runs. Verbs ask this, and not whether the stack is in containers."""
+    """What a stack can do where it runs. Commands ask this, and not whether the stack is in containers."""
 
     watcher: bool
     fixes: bool
@@ -286,7 +286,7 @@ class Stack:
     """Whether RabbitMQ has metrics too, and `up` writes files for Prometheus."""
     tls: Encryption | None = None
     broker: BrokerKind = RABBITMQ
-    managed: tuple[str, ...] = ()  # `rabbitmq-server` and `redis-server`, if somebody else runs them
+    managed: tuple[str, ...] = ()  # `rabbitmq-server` and `redis-server`, if they are managed
     alerts: AlertLimits = AlertLimits()  # noqa: RUF009 (it is frozen)
 
     @property

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Module broker: what a running RabbitMQ is asked or told before and after its objects are declared."""
+"""Module broker: queries and commands for a running RabbitMQ before and after its objects are declared."""
 
 from __future__ import annotations
 

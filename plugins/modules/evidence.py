@@ -10,7 +10,7 @@ short_description: Collect facts on the services of a host
 version_added: "0.2.0"
 author: The Rabbitry contributors
 description:
-  - Deprecated, and kept for playbooks of users. The verbs call the same functions without Ansible.
+  - Deprecated, and kept for playbooks of users. The commands call the same functions without Ansible.
   - Asks supervisor and servers on the host itself, in one process. Changes nothing. A service that is down or
     does not answer is reported in the result, and does not fail the module.
 options:
@@ -19,8 +19,8 @@ options:
       - What to collect. V(evidence.collect) is all that shows why services do not work, from logs, processes,
         servers, the application and the machine, with secrets masked. V(evidence.status) is the state of
         services, queues, consumers and memory.
-      - V(watch.report) is what the watcher of the host sees and has told. V(watch.trial) sends a test to all
-        that it tells, and returns which of them took it.
+      - V(watch.report) is what the host's watcher sees, and the alerts it sent. V(watch.trial) sends a test
+        to every alert address, and returns where it was delivered.
     type: str
     choices: [evidence.collect, evidence.status, watch.report, watch.trial]
     default: evidence.collect

@@ -5,9 +5,9 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: execute
-short_description: Run a command of a verb on a host that only Ansible can log in to
+short_description: Run a program for Rabbitry on a host that only Ansible can log in to
 description:
-  - The verbs reach a host by ssh with a key, and sudo. They use this action for every other way that an
+  - The commands reach a host by ssh with a key, and sudo. They use this action for every other way that an
     inventory can name, such as su, a password for ssh, or another connection plugin.
   - An action plugin. A command that fails does not fail the task.
 author: [Rabbitry (@rabbitry)]

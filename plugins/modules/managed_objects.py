@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Module managed_objects: declares a stack's objects at a RabbitMQ that somebody else runs."""
+"""Module managed_objects: declares a stack's objects at a managed RabbitMQ."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ..module_utils.rabbitmq.objects import document
 
 DOCUMENTATION = r"""
 module: managed_objects
-short_description: Declare exchanges, queues, bindings and policies at a RabbitMQ that somebody else runs
+short_description: Declare exchanges, queues, bindings and policies at a managed RabbitMQ
 description:
   - Declares them by AMQP as the applications' own accounts, and policies by the management API if there is
     one. What the accounts may not declare is returned, and does not fail the module.

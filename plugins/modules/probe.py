@@ -94,12 +94,12 @@ options:
     elements: dict
     default: []
   closing:
-    description: Ports that will be closed; who is connected to them is told as C(clients).
+    description: Ports that will be closed; their connections are returned as C(clients).
     type: list
     elements: int
     default: []
   managed:
-    description: Servers that somebody else runs, to which this host must be able to log in.
+    description: Managed servers, to which this host must be able to log in.
     type: dict
     suboptions:
       rabbitmq:

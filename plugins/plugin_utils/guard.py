@@ -13,10 +13,10 @@ from ..module_utils import files
 from .collection import COLLECTION
 from .fault import Fault
 
-# The verbs run the same script where they start no playbook.
+# The commands run the same script where they start no playbook.
 SCRIPT = Path(__file__).with_name("host_environment.sh")
 NAME = re.compile(r'"env": ("(?:[^"\\]|\\.)*")')
-VERB = re.compile(r"\S+ ([a-z][a-z-]*)")
+TYPED_COMMAND = re.compile(r"\S+ ([a-z][a-z-]*)")
 SITE = "ansible-playbook -i inventory rabbitry.stack.site"
 
 
@@ -36,9 +36,9 @@ def judge_environment(found: str, wanted: str, host: str, typed: str = "") -> li
     if found in ("", wanted):
         return []
     message = f"host {host} has the stack of the environment `{found}`, not of `{wanted}`"
-    verb, option = VERB.match(typed), f"--env {shlex.quote(found)}"
-    if verb and verb[1] != "up":
-        return [Fault(message, f"./inv {verb[1]} {option}   # if you mean that stack")]
+    asked, option = TYPED_COMMAND.match(typed), f"--env {shlex.quote(found)}"
+    if asked and asked[1] != "up":
+        return [Fault(message, f"./inv {asked[1]} {option}   # if you mean that stack")]
     return [Fault(message, f"./inv destroy {option}   # deletes that stack; or give `{wanted}` other hosts")]
 
 

@@ -1,4 +1,4 @@
-"""What a module reported on each host, as the one document that a verb shows."""
+"""What a module reported on each host, as the one document that a command shows."""
 
 from __future__ import annotations
 

@@ -14,7 +14,7 @@ from rabbitry.hosts import connect, programs
 from rabbitry.hosts.connection import Connection, Streams
 from rabbitry.stack.model import App, Host
 
-Verb = Literal["pack", "digests", "unpack"]
+Action = Literal["pack", "digests", "unpack"]
 
 
 @dataclass(frozen=True)
@@ -33,7 +33,7 @@ class Folder:
         return f"`{self.path}` on {self.host.name}"
 
 
-def run(verb: Verb, files: Sequence[tuple[Folder, Path]]) -> list[str]:
+def run(action: Action, files: Sequence[tuple[Folder, Path]]) -> list[str]:
     """Let folder.py write or read a file of this machine for each directory; returns its remarks.
 
     StackError when that fails for one of them.
@@ -43,18 +43,18 @@ def run(verb: Verb, files: Sequence[tuple[Folder, Path]]) -> list[str]:
 
     def on_host(connection: Connection) -> list[str]:
         own = [(one, file) for one, file in files if one.host == connection.host]
-        return [remark for one, file in own for remark in _run(verb, one, file)]
+        return [remark for one, file in own for remark in _run(action, one, file)]
 
     return [remark for remarks in connect.at_once(connections, on_host) for remark in remarks]
 
 
-def _run(verb: Verb, where: Folder, file: Path) -> list[str]:
-    streams = Streams(source=file) if verb == "unpack" else Streams(target=file)
-    answer = where.connection.on_files(folder, [verb, where.path], streams, where.app)
+def _run(action: Action, where: Folder, file: Path) -> list[str]:
+    streams = Streams(source=file) if action == "unpack" else Streams(target=file)
+    answer = where.connection.on_files(folder, [action, where.path], streams, where.app)
     lines = answer.errors.splitlines()
     if answer.code:
-        action = "restored" if verb == "unpack" else "read"
+        done = "restored" if action == "unpack" else "read"
         reason = lines[-1] if lines else programs.ended(answer.code)
-        raise StackError(f"{where} cannot be {action}: {reason}", "./inv doctor")
+        raise StackError(f"{where} cannot be {done}: {reason}", "./inv doctor")
     suffix = f" ({where.host.name})" if len(where.connection.stack.hosts) > 1 else ""
     return [line + suffix for line in lines if line.startswith(folder.REMARKS)]

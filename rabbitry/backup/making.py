@@ -125,7 +125,7 @@ def has_definitions(stack: Stack) -> bool:
 
 
 def _waiting(clients: Clients) -> Iterator[tuple[str, int | None]]:
-    """(name, number of tasks) of the applications' queues, in Redis or in somebody else's RabbitMQ."""
+    """(name, number of tasks) of the applications' queues, in Redis or in a managed RabbitMQ."""
     for stack in clients.stack.per_app():
         own = Clients(stack, clients.secrets, clients.addresses)
         for queue in stack.app.queues:

@@ -1,1 +1,1 @@
-"""The verbs for work on Rabbitry itself, and what only they need."""
+"""The commands for work on Rabbitry itself, and what only they need."""

@@ -1,4 +1,4 @@
-"""The verb `bench`: compares the speed of Rabbitry and of a plain script on fresh test hosts."""
+"""The command `bench`: compares the speed of Rabbitry and of a plain script on fresh test hosts."""
 
 from __future__ import annotations
 

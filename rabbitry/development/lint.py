@@ -1,4 +1,4 @@
-"""The verb `lint`: runs every linter and reports all their complaints."""
+"""The command `lint`: runs every linter and reports all their complaints."""
 
 from __future__ import annotations
 

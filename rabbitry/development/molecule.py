@@ -1,4 +1,4 @@
-"""The verb `molecule`: runs the roles' Molecule scenarios and prints the seconds of each step."""
+"""The command `molecule`: runs the roles' Molecule scenarios and prints the seconds of each step."""
 
 from __future__ import annotations
 

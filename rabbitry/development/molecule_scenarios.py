@@ -20,7 +20,7 @@ QUICK = ("redis", "service")
 
 @dataclass(frozen=True)
 class Run:
-    """A scenario of a role on one platform; `may_fail`: a failure there is told, and fails nothing."""
+    """A scenario of a role on one platform; `may_fail`: a failure there is only reported."""
 
     role: str
     scenario: str

@@ -1,1 +1,1 @@
-"""Finds known troubles: collects evidence on every host, runs checks on it and reports findings."""
+"""Finds known problems: collects evidence on every host, runs checks on it and reports findings."""

@@ -1,4 +1,4 @@
-"""Reads the entries of troubleshooting/: the front matter of each trouble's README."""
+"""Reads the entries of troubleshooting/: the front matter of each problem's README."""
 
 from __future__ import annotations
 

@@ -72,14 +72,14 @@ def services_rest(connection: Connection, log: Log) -> Iterator[int]:
             connection.enter()
             log.say(f"the stack's {listed(services)} finish their tasks, and rest until `dev` ends")
             connection.call(Call("foreground.hold", "hold", {"rest": rest}))
-            told = opened.enter_context(mark.open(encoding="utf-8"))
+            record = opened.enter_context(mark.open(encoding="utf-8"))
             yield lock
         log.say("starting the stack's services again")
-        fcntl.flock(told, fcntl.LOCK_SH)
-        faults = json.loads(told.read()).get("faults")
+        fcntl.flock(record, fcntl.LOCK_SH)
+        faults = json.loads(record.read()).get("faults")
     if faults is None:
         raise StackError("the process that starts the stack's services again was killed", "./inv up")
     if faults:
         raise StackError.of(Fault(one["message"], one["hint"], tuple(one["log"])) for one in faults)
-    verb = "deploy" if connection.stack.abilities.releases else "up"
-    log.say(f"the stack's services are back, with the code that they had; `./inv {verb}` gives them yours")
+    command = "deploy" if connection.stack.abilities.releases else "up"
+    log.say(f"the stack's services are back, with the code that they had; `./inv {command}` gives them yours")

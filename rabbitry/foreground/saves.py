@@ -51,7 +51,7 @@ def watch(folder: Path) -> Iterator[list[Path]]:
             ignore_permission_denied=True,
         ):
             paths = {Path(path) for _, path in changes}
-            # Of a package that was renamed or moved here, only the folder is told.
+            # Of a package that was renamed or moved here, only the folder is reported.
             moved = (
                 Path(path, "__init__.py") for change, path in changes if change == watchfiles.Change.added
             )

@@ -1,6 +1,6 @@
-"""Refuses a verb whose model names a host with the stack of another environment.
+"""Refuses a command whose model names a host with the stack of another environment.
 
-Playbooks begin with playbooks/steps/guard.yml. Many verbs start no playbook and act on the hosts in
+Playbooks begin with playbooks/steps/guard.yml. Many commands start no playbook and act on the hosts in
 stack.json, so these hosts are asked here, without Ansible and without a password. Any doubt is left to that
 playbook, which has the rules and the messages.
 """
@@ -20,21 +20,21 @@ from rabbitry.stack.model import COMPOSE, Stack
 PLAYBOOK_FILE = "playbooks/steps/guard"
 
 
-def check(environment: Environment, verb: str) -> None:
-    """StackError when the verb would reach the stack of another environment."""
-    if verb in ("up", "destroy"):
+def check(environment: Environment, command: str) -> None:
+    """StackError when the command would reach the stack of another environment."""
+    if command in ("up", "destroy"):
         _refuse_projects_of_another_folder(environment)
     # `up` follows the inventory and not the model. Its short way compares the host's seal.
-    if verb == "up":
+    if command == "up":
         return
     try:
         stack = Stack.load(environment.stack)
     except StackError:
         return  # without a model only playbooks reach a host
     name = environment.app()
-    if name and verb != "destroy" and name not in {app.name for app in stack.apps}:
+    if name and command != "destroy" and name not in {app.name for app in stack.apps}:
         raise StackError(f"the project `{name}` is not in the stack of this machine", "./inv up")
-    if verb == "env":
+    if command == "env":
         return  # it reaches no host, and must not ask for root
     connections = connect.to_all(environment, stack)
     answers = connect.at_once(connections, lambda one: one.whose_stack())

@@ -12,10 +12,10 @@ from rabbitry.stack.model import Host
 SUPERVISORCTL = ("supervisorctl", "-c", "/etc/rabbitry/supervisord.conf")
 
 
-def control(host: Host, verb: str, names: Sequence[str]) -> list[str]:
+def control(host: Host, action: str, names: Sequence[str]) -> list[str]:
     """The command that does `stop` or `restart` to services in start order; [] if there is none."""
     # supervisorctl stops one after another: those that send tasks come first.
-    words = [verb, *reversed(names)]
+    words = [action, *reversed(names)]
     match host.supervisor:
         case "systemd":
             return ["systemctl", *words]

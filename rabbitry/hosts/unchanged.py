@@ -80,7 +80,7 @@ BROKER = Part("Broker", _broker_notes, ("broker_inputs", "inputs"))
 
 
 def is_unchanged(environment: Environment, progress: Progress, part: Part) -> bool:
-    """Whether there is nothing to do for this part, as far as that can be told without Ansible."""
+    """Whether there is nothing to do for this part, as far as that is known without Ansible."""
     if not environment.stack.exists() or runs_on(environment) == COMPOSE:
         return False
     if not are_inputs_unchanged(environment, part):
@@ -107,7 +107,7 @@ def _notes_if_as_recorded(environment: Environment, part: Part) -> list[Fault] |
         return None
     # Preflight records only a stack of one host.
     connection = connect.to(environment, stack, stack.hosts[0])
-    # What sudo refuses here it would refuse to Ansible too, so that error ends the verb.
+    # What sudo refuses here it would refuse to Ansible too, so that error ends the command.
     connection.enter()
     try:
         return part.compare(connection, _recorded(environment))
@@ -135,7 +135,7 @@ def _recorded(environment: Environment) -> dict[str, Any]:
 
 
 def inputs(environment: Environment, recorded: Mapping[str, Any], before: float = 0.0) -> str:
-    """A digest of everything that `up` reads on this machine; "" when that cannot be told.
+    """A digest of everything that `up` reads on this machine; "" when that is unknown.
 
     That is what the run has `recorded` as read, and what Ansible reads before its first task.
     With `before` it is "" too when a file was changed after that time.

@@ -1,4 +1,4 @@
-"""Opens the broker and Redis of a stack for the verbs that work on tasks, and explains their errors."""
+"""Opens the broker and Redis of a stack for the commands that work on tasks, and explains their errors."""
 
 from __future__ import annotations
 

@@ -198,13 +198,15 @@ def taken(clients: Clients) -> Iterator[DeadLetters]:
 def _check_limit(clients: Clients) -> None:
     """StackError when the queue is missing, or when looking at its messages would drop them in the end."""
     app = clients.stack.app
-    told = clients.management(f"queues/{app.path}/{quote(app.dead_letters, safe='')}", expect=(200, 404))
-    if "name" not in told:
+    details = clients.management(f"queues/{app.path}/{quote(app.dead_letters, safe='')}", expect=(200, 404))
+    if "name" not in details:
         raise StackError(f"the application `{app.name}` has no queue `{app.dead_letters}`", "./inv up")
-    policy, arguments = told.get("effective_policy_definition") or {}, told.get("arguments") or {}
+    policy, arguments = details.get("effective_policy_definition") or {}, details.get("arguments") or {}
     limits = [each for each in (policy.get("delivery-limit"), arguments.get("x-delivery-limit")) if each]
-    if told.get("type") == "quorum" and not (limits and all(not 0 <= one < ENOUGH_LOOKS for one in limits)):
-        of = f"the policy `{told['policy']}`" if told.get("policy") else "a policy"
+    if details.get("type") == "quorum" and not (
+        limits and all(not 0 <= one < ENOUGH_LOOKS for one in limits)
+    ):
+        of = f"the policy `{details['policy']}`" if details.get("policy") else "a policy"
         raise StackError(
             f"RabbitMQ drops a dead letter that was looked at too often, unless {of} for the queue"
             f" `{app.dead_letters}` sets `delivery-limit: 1000000000`",

@@ -1,4 +1,4 @@
-"""Lets a verb use the readers of module_utils, which speak with Redis by a client of their own."""
+"""Lets a command use the readers of module_utils, which speak with Redis by a client of their own."""
 
 from __future__ import annotations
 

@@ -149,9 +149,9 @@ def look(vhosts: Sequence[str], wanted: str, places: Mapping[Queue, int], depth:
 
 def _read(app: App, queue: str, task: Mapping[str, str]) -> Found:
     """A task in the answer to `look`, whose texts are in base64: the broker's locale cannot spoil them."""
-    told = {name: _text(value) for name, value in task.items()}
-    headers = {"id": told["id"], "task": told["task"], "eta": told["eta"], "argsrepr": told["args"]}
-    return _found(app, queue, told["key"], TaskMessage(headers, {}, b""))
+    texts = {name: _text(value) for name, value in task.items()}
+    headers = {"id": texts["id"], "task": texts["task"], "eta": texts["eta"], "argsrepr": texts["args"]}
+    return _found(app, queue, texts["key"], TaskMessage(headers, {}, b""))
 
 
 def _text(value: str) -> str:
@@ -214,7 +214,7 @@ def _in_classic_queue(app: App, held: Held, search: Search) -> None:
 
 
 def _found(app: App, queue: str, key: str, message: TaskMessage) -> Found:
-    """A task in a queue; one that is delayed is told with the queue that it will come to."""
+    """A task in a queue; a delayed one is listed under the queue that it will reach."""
     delayed = queue.startswith(DELAYS)
     state = DELAYED if delayed else DEAD if queue == app.dead_letters else WAITING
     return Found(

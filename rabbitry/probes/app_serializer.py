@@ -1,4 +1,4 @@
-"""Lets the verbs speak with workers whose messages are no JSON, such as pickled or signed ones.
+"""Lets the commands speak with workers whose messages are no JSON, such as pickled or signed ones.
 
 A program in the application's own Python encodes and decodes them. So this machine needs neither the
 application's packages nor its keys, and never unpickles what a broker has sent.

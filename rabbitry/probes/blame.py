@@ -20,7 +20,7 @@ CLOSED_AT_ONCE = {"pika.StreamLostError", "pika.IncompatibleProtocolError", "bui
 
 
 def explain(error: BaseException, stack: Stack) -> Broken:
-    """The Broken promise that any exception of a probe stands for."""
+    """The Broken error that any exception of a probe stands for."""
     for link in _chain(error):
         broken = link if isinstance(link, Broken) else _known_error(link, stack)
         if broken is not None:

@@ -1,16 +1,16 @@
-"""The result of a probe: a promise that the stack keeps, or the cause why it does not."""
+"""The result of a probe: a check that passed, or the cause of its failure."""
 
 from __future__ import annotations
 
 from dataclasses import asdict, dataclass
 from typing import Any
 
-# The first words of the reason when a promise is skipped because somebody else runs the server.
+# The first words of the reason when a check is skipped because the server is managed.
 LEFT_OUT = "left out"
 
 
 class Broken(Exception):
-    """A broken promise: the cause in one sentence, the service that causes it and a command that helps."""
+    """A failed check: the cause in one sentence, the service that causes it and a command that helps."""
 
     def __init__(self, cause: str, *, service: str = "", hint: str = "") -> None:
         super().__init__(cause)
@@ -36,7 +36,7 @@ class Promise:
     """One line in the output of `smoke`, or of the proof in `up`.
 
     `seconds` is the duration of the probe. `tried` is false when the probe was left out because of an earlier
-    fault; such a promise is not `kept`.
+    fault; such a check is not `kept`.
     """
 
     name: str
@@ -48,12 +48,12 @@ class Promise:
     hint: str = ""
     details: str = ""
     remark: str = ""
-    """A note on a promise that was kept, such as that the workers are slow."""
+    """A note on a check that passed, such as that the workers are slow."""
     title: str = ""
     """The sentence that is printed; `name` is for `--json` and never changes."""
 
     def as_dict(self) -> dict[str, Any]:
-        """The promise for `--json`, with rounded seconds and without title and traceback."""
+        """The result for `--json`, with rounded seconds and without title and traceback."""
         document = asdict(self)
         del document["details"], document["title"]
         return document | {"seconds": round(self.seconds, 3)}

@@ -1,4 +1,4 @@
-"""Runs tests/smoke with pytest in this process and turns each test's result into a promise."""
+"""Runs tests/smoke with pytest in this process and turns each test's result into a check's result."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
 TESTS = PRODUCT / "tests" / "smoke"
-# Seconds for all promises of the first application, and of each further one.
+# Seconds for all checks of the first application, and of each further one.
 FIRST_APP, FURTHER_APP = 45.0, 25.0
 
 
@@ -37,16 +37,16 @@ def smoke(
     tell: Callable[[Promise], None] = lambda _: None,
     leave_out: Callable[[str, str], None] = lambda _, __: None,
 ) -> list[Promise]:
-    """Check every promise of tests/smoke on the stack of `environment`.
+    """Run every check of tests/smoke on the stack of `environment`.
 
     `junit` is a file for a JUnit report. `addresses` are as for Clients. After `overall` seconds, and 25 more
-    for each further application, no more promises are tried. `only` are parts of the names of the promises to
+    for each further application, no more checks are tried. `only` are parts of the names of the checks to
     try; empty means all of them.
-    `reached` is the stack from `reach.opened`; each of its `unreachable` hosts is a broken promise.
-    `tell` is called with each result at once, `leave_out` with the name of a promise that is not to be tried,
+    `reached` is the stack from `reach.opened`; each of its `unreachable` hosts is a failed check.
+    `tell` is called with each result at once, `leave_out` with the name of a check that is not to be tried,
     and the reason.
 
-    If pytest itself fails, that is a broken promise too. StackError when there is no stack.json.
+    If pytest itself fails, that is a failed check too. StackError when there is no stack.json.
     """
     overall += (len(Stack.load(environment.stack).apps) - 1) * FURTHER_APP
     listener = _Listener(tell, leave_out)
@@ -85,7 +85,7 @@ def smoke(
 
 
 def _choices(stack: Stack) -> list[str]:
-    """The options by which the promises make the same stack of stack.json."""
+    """The options by which the checks make the same stack of stack.json."""
     broker = stack.endpoints.amqp if len({one.amqp.on for one in stack.brokers}) > 1 else None
     return [*(f"--away={name}" for name in stack.away), *([f"--broker={broker.on}"] if broker else [])]
 
@@ -110,7 +110,7 @@ def _free_last_failure() -> None:
 
 
 class _Listener:
-    """A pytest plugin that turns reports into promises."""
+    """A pytest plugin that turns reports into results."""
 
     def __init__(self, tell: Callable[[Promise], None], leave_out: Callable[[str, str], None]) -> None:
         self.tell = tell
@@ -197,7 +197,7 @@ def name_of(nodeid: str) -> str:
 
 
 def as_json(promises: list[Promise], env: str, seconds: float) -> str:
-    """The result of all promises as JSON: {"schema", "env", "kept": bool, "seconds", "promises": [...]}."""
+    """The results of all checks as JSON: {"schema", "env", "kept": bool, "seconds", "promises": [...]}."""
     document = {
         "schema": 1,
         "env": env,

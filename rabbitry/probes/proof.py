@@ -1,4 +1,4 @@
-"""The last step of `up` and other verbs: run a task on every queue, or name the faulty service."""
+"""The last step of `up` and other commands: run a task on every queue, or name the faulty service."""
 
 from __future__ import annotations
 
@@ -85,7 +85,7 @@ def prove_queues(
     deadline: float = 30.0,
     addresses: Mapping[str, tuple[str, int]] | None = None,
 ) -> list[Promise]:
-    """Send a task to every queue with a worker and get its result; returns a kept Promise for each.
+    """Send a task to every queue with a worker and get its result; returns a passed result for each.
 
     `addresses` as for Clients. Broker and workers have `deadline` seconds to start. The first result then has
     another `deadline` seconds, and so has each further one after the last, so that slow workers do not fail.

@@ -1,4 +1,4 @@
-"""Sends the tasks of `smoke` at the start of a run; the promises later check their results."""
+"""Sends the tasks of `smoke` at the start of a run; the checks read their results later."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ class SmokeTasks:
         except Alarm as alarm:
             self.lost = alarm
         except (OSError, Refused):
-            """Another promise reports that the management API does not answer."""
+            """Another check reports that the management API does not answer."""
         queue = self.stack.app.queues[0]
         processes = sum(max(1, one.concurrency) for one in self.stack.app.workers if queue in one.queues)
         waiting = []
@@ -81,7 +81,7 @@ class SmokeTasks:
                 self.pace = time.monotonic() - started
             return not waiting
 
-        # Other promises report workers that do not answer.
+        # Other checks report workers that do not answer.
         with contextlib.suppress(Exception):
             until(all_back, deadline)
 

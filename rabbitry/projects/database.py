@@ -75,7 +75,7 @@ def in_source(files: SourceFiles, names: Iterable[PurePosixPath]) -> Stated | No
 
 
 def driver(scheme: str, packages: Set[str], listing: str) -> str:
-    """The driver that SQLAlchemy has to be told, "" for its default; `listing` lists the `packages`.
+    """The driver to name in SQLAlchemy's URL, "" for its default; `listing` lists the `packages`.
 
     Its default for PostgreSQL is psycopg2 before 2.1, and psycopg since.
     """

@@ -1,4 +1,4 @@
-"""The lock that `dev` holds for an application, by which other verbs know that it runs."""
+"""The lock that `dev` holds for an application, by which other commands know that it runs."""
 
 from __future__ import annotations
 
@@ -24,13 +24,13 @@ def holder(environment: Environment, app: str) -> int:
     return int(resting.while_locked(path(environment, app)) or 0)
 
 
-def refuse(environment: Environment, verb: str, only: str = "*") -> None:
-    """StackError while `dev` runs for any application, or for this one: the verb would start its services."""
+def refuse(environment: Environment, command: str, only: str = "*") -> None:
+    """StackError while `dev` runs for any application, or for `only`: the command would start services."""
     for app in (
         one.stem.removeprefix("dev-") for one in environment.state.glob(path(environment, only).name)
     ):
         if pid := holder(environment, app):
-            message = f"`{verb}` cannot run while `dev` (pid {pid}) runs the application `{app}`"
+            message = f"`{command}` cannot run while `dev` (pid {pid}) runs the application `{app}`"
             raise StackError(message, f"kill {pid}   # or press Ctrl-C in its terminal")
 
 

@@ -88,7 +88,7 @@ class Environment:
 
     @property
     def lock(self) -> Path:
-        """The file that a running verb locks; the kernel releases the lock when its process ends."""
+        """The file that a running command locks; the kernel releases the lock when its process ends."""
         return self.state / "lock"
 
     @property
@@ -120,7 +120,7 @@ class Environment:
         return hints.completed(text, self.option, self.on if self.on and not self.stack.exists() else "")
 
     def select(self) -> Environment:
-        """Make this the environment of the running verb: each command that is printed gets its options.
+        """Make this the environment of the running command: printed hints get its options.
 
         StackError when its state belongs to another user.
         """

@@ -1,4 +1,4 @@
-"""Records why the last `up` failed, or that it did not end, so that other verbs can report it."""
+"""Records why the last `up` failed, or that it did not end, so that other commands can report it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The model of a stack as the verbs use it: that of the collection, with errors for users."""
+"""The model of a stack as the commands use it: that of the collection, with errors for users."""
 
 from __future__ import annotations
 
@@ -92,7 +92,7 @@ class Stack(model.Stack):
 
     @classmethod
     def from_data(cls, data: object) -> Self:
-        """The stack from parsed JSON; ValueError also when it lacks what the verbs need."""
+        """The stack from parsed JSON; ValueError also when it lacks what the commands need."""
         stack = super().from_data(data)
         if absent := [name for name in ACCOUNTS if name not in stack.accounts]:
             raise ValueError(f"missing key `stack.accounts.{absent[0]}`")
@@ -124,7 +124,7 @@ class Stack(model.Stack):
             return self
 
         def moved(endpoint: Endpoint, service: str) -> Endpoint:
-            """Any host leads to somebody else's server."""
+            """Any host leads to a managed server."""
             is_moved = service in self.managed and endpoint.on in away
             return replace(endpoint, on=here[0]) if is_moved else endpoint
 

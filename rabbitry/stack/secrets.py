@@ -27,7 +27,7 @@ def read(environment: Environment) -> Mapping[str, str]:
 
 
 def of_others(stack: Stack) -> set[str]:
-    """The names of the passwords of servers that somebody else runs."""
+    """The names of the passwords of managed servers."""
     of_broker = {"admin", "monitor", *(app.account.secret for app in stack.apps)}
     by_service = {BROKER: of_broker, BACKEND: {"redis"}}
     return {secret for service in stack.managed for secret in by_service[service]}
@@ -36,7 +36,7 @@ def of_others(stack: Stack) -> set[str]:
 def forget(environment: Environment) -> None:
     """Delete the passwords, so that the next run makes new ones. Signing keys and the Erlang cookie stay.
 
-    So do passwords of servers that somebody else runs, which no run can change there.
+    So do passwords of managed servers, which no run can change there.
     """
     folder = environment.state / "secrets"
     theirs = of_others(Stack.load(environment.stack)) if environment.stack.exists() else set()

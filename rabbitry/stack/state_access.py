@@ -12,12 +12,12 @@ from pathlib import Path
 
 from rabbitry.errors import StackError
 
-# The folders that verbs write into, below the checkout or the team's folder.
+# The folders that commands write into, below the checkout or the team's folder.
 GENERATED = (".state", ".ansible")
 
 
 def check(root: Path, state: Path) -> None:
-    """StackError, before a verb begins, when this user cannot use an environment's state or Ansible's."""
+    """StackError, before a command begins, when this user cannot use an environment's state or Ansible's."""
     top = state.parent
     folders = (state, state / "secrets", top / ".ansible", root / ".ansible" / "home")
     for path in (top, *(path for folder in folders for path in _with_entries(folder))):

@@ -78,7 +78,7 @@ def measure(suite: Suite, repeat: int, *, over_ssh: bool = False) -> Seconds:
 def on_one_host(found: Seconds, checkout: Checkout, which: str) -> None:
     """Add the figures of the `script` or of `up`."""
     host = checkout.host
-    # Both hosts get the verbs' own environment: the script takes uv from there, and a machine that rolls out
+    # Both hosts get Rabbitry's own environment: the script takes uv from there, and a machine that rolls out
     # a stack has it long before. It is shown, and is in neither figure.
     found["prepare"].append(timed([host], partial(checkout.inv, "--list", seconds=DEADLINE)))
     if which == "script":

@@ -214,7 +214,7 @@ class TestDailyBackupsAlone:
         listed = site.inv("backup", "--list", "--env", ENV).out
         assert "db1:/var/backups/rabbitry/" in listed and "-web1\n" in listed, listed
 
-    def test_the_verb_saves_and_restores_the_file_over_ssh(self, site: ssh.Site) -> None:
+    def test_the_command_saves_and_restores_the_file_over_ssh(self, site: ssh.Site) -> None:
         assert "the data directory of `app` on web1" in site.inv("backup", "--env", ENV, seconds=QUICK).out
         self.sql(site, "DELETE FROM orders")
         site.inv("restore", "--yes", "--env", ENV, seconds=QUICK)

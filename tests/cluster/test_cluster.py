@@ -174,7 +174,7 @@ class TestThreeBrokers:
         assert "checks passed" in site.inv("smoke", "--env", "trio", seconds=QUICK).text
 
     @pytest.mark.parametrize("slug", TROUBLES)
-    def test_a_trouble_of_one_node_is_named_and_mended(self, site: ssh.Site, slug: str) -> None:
+    def test_a_problem_of_one_node_is_named_and_fixed(self, site: ssh.Site, slug: str) -> None:
         bring_about, mend = TROUBLES[slug]
         wait_until(lambda: doctor_names(site), QUICK, "all is well to begin with")
         bring_about(site)

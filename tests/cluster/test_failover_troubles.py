@@ -1,4 +1,4 @@
-"""Troubles that need several hosts: broken, named by doctor, mended, silent again."""
+"""Problems that need several hosts: broken, named by doctor, fixed, silent again."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def three() -> Iterator[Three]:
 @pytest.mark.long
 class TestTroublesOfSeveralHosts:
     @pytest.mark.parametrize("slug", TROUBLES)
-    def test_a_trouble_is_named_and_mended(self, three: Three, slug: str) -> None:
+    def test_a_problem_is_named_and_fixed(self, three: Three, slug: str) -> None:
         wait_until(lambda: named(three) == set(), 60, "all is well to begin with")
         play(three, slug, "break")
         wait_until(lambda: named(three) == {slug} | WITH.get(slug, set()), 60, f"doctor names {slug} alone")

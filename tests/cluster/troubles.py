@@ -1,4 +1,4 @@
-"""Troubles of one node among three: how each is brought about on the host q3, and what mends it."""
+"""Problems of one node among three: how each is brought about on the host q3, and what fixes it."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ Step = Callable[[ssh.Site], object]
 
 
 def doctor_names(site: ssh.Site, *slugs: str) -> bool:
-    """Assert that doctor finds just these troubles of RabbitMQ; a busy machine may have others."""
+    """Assert that doctor finds just these problems of RabbitMQ; a busy machine may have others."""
     said = site.inv("doctor", *ENV, seconds=300, check=False).text
     assert re.search(r"checks on \d+ hosts|no problem found", said), said
     assert set(re.findall(r"^x (rabbitmq/\S+)", said, re.M)) == set(slugs), said
@@ -41,7 +41,7 @@ def broken_by_playbook(slug: str) -> Step:
 
 
 def mended_by_fix(slug: str) -> Step:
-    """The verb that the entry names."""
+    """The command that the entry names."""
     return lambda site: site.inv("fix", slug, "--yes", *ENV, seconds=MENDING)
 
 

@@ -1,4 +1,4 @@
-"""What goes wrong in containers: crashes lose no task, doctor names what it finds, `up` mends it."""
+"""What goes wrong in containers: crashes lose no task, doctor names what it finds, `up` fixes it."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def test_a_crash_loses_no_task(running: Contained, service: str) -> None:
         ("stop", "rabbitmq-server", "rabbitmq/node_down"),
     ],
 )
-def test_doctor_names_what_was_stopped_and_up_mends_it(
+def test_doctor_names_what_was_stopped_and_up_fixes_it(
     running: Contained, verb: str, service: str, slug: str
 ) -> None:
     docker(verb, running.containers()[service]["Id"], seconds=120)

@@ -168,7 +168,7 @@ def test_smoke_goes_red_and_says_why(running: Checkout, fault: Break) -> None:
     assert "Traceback" not in result.text, result
 
 
-def test_smoke_is_green_when_all_is_mended(running: Checkout) -> None:
+def test_smoke_is_green_when_all_is_fixed(running: Checkout) -> None:
     wait_until(
         lambda: running.inv("smoke", seconds=RED_WITHIN, check=False).rc == 0,
         GREEN_WITHIN,

@@ -1,4 +1,4 @@
-"""Owners and modes: root's daemons and a chmod 777 really break the stack, and `up` and `fix` mend it.
+"""Owners and modes: root's daemons and a chmod 777 really break the stack, and `up` and `fix` repair it.
 
 What looks like an intrusion stops both instead, and stays as it was found.
 """
@@ -52,7 +52,7 @@ print(json.dumps(found))
 
 @dataclass
 class Site:
-    """A host with a clone whose stack is broken and mended."""
+    """A host with a clone whose stack is broken and fixed."""
 
     host: Host
     checkout: Checkout
@@ -154,7 +154,7 @@ class Site:
             wait_until(self.service(name).is_running, 30, f"{name} runs")
 
     def refused(self, *verb: str) -> str:
-        """What a verb says that must fail."""
+        """What a command says that must fail."""
         result = self.checkout.inv(*verb, seconds=UP, check=False)
         assert result.rc not in (0, 124), result
         assert "Traceback" not in result.text, result
@@ -190,7 +190,7 @@ class Steps:
         assert {path: (before[path], after[path]) for path in common if before[path] != after[path]} == {}
         assert [path for path in after if int(after[path][0], 8) & 0o022] == []
 
-    def test_up_mends_what_root_and_chmod_left_behind(self, site: Site) -> None:
+    def test_up_fixes_what_root_and_chmod_left_behind(self, site: Site) -> None:
         site.break_everything()
         site.checkout.inv("up", seconds=UP)
         assert site.checkout.changed() > 0
@@ -198,7 +198,7 @@ class Steps:
         site.checkout.inv("up", seconds=QUICK)
         assert site.checkout.changed() == 0
 
-    def test_fix_permissions_mends_it_too(self, site: Site) -> None:
+    def test_fix_permissions_fixes_it_too(self, site: Site) -> None:
         site.break_everything()
         plan = site.checkout.inv("fix", "permissions", "--check", seconds=QUICK).text
         assert f"{REDIS}: root:root 0750 -> redis:redis 0750" in plan

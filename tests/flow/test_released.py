@@ -47,7 +47,7 @@ class Steps:
     restarted: ClassVar[dict[str, str]]
 
     @pytest.mark.parametrize("verb", json_keys.WITH_A_FAULT)
-    def test_verbs_answer_before_up_with_every_released_key(self, upgraded: Upgraded, verb: str) -> None:
+    def test_commands_answer_before_up_with_every_released_key(self, upgraded: Upgraded, verb: str) -> None:
         assert json_keys.missing(self.commit, verb, json_keys.ask(upgraded.stack, verb)) == []
 
     def test_up_restarts_nothing_without_a_reason(self, upgraded: Upgraded) -> None:
@@ -69,7 +69,7 @@ class Steps:
         assert "no problem found" in upgraded.stack.inv("doctor").out
 
     @pytest.mark.parametrize("verb", json_keys.WITHOUT_A_FAULT)
-    def test_verbs_answer_after_up_with_every_released_key(self, upgraded: Upgraded, verb: str) -> None:
+    def test_commands_answer_after_up_with_every_released_key(self, upgraded: Upgraded, verb: str) -> None:
         answer = json_keys.ask(upgraded.stack, verb)
         assert json_keys.missing(self.commit, verb, answer) == []
         assert answer["kept"], answer

@@ -57,7 +57,7 @@ ROTATIONS = [
     # Only Flower asks the management API; it has both of these in flowerconfig.py.
     Rotation("monitor", "monitor", "http://127.0.0.1:15672/api/whoami", frozenset({FLOWER})),
     Rotation("flower", "flower", "http://127.0.0.1:5555/", frozenset({FLOWER})),
-    # No service is the administrator: verbs log in anew each time.
+    # No service is the administrator: commands log in anew each time.
     Rotation("admin", "admin", "http://127.0.0.1:15672/api/whoami"),
 ]
 LOGIN = """\

@@ -1,4 +1,4 @@
-"""Every verb over ssh on one host that keeps everything for itself, by sudo with a password."""
+"""Every command over ssh on one host that keeps everything for itself, by sudo with a password."""
 
 from __future__ import annotations
 

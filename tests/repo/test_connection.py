@@ -1,4 +1,4 @@
-"""Verbs reach hosts by one connection, whatever its kind, and code travels as packed modules."""
+"""Commands reach hosts by one connection, whatever its kind, and code travels as packed modules."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ def test_a_question_for_the_kind_is_found(source: str) -> None:
     assert list(questions(source))
 
 
-def test_no_verb_asks_which_kind_of_connection_it_has() -> None:
+def test_no_command_asks_which_kind_of_connection_it_has() -> None:
     found = [f"{path}:{line}" for path in VERBS for line in questions(text(path))]
     found += [f"{path} imports {name}" for path in VERBS for name in sorted(imports(path) & OF_KINDS)]
     assert not found, "\n".join(["use a method of the connection, or `stack.abilities`", *found])

@@ -1,4 +1,4 @@
-"""What a release offered keeps working: its verbs, variables, roles, modules, filters and playbooks."""
+"""What a release offered keeps working: its commands, variables, roles, modules, filters and playbooks."""
 
 from __future__ import annotations
 

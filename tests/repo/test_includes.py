@@ -62,7 +62,7 @@ def test_what_a_file_names_is_there(folder: str) -> None:
     assert [f"{path} names {one}" for path, one in found if not (ROOT / one).is_file()] == []
 
 
-def test_what_verbs_play_is_there() -> None:
+def test_what_commands_play_is_there() -> None:
     sources = "\n".join(text(path) for path in python_files("rabbitry/"))
     played = set(re.findall(r'ansible\.run\(\s*"(\w+)"|^PLAYBOOK = "(\w+)"|\b_play\("(\w+)"', sources, re.M))
     names = {next(filter(None, found)) for found in played}
@@ -71,7 +71,7 @@ def test_what_verbs_play_is_there() -> None:
 
 
 def test_plays_take_none_but_the_hosts_of_the_stack() -> None:
-    # Plays make groups of these that begin like the last two; an expression is a host that a verb names.
+    # Plays make groups of these that begin like the last two; an expression is a host that a command names.
     ours = re.compile(
         r"[&!]?(brokers|backends|workers|scheduler|dashboard|rabbitry_\w+|redis_\w+)(\[0\])?|{{.+}}"
     )

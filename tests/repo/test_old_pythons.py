@@ -20,7 +20,7 @@ from tests.support.repository import ROOT, python_files, text
 # The action `preflight` judges the Python of a host by the answer of the first module that it starts there.
 STARTED = re.findall(r'run_module\("rabbitry\.stack\.(\w+)"', text("plugins/action/preflight.py"))
 FILES = loads_in_all([Path(f"plugins/modules/{name}.py") for name in STARTED])
-# Verbs start these with `python3`: to run a user's command, to list processes, and to refuse an old Python.
+# Commands start these with `python3`: to run a user's program, list processes, and refuse an old Python.
 CALLED = ("packing/start", "packing/serve", "releases/user_command", "host/processes")
 FILES = sorted({*FILES, *loads_in_all([Path(f"plugins/module_utils/{name}.py") for name in CALLED])})
 # They are started by `python3`, whichever interpreter the inventory names for the modules.

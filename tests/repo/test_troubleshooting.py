@@ -68,7 +68,7 @@ VARIABLES = {
 
 
 @every_entry
-def test_a_page_names_verbs_and_variables_that_are_there(entry: Entry) -> None:
+def test_a_page_names_commands_and_variables_that_are_there(entry: Entry) -> None:
     page = text(entry.page)
     assert set(re.findall(r"\./inv ([a-z]+(?:-[a-z]+)*)", page)) <= VERBS
     assert set(re.findall(r"`((?:stack|rabbitmq)_[a-z_]+)(?<!_t)`", page)) <= VARIABLES | {
@@ -82,7 +82,7 @@ def test_what_follows_from_an_entry_is_known(entry: Entry) -> None:
 
 
 @every_entry
-def test_a_trouble_of_the_user_s_own_is_mended_by_a_command_that_is_given(entry: Entry) -> None:
+def test_a_problem_of_the_user_s_own_is_fixed_by_a_command_that_is_given(entry: Entry) -> None:
     assert entry.command or entry.fix != "by hand"
 
 

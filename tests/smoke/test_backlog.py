@@ -1,4 +1,4 @@
-"""The promise that many tasks with a countdown do not block others."""
+"""The check that many tasks with a countdown do not block others."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ def _more_than_workers_fetch(clients: Clients, stack: Stack, queue: str) -> int:
     try:
         consumers = clients.management(f"consumers/{stack.app.path}")
     except (OSError, Refused):
-        # Another promise reports that the management API does not answer.
+        # Another check reports that the management API does not answer.
         return min(MOST_TASKS, 16 * slots + 8)
     # A prefetch count of 0 means that the limit is that of the channel, which the API does not show.
     fetched = sum(int(each.get("prefetch_count", 0)) for each in consumers if each["queue"]["name"] == queue)

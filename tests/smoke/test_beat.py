@@ -1,4 +1,4 @@
-"""Promises of beat."""
+"""Checks of beat."""
 
 from __future__ import annotations
 

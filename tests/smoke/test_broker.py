@@ -1,4 +1,4 @@
-"""Promises of RabbitMQ."""
+"""Checks of RabbitMQ."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Promises of TLS: servers are who they say they are, and nothing is said in clear."""
+"""Checks of TLS: servers are who they say they are, and nothing is said in clear."""
 
 from __future__ import annotations
 

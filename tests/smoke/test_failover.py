@@ -1,4 +1,4 @@
-"""Promises of replicated Redis: the sentinels agree on a master, and the replicas follow it."""
+"""Checks of replicated Redis: the sentinels agree on a master, and the replicas follow it."""
 
 from __future__ import annotations
 

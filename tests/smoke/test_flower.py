@@ -1,4 +1,4 @@
-"""Promises of Flower."""
+"""Checks of Flower."""
 
 from __future__ import annotations
 

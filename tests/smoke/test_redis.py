@@ -1,4 +1,4 @@
-"""Promises of Redis."""
+"""Checks of Redis."""
 
 from __future__ import annotations
 

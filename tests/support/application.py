@@ -81,7 +81,7 @@ def result(machine: Machine, identifier: str, seconds: float = 20, app: str = ""
 
 
 def check_call_and_schedule(inv):
-    """Both work for the sample; `inv(verb, *words)` runs a verb, and has no password for sudo."""
+    """Both work for the sample; `inv(verb, *words)` runs a command, and has no password for sudo."""
 
     def answer(verb, *words):
         return json.loads(inv(verb, "--json", *words).out)

@@ -1,4 +1,4 @@
-"""Puts a fresh clone of the repository into a test host and runs its verbs there, as a user would."""
+"""Puts a fresh clone of the repository into a test host and runs its commands there, as a user would."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from tests.support.systems import Suite
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 ORIGIN, CLONE = "/srv/rabbitry", "/root/rabbitry"
-# What a terminal's user has and `docker exec` lacks; without a terminal the verbs print plain lines.
+# What a terminal's user has and `docker exec` lacks; without a terminal the commands print plain lines.
 ENVIRONMENT = {"LANG": "C.UTF-8"}
 COMMIT = (
     "git init -q . && git add -A && git -c user.name=test -c user.email=test@localhost commit -q -m Snapshot"

@@ -74,7 +74,7 @@ class Contained:
     def inv(
         self, verb: str, *arguments: str, seconds: float = 120, check: bool = True, stdin: str | None = None
     ) -> Result:
-        """Run a verb in this checkout for the environment."""
+        """Run a command in this checkout for the environment."""
         words = [sys.executable, str(ROOT / "tasks.py"), verb, "-i", str(self.inventory), *arguments]
         return run(words, seconds=seconds, check=check, stdin=stdin)
 
@@ -137,13 +137,13 @@ class Contained:
 
 @dataclass(frozen=True)
 class Called(Contained):
-    """An environment of a clone or a team's folder of its own, whose verbs are those of `program`."""
+    """An environment of a clone or a team's folder of its own, whose commands are those of `program`."""
 
     program: tuple[str, ...]
 
     @classmethod
     def new(cls, root: Path, program: tuple[str, ...]) -> Called:
-        """Let the verb `new` write an environment, and give it free ports."""
+        """Let the command `new` write an environment, and give it free ports."""
         name = f"called{os.getpid()}"
         found = cls(root / f"inventory/{name}.yml", program)
         run(["sh", "-c", f"cd {shlex.quote(str(root))} && {shlex.join(program)} new app {name}"], seconds=60)
@@ -163,7 +163,7 @@ class Called(Contained):
     def inv(
         self, verb: str, *arguments: str, seconds: float = 120, check: bool = True, stdin: str | None = None
     ) -> Result:
-        """Run a verb in the folder for the environment."""
+        """Run a command in the folder for the environment."""
         words = [*self.program, verb, "--env", self.inventory.stem, *arguments]
         script = f"cd {shlex.quote(str(self.root))} && exec {shlex.join(words)}"
         return run(["sh", "-c", script], seconds=seconds, check=check, stdin=stdin)

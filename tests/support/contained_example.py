@@ -68,7 +68,7 @@ class ContainerService:
 class ContainedExample(Example):
     """One example alone on a stack in containers; everything that tests ask of one on a host."""
 
-    # `checkout` is the stack in containers, whose verbs run on this machine.
+    # `checkout` is the stack in containers, whose commands run on this machine.
     checkout: Contained  # type: ignore[assignment]
 
     @classmethod

@@ -73,7 +73,7 @@ class Example:
         return f"{worker}@web1"
 
     def inv(self, verb: str, *arguments: str, seconds: float = SMOKE, check: bool = True) -> Result:
-        """Run a verb for the inventory that has this example."""
+        """Run a command for the inventory that has this example."""
         inventory = f"examples/{self.by or self.name}/inventory.yml"
         words = ("--env", ENVIRONMENT, "-i", inventory, *arguments)
         return self.checkout.inv(verb, *words, seconds=seconds, check=check)

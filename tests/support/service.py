@@ -83,7 +83,7 @@ class HostService:
         return int(text) if text.isdigit() else 0
 
     def start(self) -> None:
-        """Start it by its supervisor, not by the stack's own verbs."""
+        """Start it by its supervisor, not by the stack's own commands."""
         self._do("start")
 
     def stop(self) -> None:

@@ -1,4 +1,4 @@
-"""A test host with a running stack on which entries are tried, made anew when one of them was not mended."""
+"""A test host with a running stack on which entries are tried, made anew when one of them was not fixed."""
 
 from __future__ import annotations
 

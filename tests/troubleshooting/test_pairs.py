@@ -1,4 +1,4 @@
-"""Two troubles at once: doctor names both, whatever else one of them brings about."""
+"""Two problems at once: doctor names both, whatever else one of them brings about."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def _stops(one: Entry, other: Entry) -> bool:
 
 
 def _order(entry: Entry) -> tuple[bool, bool]:
-    """What stands in the way of `up` is mended first, by hand before all; what `up` itself mends is last."""
+    """What stands in the way of `up` is fixed first, by hand before all; what `up` itself fixes is last."""
     return entry.fix != "by hand", bool(entry.mends)
 
 

@@ -1,4 +1,4 @@
-"""A broker in this process for verbs that take messages; it notes what is done in which order."""
+"""A broker in this process for commands that take messages; it notes what is done in which order."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ class Broker:
     channel_max: int = 2047
 
     def clients(self) -> Any:
-        """What the verbs use of `Clients`."""
+        """What the commands use of `Clients`."""
         return SimpleNamespace(
             stack=stack(),
             management=lambda path, expect: self.told,

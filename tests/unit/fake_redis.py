@@ -1,4 +1,4 @@
-"""A Redis in this process for verbs that read results and queues; it notes its largest answer."""
+"""A Redis in this process for commands that read results and queues; it notes its largest answer."""
 
 from __future__ import annotations
 

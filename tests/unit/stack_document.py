@@ -78,5 +78,5 @@ def application(name: str = "app", flower: int = 5555, db: int = 0) -> dict[str,
 
 
 def stack(**ports: int) -> Stack:
-    """The document as the verbs see it."""
+    """The document as the commands see it."""
     return Stack.from_data(document(**ports))

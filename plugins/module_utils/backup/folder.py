@@ -234,7 +234,7 @@ def _become_owner(folder: Path) -> None:
         os.setuid(owner.st_uid)
 
 
-def main(verb: str, directory: str) -> None:
+def main(action: str, directory: str) -> None:
     folder = Path(directory)
 
     def remark(text: str) -> None:
@@ -242,9 +242,9 @@ def main(verb: str, directory: str) -> None:
 
     try:
         _become_owner(folder)
-        if verb == "pack":
+        if action == "pack":
             pack(folder, sys.stdout.buffer, remark)
-        elif verb == "digests":
+        elif action == "digests":
             sys.stdout.buffer.write(json.dumps(digests(entries(folder, lambda text: None))).encode())
         else:
             unpack(folder, sys.stdin.buffer)

@@ -104,7 +104,7 @@ def batches(session: Pipelined, database: int) -> Iterator[list[bytes]]:
     while cursor != "0":
         ((cursor, found),) = session.many([("SCAN", cursor or "0", "COUNT", str(BATCH))])
         for names in _groups(session, [name for name in found if name not in TEMPORARY]):
-            asked = [(verb, name) for name in names for verb in ("DUMP", "PTTL")]
+            asked = [(action, name) for name in names for action in ("DUMP", "PTTL")]
             (seconds, microseconds), *answers = session.many([("TIME",), *asked])
             now = int(seconds) * 1000 + int(microseconds) // 1000
             yield [
@@ -117,7 +117,7 @@ def batches(session: Pipelined, database: int) -> Iterator[list[bytes]]:
 
 
 def _groups(session: Pipelined, names: Sequence[str]) -> Iterator[list[str]]:
-    """The names in groups whose values take about MOST bytes; somebody else's Redis may not tell sizes."""
+    """The names in groups whose values take about MOST bytes; a managed Redis may not report sizes."""
     sizes = session.many([("MEMORY", "USAGE", name) for name in names], or_none=True)
     group, total = list[str](), 0
     for name, size in zip(names, sizes, strict=True):

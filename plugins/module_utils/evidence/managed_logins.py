@@ -1,4 +1,4 @@
-"""Tries from this host whether somebody else's RabbitMQ and Redis can be used as the stack needs them."""
+"""Tries from this host whether the managed RabbitMQ and Redis can be used as the stack needs them."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from . import managed_redis
 TIMEOUT = 4.0
 # Reasons of a node that is not there.
 AWAY = ("name", "refused", "silent")
-# Workers are asked and told through queues with such names, and Flower hears of tasks through the second one.
+# Remote control of workers uses queues with such names; Flower gets task events through the second one.
 CONTROL = ("rabbitry-check@{}.celery.pidbox", "celeryev.rabbitry-check-{}")
 
 

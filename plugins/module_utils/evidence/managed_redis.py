@@ -1,4 +1,4 @@
-"""Tries at somebody else's Redis each command that a stack will use, on keys that belong to nobody."""
+"""Tries at a managed Redis each command that a stack will use, on keys that belong to nobody."""
 
 from __future__ import annotations
 

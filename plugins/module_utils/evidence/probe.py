@@ -195,7 +195,7 @@ def waiting(root: Path, asked: Mapping[str, Any] | None) -> dict[str, Any]:
 
 
 def managed(asked: Mapping[str, Any] | None) -> list[dict[str, Any]]:
-    """What fails at the servers that somebody else runs, see `managed_logins.look`."""
+    """What fails at the managed servers, see `managed_logins.look`."""
     if not asked:
         return []
     from .managed_logins import look

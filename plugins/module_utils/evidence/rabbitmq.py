@@ -183,7 +183,7 @@ def collect(question: Question) -> dict[str, Any] | None:
 
     Each queue also has its number of "consumers", and "dead_letters": whether its messages are no tasks,
     and need no consumer. Both results also have "node", see `collect_node`, and "login" {application: see
-    `login`}, and "objects", see `objects`. Of a broker that somebody else runs these three are all. None on a
+    `login`}, and "objects", see `objects`. Of a managed broker these three are all. None on a
     host without a broker.
     """
     if not question.reaches("rabbitmq-server"):

@@ -25,7 +25,7 @@ UNSUPPORTED = {
 
 @dataclass(frozen=True)
 class PolicyFault:
-    """`message` names the policy that wins. `lines` for the inventory mend it; "" if ours is missing."""
+    """`message` names the policy that wins. `lines` for the inventory fix it; "" if ours is missing."""
 
     message: str
     lines: str = ""

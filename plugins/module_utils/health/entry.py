@@ -1,11 +1,11 @@
-"""One known trouble, as its page in troubleshooting/ describes it."""
+"""One known problem, as its page in troubleshooting/ describes it."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 
 FOLDER = "troubleshooting"
-# Whether `./inv fix` mends a trouble: also with `--all`, only when its slug is given, or not at all.
+# Whether `./inv fix` fixes a problem: also with `--all`, only when its slug is given, or not at all.
 FIXES = ("automatic", "asked", "by hand")
 
 
@@ -22,7 +22,7 @@ class Shown:
 
 @dataclass(frozen=True, kw_only=True)
 class Trouble:
-    """What the checks need of an entry. `explains` are the slugs of troubles that this one causes."""
+    """What the checks need of an entry. `explains` are the slugs of problems that this one causes."""
 
     slug: str
     why: str
@@ -36,13 +36,13 @@ class Trouble:
         return f"{FOLDER}/{self.slug}/README.md"
 
     def remedy(self, options: str = "") -> str:
-        """The command that mends the trouble: `./inv fix SLUG`, or the entry's own if its fix is by hand."""
+        """The command that fixes the problem: `./inv fix SLUG`, or the entry's own if its fix is by hand."""
         return self.command if self.fix == "by hand" else f"./inv fix {self.slug}{options}"
 
 
 @dataclass(frozen=True, kw_only=True)
 class Entry(Trouble):
-    """The whole front matter of a trouble's page.
+    """The whole front matter of a problem's page.
 
     `symptoms` are texts as they are printed, with `…` for parts that vary. `weak` symptoms are printed by
     healthy services too, so `explain` uses them only when no other symptom matches.
@@ -55,7 +55,7 @@ class Entry(Trouble):
     weak: tuple[str, ...] = ()
     check: bool = True
     mends: str = ""
-    """The playbook that mends the trouble; "" for `fix.yml` beside the entry's page."""
+    """The playbook that fixes the problem; "" for `fix.yml` beside the entry's page."""
     promises: tuple[str, ...] = ()
     hosts: tuple[str, ...] = ()
     because: str = ""
@@ -63,9 +63,9 @@ class Entry(Trouble):
     shows: tuple[Shown, ...] = ()
     executed: str = ""
     alone: bool = False
-    """Whether tests must not combine it with other troubles, because it needs an otherwise healthy stack."""
+    """Whether tests must not combine it with other problems, because it needs an otherwise healthy stack."""
 
     @property
     def playbook(self) -> str:
-        """What mends the trouble, as a path without its ending."""
+        """What fixes the problem, as a path without its ending."""
         return f"playbooks/{self.mends}" if self.mends else f"{FOLDER}/{self.slug}/fix"

@@ -22,30 +22,30 @@ def subject_of(stack: Stack, kind: str, name: str) -> str:
 
 @dataclass(frozen=True)
 class Finding:
-    """A trouble on a host: `wrong` is one sentence with the thing and its value, `evidence` are log lines.
+    """A problem on a host: `wrong` is one sentence with the thing and its value, `evidence` are log lines.
 
-    A check sets the fields before `slug`; the judge adds the others from the trouble's entry.
+    A check sets the fields before `slug`; the judge adds the others from the problem's entry.
     """
 
     wrong: str
     evidence: tuple[str, ...] = ()
     _: KW_ONLY
     service: str = ""
-    """The service that has the trouble."""
+    """The service that has the problem."""
     subject: str = ""
     """What tells it from others of its check, such as a queue or a node; by default the service."""
     own: bool = False
-    """Whether no other trouble can be its cause, as when a user stopped a service: it is always reported."""
+    """Whether no other problem can be its cause, as when a user stopped a service: it is always reported."""
     harmless: bool = False
-    """Whether it cannot be the cause of other troubles yet, as with a disk that is only nearly full."""
+    """Whether it cannot be the cause of other problems yet, as with a disk that is only nearly full."""
     unless: tuple[str, ...] = ()
     """It is only a symptom, and is left out if one of these services has a finding that says more."""
     lines: str = ""
-    """Lines for the inventory that mend the trouble, if the entry's fix does not."""
+    """Lines for the inventory that fix the problem, if the entry's fix does not."""
     command: str = ""
-    """The command that mends the trouble; a check sets it if it depends on what was found."""
+    """The command that fixes the problem; a check sets it if it depends on what was found."""
     by_hand: bool = False
-    """Whether `command` is an instruction for the user, because the entry's fix does not mend the trouble."""
+    """Whether `command` is an instruction for the user, because the entry's fix does not help."""
     patience: float = SHORT
     """Seconds that it must last before the watcher alerts."""
     stalled: bool = False

@@ -16,12 +16,12 @@ def take_new_queues(instance: Any, **_: object) -> None:
     from .report import used_queues
 
     known, queues = json.loads(os.environ["RABBITRY_KNOWN_QUEUES"]), instance.app.amqp.queues
-    mend = "`deploy`" if os.environ.get("RABBITRY_OWN_QUEUES") else "a line in `stack_queues`"
+    fix = "`deploy`" if os.environ.get("RABBITRY_OWN_QUEUES") else "a line in `stack_queues`"
     for name in used_queues(instance.app):
         if name not in known:
             queues.select_add(queues[name])
             # Celery has made sys.stdout a log by now.
-            print(f"takes the new queue `{name}` too; the stack does after {mend}", file=sys.__stdout__)
+            print(f"takes the new queue `{name}` too; the stack does after {fix}", file=sys.__stdout__)
 
 
 def lift_limits(sender: Any, **_: object) -> None:

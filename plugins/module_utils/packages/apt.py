@@ -194,14 +194,14 @@ class Apt(Dpkg):
         return needed
 
     def purge(self, names: Sequence[str], keep_configuration: Sequence[str] = ()) -> None:
-        for verb, chosen in (
+        for action, chosen in (
             ("remove", [name for name in names if name in keep_configuration]),
             ("purge", [name for name in names if name not in keep_configuration]),
         ):
             if not chosen:
                 continue
             leftovers = [path for name in chosen for path in self.traces(name)]
-            done, said = self._change(verb, "--no-auto-remove", *chosen)
+            done, said = self._change(action, "--no-auto-remove", *chosen)
             if not done:
                 raise failure(f"{quoted(chosen)} cannot be removed", said)
             for path in leftovers:

@@ -1,4 +1,4 @@
-"""Declares a stack's objects at a RabbitMQ that somebody else runs, with the rights of its applications."""
+"""Declares a stack's objects at a managed RabbitMQ, with the rights of its applications."""
 
 from __future__ import annotations
 

@@ -48,7 +48,7 @@ class Release:
 class Deployment:
     """A pair that was put in use at the time `since`, in seconds since 1970.
 
-    `by` is up, deploy or rollback; `run` identifies the run of the verb. `failed` is the reason why the pair
+    `by` is up, deploy or rollback; `run` identifies the command's run. `failed` is the reason why the pair
     was rolled back at once, "" when it worked.
     """
 

@@ -27,13 +27,13 @@ CHECK = 'command -v "$2" >/dev/null || { printf "%s" "$1" >&2; exit 127; }; shif
 
 @dataclass(frozen=True)
 class Hints:
-    """What stands before and after a verb in a hint: `./inv` or `rabbitry`, and the environment's options."""
+    """The start and the end of a hint's command: `./inv` or `rabbitry`, and the environment's options."""
 
     program: str
     option: str
 
-    def of(self, verb: str) -> str:
-        return f"{self.program} {verb}{self.option}"
+    def of(self, command: str) -> str:
+        return f"{self.program} {command}{self.option}"
 
 
 def words(environment_file: str, venv: str, hints: Hints, host: str, command: Sequence[str]) -> list[str]:
@@ -47,7 +47,7 @@ def words(environment_file: str, venv: str, hints: Hints, host: str, command: Se
 
 
 def fault(message: str, hint: str) -> str:
-    """An error in the form that all verbs print."""
+    """An error in the form that all commands print."""
     return f"error: {message}\n\nhint: {hint}\n"
 
 

@@ -131,8 +131,8 @@ def end_leftovers(service: Service) -> None:
             raise SupervisorError(f"`{name}` does not end: {error}", f"kill {one.pid}") from None
 
 
-def _services(verb: str, formula: str, *options: str, seconds: float = SECONDS) -> str:
-    words = ["services", verb, formula, *options]
+def _services(action: str, formula: str, *options: str, seconds: float = SECONDS) -> str:
+    words = ["services", action, formula, *options]
     hint = f"brew services info {formula}"
     try:
         done = brew.run(*words, domain=launchctl.domains()[0], seconds=seconds)

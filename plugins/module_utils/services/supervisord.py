@@ -189,10 +189,10 @@ def crashes() -> dict[str, tuple[int, str]]:
     by_program: dict[str, tuple[int, str]] = {}
     for line in tail(LOG, LOG_LINES):
         head, _, rest = line.partition(": ")
-        verb, (name, _, how) = head.rpartition(" ")[2], rest.partition(" ")
-        if verb in ("exited", "spawnerr"):
+        action, (name, _, how) = head.rpartition(" ")[2], rest.partition(" ")
+        if action in ("exited", "spawnerr"):
             by_program[name] = (by_program.get(name, (0, ""))[0] + 1, how.strip("()").partition(";")[0])
-        elif verb == "stopped":
+        elif action == "stopped":
             by_program[name] = (0, "")
         elif "supervisord started with pid" in line:
             by_program.clear()

@@ -222,9 +222,9 @@ class Systemd(Control):
 
     def reload(self, enable: Sequence[Service], disable: Sequence[Service]) -> None:
         # Enable first and reload then: in the other order units would keep NeedDaemonReload=yes.
-        for verb, services in (("enable", enable), ("disable", disable)):
+        for action, services in (("enable", enable), ("disable", disable)):
             if services:
-                self._do(verb, services, "--no-reload", "--quiet")
+                self._do(action, services, "--no-reload", "--quiet")
         self._do("daemon-reload", [])
 
     def start(self, services: Sequence[Service]) -> None:
@@ -260,9 +260,9 @@ class Systemd(Control):
         done = run(["journalctl", "--unit", unit_name(service), *options])
         return [line.rstrip() for line in done.stdout.splitlines()] if done.returncode == 0 else []
 
-    def _do(self, verb: str, services: Sequence[Service], *options: str, seconds: float = 120) -> None:
+    def _do(self, action: str, services: Sequence[Service], *options: str, seconds: float = 120) -> None:
         units = [unit_name(service) for service in services]
-        command = ["systemctl", *options, verb, *units]
+        command = ["systemctl", *options, action, *units]
         done = run(command, seconds)
         if done.returncode:
             raise SupervisorError(

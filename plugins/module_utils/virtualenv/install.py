@@ -136,9 +136,9 @@ class PackageInstaller:
             self._pip("sync", *strict, file)
         self._write_lock(requirements.joined(lines))
 
-    def _pip(self, verb: str, *words: str) -> None:
+    def _pip(self, action: str, *words: str) -> None:
         python = ("--python", str(self.path / "bin" / "python"))
-        self.program.run("pip", verb, "--quiet", *python, "--compile-bytecode", *words)
+        self.program.run("pip", action, "--quiet", *python, "--compile-bytecode", *words)
 
     def _write_lock(self, text: str) -> None:
         """Write lock.txt for people to read; without options, which may have passwords."""

@@ -141,7 +141,7 @@ def downloaded(home: Path, version: str) -> str:
 
 
 def mirror_variables(mirror: str) -> dict[str, str]:
-    """The variable by which uv is told of a mirror, or of a list of downloads."""
+    """The variable that gives uv a mirror, or a list of downloads."""
     name = "UV_PYTHON_DOWNLOADS_JSON_URL" if is_list(mirror) else "UV_PYTHON_INSTALL_MIRROR"
     return {name: mirror} if mirror else {}
 

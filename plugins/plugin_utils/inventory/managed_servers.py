@@ -1,4 +1,4 @@
-"""Checks the addresses of servers that somebody else runs, and what the inventory says beside them."""
+"""Checks the addresses of managed servers, and what the inventory says beside them."""
 
 from __future__ import annotations
 

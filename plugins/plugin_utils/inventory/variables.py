@@ -154,7 +154,7 @@ def check_groups(
 ) -> Iterator[Fault]:
     """Faults for groups without a host that need one, and for two hosts in `backends`.
 
-    `broker` is the group whose hosts run the broker; somebody else runs the servers of the groups `managed`.
+    `broker` is the group whose hosts run the broker; managed servers replace the groups in `managed`.
     """
     needed = {"backends": True, "workers": True, "scheduler": beat, "dashboard": flower, broker: True}
     needed |= dict.fromkeys(managed, False)

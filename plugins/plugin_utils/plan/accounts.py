@@ -1,4 +1,4 @@
-"""The users and passwords with which services and verbs log in to a stack's servers."""
+"""The users and passwords with which services and commands log in to a stack's servers."""
 
 from __future__ import annotations
 

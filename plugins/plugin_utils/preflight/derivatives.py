@@ -37,7 +37,7 @@ FEDORA = range(30, 100)
 def base(system: Mapping[str, Any]) -> dict[str, Any]:
     """The probe's `os` with the id, version and codename of the system that it is made of.
 
-    The version is "" when the base release cannot be told. A system without a known base stays as it is.
+    The version is "" when the base release is unknown. A system without a known base stays as it is.
     """
     like, identity = system.get("like", ()), system["id"]
     if identity == "debian":
@@ -62,7 +62,7 @@ def base(system: Mapping[str, Any]) -> dict[str, Any]:
 
 def _debian(codename: str, debian_version: str) -> dict[str, str]:
     """Version and codename by os-release, or else by /etc/debian_version: `12.5` or `forky/sid`."""
-    told = debian_version.replace("/", ".").partition(".")[0]
+    release = debian_version.replace("/", ".").partition(".")[0]
     if codename not in DEBIAN:
-        codename = next((name for name, number in DEBIAN.items() if told in (name, number)), codename)
-    return {"version": DEBIAN.get(codename, told if told.isdigit() else ""), "codename": codename}
+        codename = next((name for name, number in DEBIAN.items() if release in (name, number)), codename)
+    return {"version": DEBIAN.get(codename, release if release.isdigit() else ""), "codename": codename}

@@ -1,4 +1,4 @@
-"""Asks a host to log in to the servers that somebody else runs, and says what their administrator must do."""
+"""Asks a host to log in to the managed servers, and says what their administrator must do."""
 
 from __future__ import annotations
 

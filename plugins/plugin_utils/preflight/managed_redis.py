@@ -1,4 +1,4 @@
-"""Decides what a stack needs of somebody else's Redis, and judges what that Redis is found to lack."""
+"""Decides what a stack needs of a managed Redis, and judges what that Redis is found to lack."""
 
 from __future__ import annotations
 

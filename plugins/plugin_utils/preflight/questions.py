@@ -85,7 +85,7 @@ def check(stack: Values, target: TargetHost) -> list[Fault]:
         faults += variables.check_accounts(stack, apps)
         faults += check_broker(stack, apps)
     elif has_rabbitmq:
-        # At a broker of somebody else's one account may do for all.
+        # At a managed broker one account may do for all.
         faults += check_broker({**stack, **dict.fromkeys(variables.ACCOUNTS)}, apps)
     faults += check_broker_kind(stack, target.groups, apps)
     faults += check_apps(apps, target.workers_elsewhere)

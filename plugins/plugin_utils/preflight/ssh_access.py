@@ -47,7 +47,7 @@ class HostAccess:
 
 @dataclass(frozen=True, kw_only=True)
 class Login:
-    """The inventory's settings for a host, with which a verb can log in without Ansible if `is_plain`.
+    """The inventory's settings for a host, with which a command can log in without Ansible if `is_plain`.
 
     `sudo` is a shell word, "" for a host on which nobody becomes root; `password` is for sudo. `python` is
     the interpreter that the inventory names, and without one the first of `pythons` counts.

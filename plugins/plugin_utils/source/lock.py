@@ -33,7 +33,7 @@ STALE = {
 }
 
 
-# The variables by which uv is told of package indexes.
+# The variables that give uv its package indexes.
 INDEXES = ("UV_DEFAULT_INDEX", "UV_INDEX", "UV_INDEX_URL", "UV_EXTRA_INDEX_URL", "PIP_INDEX_URL")
 NOTHING = Chosen()
 

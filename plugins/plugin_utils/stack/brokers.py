@@ -37,7 +37,7 @@ BROKERS: dict[str, dict[str, Any]] = {
         },
     },
 }
-# What a broker lacks for this stack when somebody else runs it, whatever its kind.
+# What a broker lacks for this stack when it is managed, whatever its kind.
 MANAGED = {
     "accounts": "the broker is managed, so its operator sets virtual hosts, accounts and limits",
     "drain": "the broker is managed, and does not report the tasks that workers still hold",
@@ -49,7 +49,7 @@ MANAGED = {
 def broker_kind(kind: str, managed: Collection[str] = ()) -> dict[str, Any]:
     """Return what the broker `kind` is: {kind, name, service, group, managed, unpromised, lacks}.
 
-    `managed` are the groups in whose place somebody else runs the servers.
+    `managed` are the groups that managed servers replace.
     """
     broker = BROKERS[kind]
     is_managed = broker["group"] in managed
@@ -58,7 +58,7 @@ def broker_kind(kind: str, managed: Collection[str] = ()) -> dict[str, Any]:
 
 
 def managed_groups(stack: Mapping[str, Any]) -> list[str]:
-    """The groups that an inventory needs no host in, because somebody else runs their servers."""
+    """The groups that an inventory needs no host in, because their servers are managed."""
     return [group for variable, group in GROUPS.items() if stack.get(variable)]
 
 

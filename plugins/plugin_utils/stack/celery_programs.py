@@ -17,7 +17,7 @@ GROUP = "programs"
 # What a command may name. Other variables stay as they are, so that no secret gets into a command line.
 PLACES = "PORT|BIND|ADDRESS|SOCKET"
 NAMED = re.compile(rf"\$(?:\{{({PLACES})\}}|({PLACES})\b)")
-# The options by which servers are told where to listen; they get those that fit. Without them gunicorn would
+# The options that set where servers listen; they get those that fit. Without them gunicorn would
 # listen on all addresses of the host.
 SERVERS = {
     "gunicorn": ("--bind=$ADDRESS", "-b"),

@@ -1,4 +1,4 @@
-"""Reads the addresses of a broker, its management API and a Redis that somebody else runs."""
+"""Reads the addresses of a managed broker, its management API and a managed Redis."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `call`: sends one task as the application would and waits for its end, or lists the tasks."""
+"""The command `call`: sends one task as the application would and waits for its end, or lists the tasks."""
 
 from __future__ import annotations
 

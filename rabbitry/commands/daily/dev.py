@@ -1,4 +1,4 @@
-"""The verb `dev`: runs an application from the working folder in the foreground, and again at each save."""
+"""The command `dev`: runs the working folder's application in the foreground, and again at each save."""
 
 from __future__ import annotations
 

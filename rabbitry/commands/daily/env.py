@@ -1,4 +1,4 @@
-"""The verb `env`: prints the variables with which the user's own programs use the stack."""
+"""The command `env`: prints the variables with which the user's own programs use the stack."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `restart`: restarts services in their start order and proves that the stack works again."""
+"""The command `restart`: restarts services in their start order and proves that the stack works again."""
 
 from __future__ import annotations
 

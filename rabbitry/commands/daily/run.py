@@ -1,4 +1,4 @@
-"""The verb `run`: runs a command with the code and the environment of the application's current release."""
+"""The command `run`: runs a program with the code and environment of the application's current release."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `schedule`: lists the entries of beat's schedule, or runs one of them now."""
+"""The command `schedule`: lists the entries of beat's schedule, or runs one of them now."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `explain`: finds the known troubles that print the text of a pasted error or a log."""
+"""The command `explain`: finds the known problems that print the text of a pasted error or a log."""
 
 from __future__ import annotations
 
@@ -58,13 +58,13 @@ class Match:
 
 
 def explain(text: str = "", file: str = "") -> int:
-    """Print the troubles whose symptoms are in a text, the likeliest first; returns 0, or 2 without any.
+    """Print the problems whose symptoms are in a text, the likeliest first; returns 0, or 2 without any.
 
     --text: the error message, or the name of a log file; `--text` may be left out
     --file: read this file, even if its name looks like an error message
     """
     with report.progress() as shown:
-        found = rank(_told(_parts(text, file), shown.tell), entries())
+        found = rank(_with_progress(_parts(text, file), shown.tell), entries())
     if not found:
         report.line(f"none of the {len(entries())} known problems prints this")
         report.line(f"\n{report.paint('hint:', 'yellow')} ./inv doctor")
@@ -217,7 +217,7 @@ def _parts(text: str, file: str) -> Iterator[str]:
         yield from log_text.parts(sys.stdin.buffer)
 
 
-def _told(parts: Iterable[str], tell: Callable[[str], None]) -> Iterator[str]:
+def _with_progress(parts: Iterable[str], tell: Callable[[str], None]) -> Iterator[str]:
     """The parts, with the progress of a text that has several."""
     read = 0
     for part in parts:

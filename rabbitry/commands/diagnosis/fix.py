@@ -1,4 +1,4 @@
-"""The verb `fix`: shows what it will do, asks, mends known troubles and proves that the stack works."""
+"""The command `fix`: shows what it will do, asks, fixes known problems and proves that the stack works."""
 
 from __future__ import annotations
 
@@ -27,15 +27,15 @@ from rabbitry.report import Progress
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
-# How often `fix --all` looks for troubles at most; those that come back are left to the user.
+# How often `fix --all` looks for problems at most; those that come back are left to the user.
 ROUNDS = 4
 FIX_HEADING = re.compile(r"^## Fix\n(?P<text>.*?)(?=^## |\Z)", re.M | re.S)
 
 
-def mend(
+def fix_one(
     environment: Environment, slug: str, *, host: str = "", check: bool = False, yes: bool = False
 ) -> None:
-    """Run the fix of the entry `slug` on hosts with that trouble; StackError if it has to be fixed by hand.
+    """Run the fix of the entry `slug` on hosts with that problem; StackError if it has to be fixed by hand.
 
     With `check` the fix is only shown; without `yes` the user is asked first.
     """
@@ -67,24 +67,24 @@ def mend(
     _try(environment, entry.promises)
 
 
-def mend_all(environment: Environment, *, host: str = "", check: bool = False, yes: bool = False) -> int:
+def fix_all(environment: Environment, *, host: str = "", check: bool = False, yes: bool = False) -> int:
     """Run the fix of every finding that is safe to automate and list the others; 1 when some are left.
 
-    Then look again, at most ROUNDS times, because a mended trouble may have hidden another.
+    Then look again, at most ROUNDS times, because a fixed problem may have hidden another.
     """
     done: list[Entry] = []
     with report.progress() as progress:
         for _ in range(ROUNDS):
             findings = _examine(environment, host)
-            mended = {one.slug for one in done}
+            fixed = {one.slug for one in done}
             slugs = dict.fromkeys(one.slug for one in findings)
-            safe = _causes_first([slug for slug in slugs if _is_safe(slug) and slug not in mended])
+            safe = _causes_first([slug for slug in slugs if _is_safe(slug) and slug not in fixed])
             for slug in safe:
                 _show_remedy(entries()[slug], [one for one in findings if one.slug == slug])
             if check or not safe:
                 break
             _ask_consent("./inv fix --all --yes", yes)
-            # One run of a playbook mends all troubles in a row that name it.
+            # One run of a playbook fixes all problems in a row that name it.
             for _, group in itertools.groupby((entries()[slug] for slug in safe), lambda one: one.playbook):
                 together = list(group)
                 names = [one.host for one in findings if one.slug == together[0].slug]
@@ -151,7 +151,7 @@ def _look(environment: Environment, slug: str, host: str) -> Sequence[Finding]:
     findings = _examine(environment, host, [slug])
     mine = [one for one in findings if one.slug == slug]
     if not mine and (blind := [one for one in findings if one.blind]):
-        # If the check was not possible, it does not mean that the trouble is gone.
+        # If the check was not possible, it does not mean that the problem is gone.
         raise StackError(
             f"`{slug}` cannot be checked: {blind[0].wrong} on {blind[0].host}",
             blind[0].command,
@@ -180,7 +180,7 @@ def fix(
     check: bool = False,
     yes: bool = False,
 ) -> int:
-    """Mend one trouble or all that `doctor` finds; the exit code is 1 when troubles are left.
+    """Fix one problem or all that `doctor` finds; the exit code is 1 when problems are left.
 
     --name: the problem, such as celery/worker_down; `--name` may be left out
     --all: fix every problem that is safe to fix automatically
@@ -191,9 +191,9 @@ def fix(
     if not abilities(environment).fixes:
         raise StackError("`fix` works on hosts only: in containers `up` fixes problems", "./inv up")
     if all:
-        return mend_all(environment, host=host, check=check, yes=yes)
+        return fix_all(environment, host=host, check=check, yes=yes)
     if name in entries():
-        mend(environment, name, host=host, check=check, yes=yes)
+        fix_one(environment, name, host=host, check=check, yes=yes)
     elif name == "permissions":
         permissions(environment, check, yes)
     else:

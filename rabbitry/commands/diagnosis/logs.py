@@ -1,4 +1,4 @@
-"""The verb `logs`: prints the logs of services."""
+"""The command `logs`: prints the logs of services."""
 
 from __future__ import annotations
 

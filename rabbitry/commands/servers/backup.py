@@ -1,4 +1,4 @@
-"""The verb `backup`: saves a stack's data and the controller's inventory and passwords, or lists backups."""
+"""The command `backup`: saves a stack's data, inventory and passwords, or lists backups."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `certificates`: shows what every server proves itself with, and replaces certificates and CA."""
+"""The command `certificates`: shows each server's certificate, and replaces certificates and CA."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `rebuild`: sets up RabbitMQ with new data, for a release that cannot open the old data."""
+"""The command `rebuild`: sets up RabbitMQ with new data, for a release that cannot open the old data."""
 
 from __future__ import annotations
 

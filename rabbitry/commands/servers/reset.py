@@ -1,4 +1,4 @@
-"""The verb `reset`: empties RabbitMQ if the user agrees, and declares the inventory's objects again."""
+"""The command `reset`: empties RabbitMQ if the user agrees, and declares the inventory's objects again."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `restore`: restores a backup into a running stack, or its inventory on a new controller."""
+"""The command `restore`: restores a backup into a running stack, or its inventory on a new controller."""
 
 from __future__ import annotations
 

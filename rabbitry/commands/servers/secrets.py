@@ -1,4 +1,4 @@
-"""The verb `secrets`: prints one password of an environment, or lists their names."""
+"""The command `secrets`: prints one password of an environment, or lists their names."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `topology`: compares RabbitMQ's objects with the inventory and applies the differences."""
+"""The command `topology`: compares RabbitMQ's objects with the inventory and applies the differences."""
 
 from __future__ import annotations
 
@@ -144,7 +144,7 @@ def look(environment: Environment, progress: Progress) -> list[Plan]:
     """Compare every broker with the inventory by the playbook `topology_plan`, which changes no host."""
     stack = Stack.load(environment.stack) if environment.stack.exists() else None
     broker = unchanged.BROKER
-    # No host has a record of somebody else's broker.
+    # No host has a record of a managed broker.
     if stack and BROKER not in stack.managed and unchanged.is_unchanged(environment, progress, broker):
         return [Plan(stack.hosts[0].name, True, ())]
     began = time.time()

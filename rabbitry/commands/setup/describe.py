@@ -1,4 +1,4 @@
-"""The verb `describe`: writes the stack's model, which the other verbs read, from the inventory."""
+"""The command `describe`: writes the stack's model, which the other commands read, from the inventory."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `destroy`: says whose stack it is and what goes, asks, then removes what `up` installed."""
+"""The command `destroy`: says whose stack it is and what goes, asks, then removes what `up` installed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `down`: stops the stack and keeps its data."""
+"""The command `down`: stops the stack and keeps its data."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `init`: adds the project of this folder to the machine's stack, or sets up a team's folder."""
+"""The command `init`: adds the project of this folder to the machine's stack, or sets up a team's folder."""
 
 from __future__ import annotations
 

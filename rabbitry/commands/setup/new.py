@@ -1,4 +1,4 @@
-"""The verb `new`: writes the starting inventory of an environment, from the files in rabbitry/templates."""
+"""The command `new`: writes an environment's first inventory, from the files in rabbitry/templates."""
 
 from __future__ import annotations
 

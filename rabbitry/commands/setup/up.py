@@ -1,4 +1,4 @@
-"""The verb `up`: sets up the stack with the playbook `site`, then proves that tasks run."""
+"""The command `up`: sets up the stack with the playbook `site`, then proves that tasks run."""
 
 from __future__ import annotations
 

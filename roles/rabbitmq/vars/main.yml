@@ -151,7 +151,7 @@ __rabbitmq_in_turn: "{{ rabbitmq_wait and rabbitmq_admin_user | length > 0 and r
 __rabbitmq_was_away: >-
   {{ [__rabbitmq_left | default({'skipped': true}), __rabbitmq_parted | default({'skipped': true})]
     | reject('skipped') | length > 0 }}
-# What the module `member` is told of the cluster and of this node's API.
+# The module `member`'s arguments for the cluster and for this node's API.
 __rabbitmq_member:
   nodes: "{{ rabbitmq_cluster_nodes }}"
   group_size: "{{ rabbitmq_cluster_nodes | length | rabbitry.stack.group_size(rabbitmq_quorum_group_size) }}"

@@ -32,7 +32,7 @@
 - name: Run Redis and Sentinel
   ansible.builtin.import_tasks: service.yml
 
-# A new sentinel has the right quorum in its configuration. An older one has rewritten that file, so it is told by a command.
+# A new sentinel has the right quorum in its configuration. An older one has rewritten that file, so it gets the quorum by a command.
 - name: Sentinel has the quorum for the declared hosts
   rabbitry.stack.redis_member: "{{ __redis_member | combine({'state': 'sentinel_updated'}) }}"
   throttle: 1

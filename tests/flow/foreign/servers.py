@@ -51,7 +51,7 @@ redis-server --bind 0.0.0.0 --requirepass {REDIS_PASSWORD} --daemonize yes \\
 
 @dataclass(frozen=True)
 class Company:
-    """`servers` has somebody else's RabbitMQ and Redis, `checkout` is the clone on the stack's host."""
+    """`servers` has the managed RabbitMQ and Redis, `checkout` is the clone on the stack's host."""
 
     servers: Host
     checkout: Checkout

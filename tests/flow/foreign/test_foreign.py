@@ -1,4 +1,4 @@
-"""A stack that uses somebody else's RabbitMQ and Redis, with accounts that may do all, little or nothing."""
+"""A stack that uses the managed RabbitMQ and Redis, with accounts that may do all, little or nothing."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def test_with_all_rights_the_whole_stack_works(used: Company) -> None:
     assert used.checkout.changed() == 0
 
 
-def test_a_policy_of_the_provider_that_wins_is_named_with_the_lines_that_mend_it(used: Company) -> None:
+def test_a_policy_of_the_provider_that_wins_is_named_with_the_lines_that_fix_it(used: Company) -> None:
     places = {"stack_broker_url": broker("shop"), "stack_broker_api_url": "http://company:15672"}
     used.ctl("set_policy", "-p", "shop", "theirs", ".*", '{"max-length": 8000000}', "--priority", "1")
     assert "the policy `theirs` (priority 1) wins" in used.checkout.inv("up", seconds=600).err

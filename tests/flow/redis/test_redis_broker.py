@@ -99,7 +99,7 @@ def places(checkout: Checkout, name: str) -> dict[str, str]:
     return {one["state"]: one["where"] for one in json.loads(said.out)["tasks"]}
 
 
-def test_verbs_about_rabbitmq_say_in_one_sentence_why_they_have_nothing_to_do(alone: Checkout) -> None:
+def test_commands_about_rabbitmq_say_in_one_sentence_why_they_have_nothing_to_do(alone: Checkout) -> None:
     for verb in ("dead-letters", "topology", "nodes", "reset", "rebuild"):
         refused = alone.inv(verb, check=False)
         assert refused.rc == 1 and refused.err.startswith("error: Redis carries the tasks"), verb

@@ -97,7 +97,7 @@ def test_a_missing_binding_is_named_and_declared_again(stack):
 
 
 @pytest.mark.parametrize("priority", [0, 1])
-def test_a_policy_that_wins_is_named_with_the_lines_that_mend_it(stack, priority):
+def test_a_policy_that_wins_is_named_with_the_lines_that_fix_it(stack, priority):
     name = f"cap{priority}"
     policy = {"pattern": ".*", "priority": priority * 5, "definition": {"max-length": 1000}}
     api(stack, "PUT", f"policies/app/{name}", policy)

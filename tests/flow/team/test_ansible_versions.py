@@ -1,4 +1,4 @@
-"""The verbs work with each series of ansible-core, with the oldest Celery, and in Python 3.15."""
+"""The commands work with each series of ansible-core, with the oldest Celery, and in Python 3.15."""
 
 from __future__ import annotations
 

@@ -27,7 +27,7 @@ def add(x, y):
     return x + y
 """
 CALL = "invoke run --env shop -- python -c 'from tasks import add; print(add.delay(2, 3).get(60))'"
-# Each verb that works on a running stack of one host, and whether it may start a playbook.
+# Each command that works on a running stack of one host, and whether it may start a playbook.
 VERBS = {
     "status": False,
     "doctor": False,
@@ -147,7 +147,7 @@ def test_deploy_asks_once(laptop: Laptop) -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("verb", VERBS)
-def test_each_verb_asks_at_most_once(laptop: Laptop, verb: str) -> None:
+def test_each_command_asks_at_most_once(laptop: Laptop, verb: str) -> None:
     name, _, rest = verb.partition(" ")
     line = f"invoke {name} --env shop {rest}"
     assert laptop.without_ticket(line).asked <= 1

@@ -28,7 +28,7 @@ def processes(checkout: Checkout) -> str:
     return checkout.host.run("systemctl show -p MainPID 'stack-*' rabbitmq-server redis-server | sort").out
 
 
-def test_no_verb_and_no_playbook_reaches_the_stack_or_its_passwords(running: Checkout) -> None:
+def test_no_command_and_no_playbook_reaches_the_stack_or_its_passwords(running: Checkout) -> None:
     running.write_inventory("staging", {})
     before = processes(running)
     for verb in WITH_PLAYBOOKS:
@@ -42,7 +42,7 @@ def test_no_verb_and_no_playbook_reaches_the_stack_or_its_passwords(running: Che
     assert processes(running) == before
 
 
-def test_nor_does_a_verb_with_an_old_model_and_the_same_passwords(running: Checkout) -> None:
+def test_nor_does_a_command_with_an_old_model_and_the_same_passwords(running: Checkout) -> None:
     running.host.run(f"rm -r {STAGING} && cp -a {CLONE}/.state/local {STAGING}")
     model = json.loads(running.host.read(f"{STAGING}/stack.json"))
     running.host.write(f"{STAGING}/stack.json", json.dumps({**model, "env": "staging"}))

@@ -19,7 +19,7 @@ RUN = "/var/lib/rabbitry/ledger/seal.run.json"
 
 
 def second(clone: Checkout, *words: str, seconds: float = UP, check: bool = True) -> Result:
-    """Run a verb in the colleague's clone."""
+    """Run a command in the colleague's clone."""
     return clone.host.run(["./inv", *words], cwd=SECOND, seconds=seconds, check=check, env=ENVIRONMENT)
 
 
@@ -53,7 +53,7 @@ def test_passwords_that_the_colleague_has_replaced_are_told_before_any_change(ru
 
 
 def test_an_up_that_was_killed_is_told_to_both(running: Checkout) -> None:
-    running.host.run("echo '# by hand' >> /etc/rabbitry/flowerconfig.py")  # what that run would mend
+    running.host.run("echo '# by hand' >> /etc/rabbitry/flowerconfig.py")  # what that run would fix
     line = f"cd {SECOND} && exec setsid ./inv up --full >/tmp/second.log 2>&1 & echo $!"
     group = running.host.run(line).out.strip()
     wait_until(lambda: running.host.exists(RUN), 60, "the colleague's run has begun")
@@ -69,7 +69,7 @@ def test_an_up_that_was_killed_is_told_to_both(running: Checkout) -> None:
     second(running, "up")
 
 
-def test_a_playbook_goes_on_whose_verb_was_killed_and_is_alone(running: Checkout) -> None:
+def test_a_playbook_goes_on_whose_command_was_killed_and_is_alone(running: Checkout) -> None:
     line = f"cd {CLONE} && exec ./inv up --full >/tmp/first.log 2>&1 & echo $!"
     verb = running.host.run(line).out.strip()
     wait_until(lambda: running.host.exists(RUN), 60, "the run has begun")

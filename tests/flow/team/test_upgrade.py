@@ -73,7 +73,7 @@ def test_check_tells_what_the_release_changes_and_changes_nothing(upgraded: Upgr
     assert (upgraded.state_now(), pids(upgraded.tool.host)) == (upgraded.state, upgraded.pids)
 
 
-def test_verbs_look_at_the_stack_that_the_first_release_set_up(upgraded: Upgraded) -> None:
+def test_commands_look_at_the_stack_that_the_first_release_set_up(upgraded: Upgraded) -> None:
     assert "no problem found" in upgraded.tool("doctor").text
     upgraded.tool("status")
 

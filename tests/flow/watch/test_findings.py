@@ -1,4 +1,4 @@
-"""Each trouble that the watcher notices: told once, in its time, with a command that ends it."""
+"""Each problem that the watcher notices: one alert, in its time, with a command that ends it."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ cat /tmp/short.crt >rabbitmq.crt
 
 @dataclass(frozen=True)
 class Trouble:
-    """How a trouble begins, and seconds until it must be told.
+    """How a problem begins, and seconds until its alert is due.
 
     It is over by the script `end`, if there is one, and the command that the message names.
     """
@@ -141,7 +141,7 @@ def site() -> Iterator[Watched]:
 
 
 @pytest.mark.parametrize("group", GROUPS)
-def test_each_trouble_is_told_once_and_its_command_ends_it(site: Watched, group: str) -> None:
+def test_each_problem_is_alerted_once_and_its_command_ends_it(site: Watched, group: str) -> None:
     host, troubles, before = site.checkout.host, GROUPS[group], len(site.told("new"))
     began, after = {}, {}
     host.run("systemctl restart stack-watch")

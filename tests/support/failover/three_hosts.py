@@ -69,7 +69,7 @@ class Three:
         self.site.write(f"inventory/group_vars/{ENV}.yml", VARIABLES + more)
 
     def inv(self, *words: str, seconds: float = 300, check: bool = True) -> Any:
-        """Run a verb on the environment."""
+        """Run a command on the environment."""
         return self.site.inv(*words, "--env", ENV, seconds=seconds, check=check)
 
     def redis(self, *words: str, port: int = 6379, host: str = "") -> str:

@@ -51,7 +51,7 @@ def offered(tmp_path, monkeypatch):
         ("call -e prod --countdown ", []),
         ("call ", []),
         ("logs --env nowhere ", []),
-        # Options and verbs are Invoke's to complete.
+        # Options and commands are Invoke's to complete.
         ("call --qu", None),
         ("up ", None),
     ],
@@ -60,7 +60,7 @@ def test_values(offered, line, values):
     assert offered(line) == values
 
 
-def test_services_and_troubles(offered):
+def test_services_and_problems(offered):
     assert "rabbitmq-server" in offered("logs -e prod ") and "beat/double" in offered("fix ")
 
 

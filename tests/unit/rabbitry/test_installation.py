@@ -55,7 +55,7 @@ def test_the_release_that_a_folder_asks_for_is_installed_from_where_this_one_cam
         monkeypatch.setattr(
             installation.metadata, "distribution", lambda name, text=origin: Distribution(text)
         )
-        assert installation.mending(">=77.1,<78") == f"uv tool install --force {source}"
+        assert installation.install_hint(">=77.1,<78") == f"uv tool install --force {source}"
 
 
 @pytest.mark.parametrize(("wanted", "is_newer"), [(">=0.1,<0.2", True), (">=77.1,<78", False)])

@@ -1,4 +1,4 @@
-"""`invoke VERB` is `./inv VERB`, with a Python that has nothing but Invoke."""
+"""`invoke COMMAND` is `./inv COMMAND`, with a Python that has nothing but Invoke."""
 
 from __future__ import annotations
 

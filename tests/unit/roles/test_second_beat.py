@@ -52,5 +52,5 @@ def test_a_beat_is_known_by_its_subcommand(
 
 @pytest.mark.parametrize("name", ["is_beat", "subcommand", "application"])
 def test_both_have_the_same_rule_to_the_letter(rabbitry_beat: ModuleType, name: str) -> None:
-    """Neither can import the other: the role works without the verbs, and `doctor` without Celery."""
+    """Neither can import the other: the role works without the commands, and `doctor` without Celery."""
     assert inspect.getsource(getattr(rabbitry_beat, name)) == inspect.getsource(getattr(beat_command, name))

@@ -36,7 +36,7 @@ def _project(evidence: Evidence) -> Project | None:
 
 
 def _first(sentences: Sequence[str], remedy: str) -> Finding:
-    """The finding for several troubles of one kind: the first with its remedy, the others as evidence."""
+    """The finding for several problems of one kind: the first with its remedy, the others as evidence."""
     more = [f"and {len(sentences) - 6} more"] if len(sentences) > 6 else []
     return Finding(sentences[0], (*sentences[1:6], *more), command=remedy)
 

@@ -1,4 +1,4 @@
-"""Troubles of daily backups, which nobody notices before one is needed."""
+"""Problems of daily backups, which nobody notices before one is needed."""
 
 from __future__ import annotations
 

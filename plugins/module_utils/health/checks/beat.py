@@ -1,4 +1,4 @@
-"""Troubles of beat, the scheduler."""
+"""Problems of beat, the scheduler."""
 
 from __future__ import annotations
 

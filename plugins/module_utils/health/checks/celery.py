@@ -1,4 +1,4 @@
-"""Troubles of the processes of Celery's workers, and of the application's other programs."""
+"""Problems of the processes of Celery's workers, and of the application's other programs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Troubles of the application's import and of its settings."""
+"""Problems of the application's import and of its settings."""
 
 from __future__ import annotations
 

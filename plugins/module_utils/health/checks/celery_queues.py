@@ -1,4 +1,4 @@
-"""Troubles of the queues that workers take their tasks from."""
+"""Problems of the queues that workers take their tasks from."""
 
 from __future__ import annotations
 

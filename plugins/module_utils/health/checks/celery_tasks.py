@@ -1,4 +1,4 @@
-"""Troubles of tasks: those that workers do not know, refuse or lose."""
+"""Problems of tasks: those that workers do not know, refuse or lose."""
 
 from __future__ import annotations
 

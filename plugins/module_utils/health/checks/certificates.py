@@ -1,4 +1,4 @@
-"""Troubles of TLS: what keeps clients from a server whose certificate they check."""
+"""Problems of TLS: what keeps clients from a server whose certificate they check."""
 
 from __future__ import annotations
 

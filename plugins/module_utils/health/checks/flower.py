@@ -1,4 +1,4 @@
-"""Troubles of Flower, the dashboard."""
+"""Problems of Flower, the dashboard."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Troubles that occur only on macOS: Homebrew under sudo, child processes, ports that macOS itself uses."""
+"""Problems that occur only on macOS: Homebrew under sudo, child processes, ports that macOS itself uses."""
 
 from __future__ import annotations
 

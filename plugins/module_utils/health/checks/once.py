@@ -1,4 +1,4 @@
-"""Troubles of celery_once, which keeps a lock in Redis for each task that is queued or runs."""
+"""Problems of celery_once, which keeps a lock in Redis for each task that is queued or runs."""
 
 from __future__ import annotations
 

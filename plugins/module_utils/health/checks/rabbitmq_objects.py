@@ -1,4 +1,4 @@
-"""Troubles of RabbitMQ's policies and bindings: what they do to the application's tasks."""
+"""Problems of RabbitMQ's policies and bindings: what they do to the application's tasks."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Troubles of Redis: what keeps it from starting, failed saves, memory, lost keys, passwords."""
+"""Problems of Redis: what keeps it from starting, failed saves, memory, lost keys, passwords."""
 
 from __future__ import annotations
 
@@ -188,7 +188,7 @@ def eviction(stack: Stack, evidence: Evidence) -> Finding | None:
         return Finding(wrong, harmless=True, by_hand=True, patience=NEVER)
     answer = evidence.answers("redis")
     policy = answer.get("settings", {}).get("maxmemory-policy", "noeviction")
-    # A policy that the inventory declares is no trouble; `smoke` warns of its risk.
+    # A policy that the inventory declares is no problem; `smoke` warns of its risk.
     if policy == "noeviction" or not evidence.drift("", "settings"):
         return None
     info = answer["info"]

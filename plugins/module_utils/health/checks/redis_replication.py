@@ -1,4 +1,4 @@
-"""Troubles of Redis with replicas, and of its sentinels."""
+"""Problems of Redis with replicas, and of its sentinels."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ def _group(evidence: Evidence, kind: str) -> Mapping[str, Mapping[str, Any]]:
 
 
 def _first(hosts: list[str]) -> str:
-    """The host that reports a trouble which concerns all of them."""
+    """The host that reports a problem which concerns all of them."""
     return hosts[0] if hosts else ""
 
 

@@ -1,4 +1,4 @@
-"""Troubles of the watcher, which tells by itself what is wrong."""
+"""Problems of the watcher, which sends the alerts."""
 
 from __future__ import annotations
 
@@ -9,5 +9,5 @@ from . import service
 
 
 def down(stack: Stack, evidence: Evidence) -> Finding | None:
-    """The watcher of a host does not run, so that nobody is told of troubles there."""
+    """The watcher of a host does not run, so the host sends no alerts."""
     return service.failing(evidence, WATCHER)

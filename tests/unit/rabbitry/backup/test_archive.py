@@ -107,7 +107,7 @@ def test_another_key_is_refused(encrypted: Path, key_file: Path) -> None:
 
 
 @pytest.mark.parametrize("text", [b"sesame", b"\xef\xbb\xbfsesame\r\n", "sesame\u00a0".encode()])
-def test_the_role_and_the_verbs_make_one_key_of_a_file(text: bytes) -> None:
+def test_the_role_and_the_commands_make_one_key_of_a_file(text: bytes) -> None:
     assert Key(text, "").for_age("salt").recipient == backup_recipient("sesame", "salt")
 
 

@@ -1,4 +1,4 @@
-"""What verbs read of a container: the output of a command in it, and log lines with their times."""
+"""What commands read of a container: the output of a command in it, and log lines with their times."""
 
 from __future__ import annotations
 

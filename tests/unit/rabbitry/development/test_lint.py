@@ -1,4 +1,4 @@
-"""What the verb `lint` gives to each linter, and what it says of them."""
+"""What the command `lint` gives to each linter, and what it says of them."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ FILES = {
 
 @pytest.fixture
 def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A folder that is no repository of git, for which the verb works."""
+    """A folder that is no repository of git, for which the command works."""
     for name, text in FILES.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)

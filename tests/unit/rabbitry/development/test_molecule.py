@@ -1,4 +1,4 @@
-"""What the verb `molecule` makes of molecule's words, and which scenarios it chooses."""
+"""What the command `molecule` makes of molecule's words, and which scenarios it chooses."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""When `dev` refuses, what other verbs refuse meanwhile, and that no check calls the rest a fault."""
+"""When `dev` refuses, what other commands refuse meanwhile, and that no check calls the rest a fault."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Verbs without a playbook ask their model's hosts whose stack they have, and leave doubts to Ansible."""
+"""Commands without a playbook ask their model's hosts whose stack they have, and leave doubts to Ansible."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verbs read an inventory whole, also where a vault has values that stand elsewhere too."""
+"""The commands read an inventory whole, also where a vault has values that stand elsewhere too."""
 
 from __future__ import annotations
 

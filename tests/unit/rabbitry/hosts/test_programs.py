@@ -74,7 +74,7 @@ def is_alive(pid: str) -> bool:
 BECOMING = "from rabbitry.hosts import programs; print('before'); programs.replace_process({argv!r})"
 
 
-def test_a_program_takes_the_place_of_the_verb() -> None:
+def test_a_program_takes_the_place_of_the_command() -> None:
     """Its exit code, and the signal of a pipe that nobody reads, which Python ignores."""
     argv = ["sh", "-c", "echo after; trap; kill -PIPE $$; echo not ended"]
     done = subprocess.run(

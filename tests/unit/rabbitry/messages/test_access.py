@@ -1,4 +1,4 @@
-"""The clients for verbs that work on tasks: what a service refuses is told with its name."""
+"""The clients for commands that work on tasks: what a service refuses is told with its name."""
 
 from __future__ import annotations
 

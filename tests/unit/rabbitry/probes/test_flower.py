@@ -1,4 +1,4 @@
-"""The promise that Flower lists the workers, which is first asked while they are busy with smoke's tasks."""
+"""The check that Flower lists the workers, which is first asked while they are busy with smoke's tasks."""
 
 import json
 from concurrent.futures import Future
@@ -20,7 +20,7 @@ ALL, NONE = Response(200, json.dumps(WORKERS).encode()), Response(200, b"{}")
 
 
 def requests_after(first, second):
-    """Run the promise with these two answers of Flower; returns how often it asked again."""
+    """Run the check with these two answers of Flower; returns how often it asked again."""
     early = Future()
     (early.set_exception if isinstance(first, Exception) else early.set_result)(first)
     clients = SimpleNamespace(flower=Mock(side_effect=[second]))

@@ -1,4 +1,4 @@
-"""The verbs and the watcher read LavinMQ, whose routes and fields here are those of its own source."""
+"""The commands and the watcher read LavinMQ, whose routes and fields here are those of its own source."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def test_status_has_its_queues_and_no_figures_that_it_does_not_tell(stack):
     assert [(one["name"], one["ready"], one["consumers"]) for one in answer["queues"]] == [("default", 3, 1)]
 
 
-def test_the_missing_health_checks_stop_no_verb(stack):
+def test_the_missing_health_checks_stop_no_command(stack):
     clients = Clients(Stack.from_data(stack[0]), stack[1])
     clients.check_alarms()
     assert list(broker_effect.read(clients).queues) == ["default"]

@@ -1,4 +1,4 @@
-"""The promise that hundreds of short tasks drain, on workers that stop after some of them."""
+"""The check that hundreds of short tasks drain, on workers that stop after some of them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A stack that is not there: every promise is broken or not tried, with its cause, in seconds."""
+"""A stack that is not there: every check fails or is not tried, with its cause, in seconds."""
 
 from __future__ import annotations
 

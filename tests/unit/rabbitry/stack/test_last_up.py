@@ -1,4 +1,4 @@
-"""A failed `up` is remembered for the verbs that look at what it left, until one ends well."""
+"""A failed `up` is remembered for the commands that look at what it left, until one ends well."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def test_every_fault_is_kept_until_an_up_ends_well(environment: Environment) -> 
     assert (first.hint, second.message) == (PORT.hint, "no space is left on localhost")
     assert stat.S_IMODE((environment.state / last_up.NAME).stat().st_mode) == 0o600
     with last_up.recorded(environment, check=True):
-        """A check mends nothing."""
+        """A check fixes nothing."""
     assert last_up.faults(environment)
     with last_up.recorded(environment):
         """This one ends well."""
@@ -69,7 +69,7 @@ def test_an_up_that_was_killed_is_known(environment: Environment) -> None:
     assert last_up.faults(environment) == []
 
 
-def test_after_a_first_up_that_failed_verbs_read_the_inventory(
+def test_after_a_first_up_that_failed_commands_read_the_inventory(
     environment: Environment, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     with pytest.raises(StackError, match="there is no stack `local` yet"):

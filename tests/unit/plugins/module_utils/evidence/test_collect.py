@@ -124,7 +124,7 @@ def test_a_unit_that_is_just_tried_again_is_looked_at_once_more(
     assert found["services"]["stack-flower"]["reason"] == ("exit status 1" if instants < 9 else "")
 
 
-def test_what_is_printed_for_each_task_and_connection_hides_no_trouble() -> None:
+def test_what_is_printed_for_each_task_and_connection_hides_no_problem() -> None:
     busy = [
         "[2026-11-23 22:03:17,820: INFO/MainProcess] Task sample.tasks.add[5e70] received",
         "[2026-11-23 22:03:17,831: INFO/ForkPoolWorker-2] Task sample.tasks.add[5e70] succeeded in 0.002s",

@@ -1,4 +1,4 @@
-"""What a host finds out of servers that somebody else runs, before anything is set up."""
+"""What a host finds out of managed servers, before anything is set up."""
 
 from __future__ import annotations
 

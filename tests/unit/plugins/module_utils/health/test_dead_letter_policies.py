@@ -22,7 +22,7 @@ def faults(lists):
 
 @pytest.mark.parametrize("queue_type", ["quorum", "classic"])
 @pytest.mark.parametrize(("priority", "wins"), [(0, "may win over"), (7, "wins over")])
-def test_the_winning_policy_is_named_and_the_lines_mend_it_with_its_keys_kept(queue_type, priority, wins):
+def test_the_winning_policy_is_named_and_the_lines_fix_it_with_its_keys_kept(queue_type, priority, wins):
     lists = Lists(["default", "bulk.mails"], queue_type)
     assert faults(lists) == []
     lists.policy("cap", ".*", priority, CAP)

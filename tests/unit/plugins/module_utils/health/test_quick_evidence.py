@@ -43,7 +43,7 @@ def test_queues_that_redis_carries_have_no_nodes() -> None:
     assert slugs(answer={**broker(5, 0), "nodes": []}) == ["celery/queue_not_consumed"]
 
 
-def test_a_broker_that_does_not_know_its_free_disk_has_no_trouble() -> None:
+def test_a_broker_that_does_not_know_its_free_disk_has_no_problem() -> None:
     assert slugs(answer=broker(disk_free="disk_free_monitoring_disabled", mem_used=None)) == []
 
 
@@ -107,7 +107,7 @@ def test_beat_is_not_blamed_for_ticks_that_wait_or_cannot_be_noted() -> None:
     assert slugs(tick=NOW - 900, services={BEAT: {"since": NOW - 800}}) == [], "the backend was changed"
 
 
-def test_a_worker_hides_no_trouble_of_another_one() -> None:
+def test_a_worker_hides_no_problem_of_another_one() -> None:
     answer = quick(services={WORKER: {**HUNG, "frozen": True}, "stack-worker-math": {"from": [1]}})
     assert [(one.slug, one.service) for one in found(answer)] == [
         ("celery/queue_not_consumed", "stack-worker-math"),
@@ -155,7 +155,7 @@ class TestWorkersOnAnotherHost:
     def test_a_stopped_worker_explains_its_queue(self) -> None:
         assert set(self.judge(broker(5, 0), state="stopped")) == {("celery/worker_down", "web1")}
 
-    def test_a_proxy_changes_the_ports_and_is_no_trouble(self) -> None:
+    def test_a_proxy_changes_the_ports_and_is_no_problem(self) -> None:
         assert self.judge(broker(5, 1), **{"from": [1]}) == []
 
     def test_a_broker_out_of_reach_is_named_where_the_cause_is(self) -> None:

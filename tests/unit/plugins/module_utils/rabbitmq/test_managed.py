@@ -1,4 +1,4 @@
-"""Objects that are declared at somebody else's broker, as far as the accounts may."""
+"""Objects that are declared at a managed broker, as far as the accounts may."""
 
 from __future__ import annotations
 

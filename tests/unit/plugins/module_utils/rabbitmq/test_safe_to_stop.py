@@ -43,7 +43,7 @@ def test_a_healthy_node_may_move(api: Api) -> None:
         ([NODE | {"mem_alarm": True, "disk_free_alarm": True}], ["memory", "disk"]),
     ],
 )
-def test_a_node_in_trouble_may_not_move(api: Api, nodes: list[dict[str, Any]], says: list[str]) -> None:
+def test_an_unhealthy_node_may_not_move(api: Api, nodes: list[dict[str, Any]], says: list[str]) -> None:
     found = safe_to_stop.obstacles(broker(api, [(200, nodes), CALM]))
     assert len(found) == len(says)
     assert all(words in one["message"] and one["hint"] for words, one in zip(says, found, strict=True))

@@ -127,7 +127,7 @@ def test_so_they_are_when_most_are_old_or_stand_in_code(tmp_path: Path) -> None:
         deploy(tmp_path / "two", "", how)
 
 
-def test_the_tool_that_the_hint_names_mends_it(tmp_path: Path) -> None:
+def test_the_tool_that_the_hint_names_fixes_it(tmp_path: Path) -> None:
     settings = "task_acks_late = True\nresult_expires = 5\nCELERYD_CONCURRENCY = 2\n"
     with pytest.raises(DeploymentError) as raised:
         deploy(tmp_path, settings)

@@ -17,7 +17,7 @@ OWN = "celery==5.7.0 --hash=sha256:00\nclick==8.4.0 --hash=sha256:03\nwin==1 ; s
 
 
 class FakeUv(uv.Uv):
-    """Installs what it is told as empty metadata; `calls` are (verb, file's lines, other words)."""
+    """Installs what it is told as empty metadata; `calls` are (action, file's lines, other words)."""
 
     calls: list[tuple[str, list[str], tuple[str, ...]]]
     chosen: str

@@ -1,4 +1,4 @@
-"""A trouble is told once when it has lasted, again after hours, and when it is over."""
+"""A problem is alerted once when it has lasted, again after hours, and when it is over."""
 
 from __future__ import annotations
 
@@ -74,7 +74,7 @@ def test_a_pause_lets_everything_last_anew() -> None:
     assert findings.update([DOWN], 120, JUDGE).new
 
 
-def test_a_service_that_starts_is_not_mended_yet() -> None:
+def test_a_service_that_starts_is_not_fixed_yet() -> None:
     findings = Alerts()
     findings.update([DOWN], 0, JUDGE)
     findings.update([DOWN], 60, JUDGE)

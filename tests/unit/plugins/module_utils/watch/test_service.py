@@ -94,7 +94,7 @@ def test_a_night_s_sleep_blames_nobody(tmp_path: Path, sent: list[str]) -> None:
     assert len(sent) == 1
 
 
-def test_a_verb_at_work_keeps_it_silent(tmp_path: Path, sent: list[str]) -> None:
+def test_a_command_at_work_keeps_it_silent(tmp_path: Path, sent: list[str]) -> None:
     one = watcher(tmp_path)
     down = {name: {"state": "stopped"} for name in ("rabbitmq-server", WORKER)}
     for second in range(0, 900, 15):
@@ -113,7 +113,7 @@ def test_a_stalled_worker_is_restarted_where_that_is_allowed(tmp_path: Path, sen
     assert text.endswith("the watcher restarts it")
 
 
-def test_messages_are_kept_for_the_verb(tmp_path: Path, sent: list[str]) -> None:
+def test_messages_are_kept_for_the_command(tmp_path: Path, sent: list[str]) -> None:
     one = watcher(tmp_path)
     one.step(look(answer=broker(alarms=("memory",))))
     assert [kept["text"] for kept in service.history(tmp_path)] == sent and len(sent) == 1

@@ -1,4 +1,4 @@
-"""What preflight refuses beside the addresses of servers that somebody else runs."""
+"""What preflight refuses beside the addresses of managed servers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What preflight refuses on a host: each kind of trouble by its message and hint; a healthy host has none."""
+"""What preflight refuses on a host: each kind of problem by its message and hint; a healthy host has none."""
 
 from __future__ import annotations
 
@@ -133,7 +133,7 @@ def test_debian_testing_has_a_name_and_no_number() -> None:
         ),
     ],
 )
-def test_trouble_on_the_host_is_refused(changes: dict[str, Any], message: str, hint: str) -> None:
+def test_problem_on_the_host_is_refused(changes: dict[str, Any], message: str, hint: str) -> None:
     faults, _ = judge({**SEEN, **changes}, WANTED)
     assert len(faults) == 1, faults
     assert message in faults[0].message
@@ -163,7 +163,7 @@ def test_trouble_on_the_host_is_refused(changes: dict[str, Any], message: str, h
         {**DATA_OF_310, "recorded": {"rabbitmq-server": "3.13.7"}},
     ],
 )
-def test_what_is_no_trouble_passes(changes: dict[str, Any]) -> None:
+def test_what_is_no_problem_passes(changes: dict[str, Any]) -> None:
     assert judge({**SEEN, **changes}, WANTED) == ([], [])
 
 

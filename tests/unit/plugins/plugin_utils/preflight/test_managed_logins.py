@@ -1,4 +1,4 @@
-"""What is asked of servers that somebody else runs, and what their administrator is told to do."""
+"""What is asked of managed servers, and what their administrator is told to do."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def test_a_host_logs_in_as_each_application() -> None:
         ),
     ],
 )
-def test_each_fault_has_a_command_for_who_can_mend_it(why: str, text: str, message: str, hint: str) -> None:
+def test_each_fault_has_a_command_for_who_can_fix_it(why: str, text: str, message: str, hint: str) -> None:
     seen = {"server": "rabbitmq", "address": "mq:5672", "username": "shop", "vhost": "a b"}
     (fault,), _ = judge([{**seen, "why": why, "text": text}], {}, "web1", exists=True)
     assert message in fault.message and hint in fault.hint

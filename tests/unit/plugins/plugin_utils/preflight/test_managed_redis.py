@@ -1,4 +1,4 @@
-"""Somebody else's Redis is asked what it is. The errors are those of Redis 8.8."""
+"""A managed Redis is asked what it is. The errors are those of Redis 8.8."""
 
 from __future__ import annotations
 

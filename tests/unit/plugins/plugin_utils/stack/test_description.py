@@ -1,4 +1,4 @@
-"""What the playbooks write down is exactly what the verbs read: the one contract between the two."""
+"""What the playbooks write down is exactly what the commands read: the one contract between the two."""
 
 from __future__ import annotations
 
@@ -88,7 +88,7 @@ def described(hosts: list[dict[str, Any]], **changes: Any) -> Stack:
     return Stack.from_data(stack_description(decisions, apps([], one, home="/opt/rabbitry"), hosts))
 
 
-def test_the_description_is_what_the_verbs_read() -> None:
+def test_the_description_is_what_the_commands_read() -> None:
     stack = described([HOST])
     assert stack.app.path == "a%2Fb"
     assert [worker.service for worker in stack.app.workers] == ["stack-worker-default"]

@@ -1,4 +1,4 @@
-"""Addresses of servers that somebody else runs."""
+"""Addresses of managed servers."""
 
 from __future__ import annotations
 

@@ -86,7 +86,7 @@ REACHING = {
         ("", {"host/cause"}),
     ],
 )
-def test_a_dashboard_is_no_cause_of_a_broker_s_trouble(service: str, told: set[str]) -> None:
+def test_a_dashboard_is_no_cause_of_a_broker_s_problem(service: str, told: set[str]) -> None:
     cause = lambda stack, found: Finding("x", service=service)  # noqa: E731
     checks = {"host/cause": cause, "rabbitmq/down": says("x"), "flower/down": says("x")}
     assert {one.slug for one in judge.Judge(STACK, checks, REACHING).findings([evidence()])} == told

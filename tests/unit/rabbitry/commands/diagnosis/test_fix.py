@@ -1,4 +1,4 @@
-"""The verb `fix`: a plan, consent, then the remedy and the proof; an unknown name is told the known ones."""
+"""The command `fix`: a plan, consent, the fix and the proof; an unknown name gets the known ones."""
 
 from __future__ import annotations
 

@@ -41,7 +41,7 @@ KNOWN = {
 
 
 class Site:
-    """`found` is what doctor finds; a fix that runs takes its trouble away unless it is in `stays`."""
+    """`found` is what doctor finds; a fix that runs takes its problem away unless it is in `stays`."""
 
     def __init__(self) -> None:
         self.found: list[Finding] = []
@@ -120,7 +120,7 @@ def test_what_up_does_is_done_for_all_hosts_at_once(site: Site) -> None:
     assert site.did == ["redis/asked on ", "proof"]
 
 
-def test_what_the_fix_does_not_mend_is_left_to_the_reader(site: Site) -> None:
+def test_what_the_fix_does_not_fix_is_left_to_the_reader(site: Site) -> None:
     site.has("redis/asked")
     site.found = [replace(one, by_hand=True) for one in site.found]
     with pytest.raises(StackError, match="redis/asked is wrong") as caught:
@@ -169,7 +169,7 @@ def test_what_needs_judgement_is_left_to_the_reader(site: Site) -> None:
     assert site.did == []
 
 
-def test_a_trouble_that_stays_is_no_success(site: Site) -> None:
+def test_a_problem_that_stays_is_no_success(site: Site) -> None:
     site.has("redis/asked")
     site.stays = {"redis/asked"}
     with pytest.raises(StackError, match="`redis/asked` is still there on web1"):
@@ -183,7 +183,7 @@ def test_a_promise_that_is_not_kept_is_no_success(site: Site, monkeypatch: pytes
         fix.fix(ENVIRONMENT, "redis/save", yes=True)
 
 
-def test_all_mends_what_is_safe_and_lists_the_rest(site: Site, capsys: pytest.CaptureFixture[str]) -> None:
+def test_all_fixes_what_is_safe_and_lists_the_rest(site: Site, capsys: pytest.CaptureFixture[str]) -> None:
     site.has("redis/save", "redis/asked", "redis/hand")
     assert fix.fix(ENVIRONMENT, all=True, yes=True) == 1
     assert site.did == ["redis/save on web1"]
@@ -209,7 +209,7 @@ def test_all_looks_again_for_what_was_hidden_and_proves_at_the_end(
     assert site.did == ["redis/save on web1", "once/lock on web1", "proof", "smoke redis"]
 
 
-def test_all_mends_causes_first(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_all_fixes_causes_first(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(KNOWN, "a/waits", entry("a/waits", fix="automatic"))
     monkeypatch.setitem(KNOWN, "z/server", entry("z/server", fix="automatic", explains=("a/waits",)))
     site.has("a/waits", "z/server")
@@ -217,7 +217,7 @@ def test_all_mends_causes_first(site: Site, monkeypatch: pytest.MonkeyPatch) -> 
     assert site.did[:2] == ["z/server on web1", "a/waits on web1"]
 
 
-def test_what_up_mends_takes_one_run_of_it(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_what_up_fixes_takes_one_run_of_it(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     for slug in ("a/unit", "b/settings"):
         monkeypatch.setitem(KNOWN, slug, entry(slug, fix="automatic", mends="site"))
     site.has("a/unit", "b/settings", "redis/save")
@@ -247,7 +247,7 @@ def test_all_without_consent_changes_nothing(
     assert site.did == []
 
 
-def test_all_with_nothing_to_mend(site: Site, capsys: pytest.CaptureFixture[str]) -> None:
+def test_all_with_nothing_to_fix(site: Site, capsys: pytest.CaptureFixture[str]) -> None:
     assert fix.fix(ENVIRONMENT, all=True, yes=True) == 0
     assert "nothing to fix" in capsys.readouterr().out
 
@@ -265,7 +265,7 @@ def test_a_page_that_cannot_be_read_is_named(tmp_path: Path) -> None:
             entries.load(page)
 
 
-def test_in_containers_up_mends(site: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_in_containers_up_fixes(site: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("rabbitry.hosts.inventory.runs_on", lambda environment: "compose")
     with pytest.raises(StackError, match="in containers `up` fixes problems"):
         fix.fix(Environment("local", Path("local.yml")), "redis/asked")

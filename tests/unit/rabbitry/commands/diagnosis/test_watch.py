@@ -1,4 +1,4 @@
-"""The verb shows what watchers see and told, and says what to do where there is none."""
+"""The command shows the watchers' findings and alerts, and says what to do where there is none."""
 
 from __future__ import annotations
 

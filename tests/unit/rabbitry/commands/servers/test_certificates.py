@@ -65,7 +65,7 @@ def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Site:
 
 
 def environment(site: Site) -> Any:
-    """What the verb reads of one."""
+    """What the command reads of one."""
 
     class Fake:
         name, option, state = "local", "", site.state

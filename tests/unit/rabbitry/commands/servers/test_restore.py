@@ -14,7 +14,7 @@ from tests.unit.backups import written
 
 @pytest.fixture
 def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A checkout in which every verb that goes on as for a known environment says so."""
+    """A checkout in which every command that goes on as for a known environment says so."""
 
     def known(*_: object) -> None:
         raise StackError("known")

@@ -149,7 +149,7 @@ def test_what_cannot_be_written_leaves_nothing_half_done(tmp_path: Path) -> None
 
 
 def decided(root: Path, given: dict[str, str], capsys: pytest.CaptureFixture[str]) -> tuple[Any, list[str]]:
-    """What the inventory of a project decides beside its accounts, and what the verb says of it."""
+    """What the inventory of a project decides beside its accounts, and what the command says of it."""
     laid(root / "project", given)
     new("app shop", str(root / "project"), root)
     values = read(root / WRITTEN[1])

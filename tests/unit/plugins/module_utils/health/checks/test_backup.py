@@ -39,7 +39,7 @@ def made(folder: Path, hours: float, key: AgeKey | None = None) -> Path:
     return written(place, {"definitions.json": b"{}", "redis.jsonl": b"{}\n"}, key)
 
 
-def test_one_in_time_is_no_trouble(tmp_path: Path) -> None:
+def test_one_in_time_is_no_problem(tmp_path: Path) -> None:
     made(tmp_path, 1)
     assert troubles(tmp_path) == {}
 
@@ -60,7 +60,7 @@ def test_one_that_does_not_open_is_named(tmp_path: Path) -> None:
     assert "No such file" in troubles(tmp_path)["unreadable"]
 
 
-def test_a_host_without_daily_backups_has_no_such_trouble(tmp_path: Path) -> None:
+def test_a_host_without_daily_backups_has_no_such_problem(tmp_path: Path) -> None:
     question = Question({"hosts": [{**HOST, "services": []}]}, {}, "web1")
     assert backups.collect(question, tmp_path / "missing") is None
     found = Evidence("web1", time.time(), {"backup": None}, {})

@@ -196,7 +196,7 @@ MIXED = "celery.exceptions.ImproperlyConfigured: Cannot mix new and old setting 
         ),
     ],
 )
-def test_a_trouble_is_named_with_its_thing_and_value(slug: str, seen: Evidence, wrong: str) -> None:
+def test_a_problem_is_named_with_its_thing_and_value(slug: str, seen: Evidence, wrong: str) -> None:
     found = judge(slug, seen)
     assert found is not None and wrong in found.wrong
 
@@ -276,7 +276,7 @@ def test_the_hint_has_the_lines_by_which_a_worker_consumes_the_queue() -> None:
     assert lines["stack_workers"] == workers
 
 
-def test_a_queue_that_a_worker_has_and_does_not_take_is_mended_by_the_fix() -> None:
+def test_a_queue_that_a_worker_has_and_does_not_take_is_fixed_by_the_fix() -> None:
     nodes = {name: queues[1:] for name, queues in application()["nodes"].items()}
     found = judge("queue_not_consumed", evidence(app=application(nodes=nodes)))
     assert found is not None and found.lines == ""

@@ -1,4 +1,4 @@
-"""Each trouble of a certificate is seen at a real server, and named once."""
+"""Each problem of a certificate is seen at a real server, and named once."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def troubles(served: dict[str, Any], files: dict[str, str] | None = None) -> dic
     ],
     ids=["good", "old", "ends_soon", "ended", "unknown_ca", "no_server", "other_name"],
 )
-def test_a_trouble_is_named(tmp_path: Path, pair: Pair, host: str, check: str, says: str) -> None:
+def test_a_problem_is_named(tmp_path: Path, pair: Pair, host: str, check: str, says: str) -> None:
     with serving(pair, tmp_path, host) as port:
         seen = evidence.look({"host": host, "port": port}, CA.certificate)
     found = troubles(seen)
@@ -79,7 +79,7 @@ def test_a_certificate_beside_another_key_is_found(tmp_path: Path) -> None:
     assert troubles(good, found) == {"other_key": f"`{tmp_path}/redis.crt` does not fit the key beside it"}
 
 
-def test_a_stack_without_tls_has_no_such_troubles() -> None:
+def test_a_stack_without_tls_has_no_such_problems() -> None:
     found = Evidence("web1", 0.0, {"certificates": None}, {})
     assert [check(None, found) for check in CHECKS] == [None] * len(CHECKS)  # type: ignore[arg-type]
 

@@ -1,4 +1,4 @@
-"""Many dead letters are a trouble for `doctor`, the watcher and Prometheus alike; a few are mentioned."""
+"""Many dead letters are a problem for `doctor`, the watcher and Prometheus alike; a few are mentioned."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What doctor says of a RabbitMQ that somebody else runs: only whether the stack may use it."""
+"""What doctor says of a managed RabbitMQ: only whether the stack may use it."""
 
 from __future__ import annotations
 
@@ -25,11 +25,11 @@ def findings(login: dict[str, Any]) -> dict[str, str]:
     return {one.slug: one.command for one in seen}
 
 
-def test_a_broker_that_accepts_the_login_has_no_trouble() -> None:
+def test_a_broker_that_accepts_the_login_has_no_problem() -> None:
     assert findings(LOGIN) == {}
 
 
-def test_who_mends_a_refused_login_is_not_this_stack() -> None:
+def test_who_fixes_a_refused_login_is_not_this_stack() -> None:
     found = findings({**LOGIN, "code": 403, "text": "ACCESS_REFUSED - Login was refused"})
     assert found == {
         "rabbitmq/bad_credentials": "./inv up   # says what the administrator of RabbitMQ must do"
@@ -46,7 +46,7 @@ def test_who_mends_a_refused_login_is_not_this_stack() -> None:
         ({"backend": {"versions": {}, "left_out": "NOPERM"}}, {}),
     ],
 )
-def test_a_look_of_the_watcher_sees_their_troubles(
+def test_a_look_of_the_watcher_sees_their_problems(
     servers: dict[str, Any], expected: dict[str, float]
 ) -> None:
     mine = {slug: one for slug, one in checks().items() if slug.startswith(("rabbitmq/", "redis/"))}

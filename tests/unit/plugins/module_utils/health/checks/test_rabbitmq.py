@@ -131,12 +131,12 @@ RUNNING = [
 @pytest.mark.parametrize(
     ("slug", "seen", "wrong"), RUNNING, ids=lambda one: one if isinstance(one, str) else ""
 )
-def test_a_trouble_of_a_running_broker_is_named(slug: str, seen: Evidence, wrong: str) -> None:
+def test_a_problem_of_a_running_broker_is_named(slug: str, seen: Evidence, wrong: str) -> None:
     more = {"definitions_changed": DIFFERENT} if seen.drift("", "definitions") else {}
     assert found(seen) == {**more, slug: wrong}
 
 
-def test_what_was_declared_so_is_no_trouble() -> None:
+def test_what_was_declared_so_is_no_problem() -> None:
     """A user with less than everything, or the user guest, as the inventory wants them."""
     less = {"permissions": [{**MAY, "configure": "^app"}], "users": [{"name": "guest", "tags": []}]}
     assert found(evidence(answers=less)) == {}
@@ -155,5 +155,5 @@ def test_definitions_that_cannot_be_read_are_not_changed_ones() -> None:
     assert found(evidence(drift=(("definitions", "x", why),))) == {}
 
 
-def test_the_unused_directory_of_a_later_name_is_no_trouble() -> None:
+def test_the_unused_directory_of_a_later_name_is_no_problem() -> None:
     assert found(evidence({"data": {"rabbit@localhost": 1795460379.0, "rabbit@new": 1795460400.0}})) == {}

@@ -10,7 +10,7 @@ from rabbitry.doctor.entries import entries
 from tests.unit.broker_evidence import DOWN, NODE, SILENT, STACK, STAMP, UP, evidence, fails, found
 
 
-def test_a_broker_that_is_about_to_start_has_no_other_trouble() -> None:
+def test_a_broker_that_is_about_to_start_has_no_other_problem() -> None:
     assert found(evidence(state={**UP, "running": False, "state": "starting"})) == {
         "node_down": "rabbitmq-server is starting"
     }

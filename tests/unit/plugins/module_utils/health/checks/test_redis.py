@@ -152,7 +152,7 @@ def test_why_redis_does_not_start_is_what_its_last_attempt_said(
     assert found[slug].evidence[0] in found["server_down"].evidence[0]
 
 
-def test_what_was_mended_is_no_evidence() -> None:
+def test_what_was_fixed_is_no_evidence() -> None:
     log = ("# >>> 'maxmemry 512mb'", "1:M 23 Nov 2026 19:00:00.000 * Ready to accept connections tcp")
     assert sorted(named(host(*log, state=CRASHES))) == ["server_down"]
 

@@ -1,4 +1,4 @@
-"""A watcher that does not run is named; a host without one is no trouble."""
+"""A watcher that does not run is named; a host without one is no problem."""
 
 from __future__ import annotations
 
