@@ -82,4 +82,6 @@ def services_rest(connection: Connection, log: Log) -> Iterator[int]:
     if faults:
         raise StackError.of(Fault(one["message"], one["hint"], tuple(one["log"])) for one in faults)
     command = "deploy" if connection.stack.abilities.releases else "up"
-    log.say(f"the stack's services are back, with the code that they had; `./inv {command}` gives them yours")
+    log.say(
+        f"the stack's services are back, with the code that they had; `./inv {command}` deploys your changes"
+    )

@@ -47,4 +47,4 @@ def master_of(master: str, sentinels: Sequence[tuple[Endpoint, Mapping[str, Any]
             return str(facts(sentinel, master, password, tls)["ip"])
         except redis.RedisError as error:
             first_error = first_error or f"{sentinel}: {error}"
-    raise Broken(f"no sentinel says who is master: {first_error}", service=SERVICE, hint="./inv doctor")
+    raise Broken(f"no sentinel names a master: {first_error}", service=SERVICE, hint="./inv doctor")

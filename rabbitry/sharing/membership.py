@@ -104,7 +104,7 @@ def told(environment: Environment, project: Project) -> list[tuple[str, str]]:
     beside = f", beside {listed(others)}" if others else ""
     return [
         ("project", f"`{project.name}`, with a virtual host, an account and Redis database {project.db}"),
-        ("stack", f"that of this machine{beside}; its inventory and passwords are in {environment.root}"),
+        ("stack", f"this machine's{beside}; its inventory and passwords are in {environment.root}"),
         *(
             ("port", f"{port} in place of {wanted}, which is taken")
             for wanted, port in project.ports.items()

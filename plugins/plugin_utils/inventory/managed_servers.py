@@ -69,6 +69,6 @@ def _check_trust(stack: Values, encrypted: Sequence[str]) -> Iterator[Fault]:
     if encrypted and not path and str(stack.get("stack_tls") or "off") != "off":
         yield Fault(
             f"`{encrypted[0]}` is for TLS, and `stack_tls` is `{stack['stack_tls']}`: clients have one file "
-            "with the CAs of all servers, and that of this one is not known",
+            "with the CAs of all servers, and this server's CA is not known",
             example,
         )

@@ -54,7 +54,7 @@ def refuse_contained(stack: Values) -> list[Fault]:
         return []
     message = (
         f"`stack_tls` is `{mode(stack)}`, but a stack in containers talks within this machine, without TLS: "
-        "clients elsewhere need a proxy that speaks it, or a stack on hosts"
+        "clients elsewhere need a TLS proxy, or a stack on hosts"
     )
     return [Fault(message, 'write `stack_tls: "off"` in your group_vars, or: ./inv up --on hosts')]
 

@@ -70,7 +70,7 @@ def _fault(one: Values, host: str) -> Fault:
             reaction = (
                 "refuses connections from" if one["why"] == "refused" else f"does not answer ({text}) to"
             )
-            hint = f"nc -vz {name} {port}   # on {host}; is there a firewall, or does the port speak TLS?"
+            hint = f"nc -vz {name} {port}   # on {host}; is there a firewall, or does the port use TLS?"
             return Fault(f"{server} at {address} {reaction} host {host}", hint)
         case "certificate":
             message = f"host {host} does not trust the certificate of {server} at {address}: {text}"
