@@ -37,11 +37,10 @@
     - name: Read the packages of the project
       ansible.builtin.include_role:
         name: rabbitry.stack.celery_app
-        tasks_from: source
+        tasks_from: client_packages
         rolespec_validate: false
       vars:
-        celery_app_source: "{{ rabbitry_folder }}"
-        celery_app_venv: ""
+        __celery_app_folder: "{{ rabbitry_folder }}"
 
     - name: Write packages.json
       rabbitry.stack.document:

@@ -12,7 +12,7 @@ PAGE = "docs/commands.md"
 TASKS = "rabbitry.tasks"
 HEAD = """# Commands
 
-Written by `./inv render` from [tasks.py](../rabbitry/tasks.py). `./inv help COMMAND` prints the same.
+Written by `./inv render` from [tasks.py](../rabbitry/tasks.py). `./inv --help COMMAND` prints the same.
 In a clone, `invoke COMMAND` does what `./inv COMMAND` does. Where Rabbitry is [installed](install.md),
 type `rabbitry` in place of `./inv`.
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import itertools
+import os
 import re
 import socket
 from collections.abc import Collection, Iterable
@@ -16,7 +17,7 @@ from rabbitry import report
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.installation import Link, read_link
 from rabbitry.stack import project_folder
-from rabbitry.stack.environment import Environment, names
+from rabbitry.stack.environment import Environment, names, plain
 from rabbitry.stack.model import COMPOSE, App, Stack
 from rabbitry.stack.project_folder import Project
 
@@ -133,3 +134,13 @@ def settle(environment: Environment) -> None:
             f"`stack_programs` of `{project.name}` are left out: containers run workers, beat and Flower"
         )
         report.warnings([Fault(message, "./inv dev   # runs them on this machine")])
+
+
+def running_here(root: Path) -> dict[str, Environment]:
+    """{name: environment} of the stacks that were set up from `root` on this machine alone."""
+    environments = (plain(name, root) for name in names(root))
+    return {
+        one.name: one
+        for one in environments
+        if os.access(one.in_use, os.R_OK) and (stack := model(one)) and stack.is_local
+    }

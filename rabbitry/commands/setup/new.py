@@ -22,7 +22,7 @@ from rabbitry.projects.yaml_text import JINJA, Template, scalar
 from rabbitry.sharing import membership
 from rabbitry.stack import project_folder
 from rabbitry.stack.environment import DEFAULT as LOCAL
-from rabbitry.stack.environment import ROOT, SUFFIXES, Environment, names, plain
+from rabbitry.stack.environment import ROOT, SUFFIXES, Environment
 
 # templates/<kind>/ has the files to write, at their paths from the root; `NAME` is replaced by the name.
 TEMPLATES = Path(__file__).parents[2] / "templates"
@@ -66,7 +66,7 @@ def new(what: str = "", source: str = "", root: Path = ROOT, join: str = "") -> 
         faults += error.faults
     texts = {} if faults else {root / path: text for path, text in files(kind, name, decided).items()}
     faults += [_there(path, root) for target in texts for path in _namesakes(target)]
-    running = _running(root)
+    running = membership.running_here(root)
     if join and join not in running:
         message = f"`{root}` has set up no stack `{join}` on this machine; known: {listed(running)}"
         faults.append(Fault(message, f"./inv new app {name}"))
@@ -97,16 +97,6 @@ def new(what: str = "", source: str = "", root: Path = ROOT, join: str = "") -> 
             ("next", f"./inv up --env {name}"),
         ]
     )
-
-
-def _running(root: Path) -> dict[str, Environment]:
-    """{name: environment} of the stacks that were set up from `root` on this machine alone."""
-    environments = (plain(name, root) for name in names(root))
-    return {
-        one.name: one
-        for one in environments
-        if os.access(one.in_use, os.R_OK) and (stack := membership.model(one)) and stack.is_local
-    }
 
 
 def _shared(running: Mapping[str, Environment], join: str, name: str, folder: str) -> Environment | None:
