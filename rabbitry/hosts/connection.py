@@ -16,6 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import ISOLATED, Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import log_lines
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.log_lines import Line, Wanted
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.guard import environment_in as environment_in
 
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import programs, supervisors

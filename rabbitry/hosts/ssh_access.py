@@ -73,11 +73,6 @@ def enter(environment: Environment, test: Test, *, all_or_none: bool = True) -> 
     return access
 
 
-def faults(environment: Environment) -> list[Fault]:
-    """The faults that `enter` has found in this process."""
-    return list(_known[environment].faults.values()) if environment in _known else []
-
-
 def forget(environment: Environment) -> None:
     """Let the next `enter` test the access again, with the password that the user has typed."""
     if access := _known.pop(environment, None):

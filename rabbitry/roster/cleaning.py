@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from rabbitry import report
-from rabbitry.commands.servers import nodes
 from rabbitry.errors import StackError
 from rabbitry.hosts import absent, ansible, ssh_login
 from rabbitry.hosts.current import current
+from rabbitry.probes import reach
+from rabbitry.probes.http import Refused
 from rabbitry.roster import departed, record
 from rabbitry.roster.record import Member
+from rabbitry.stack import secrets
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
@@ -34,11 +36,7 @@ def clean(environment: Environment, name: str, remove: Callable[[], None], *, fo
 def _remove(
     environment: Environment, stack: Stack, name: str, member: Member, remove: Callable[[], None]
 ) -> None:
-    if (
-        member.node
-        and stack.brokers
-        and member.node in {one["name"] for one in nodes.ask(environment, stack)[0]}
-    ):
+    if member.node and stack.brokers and member.node in _nodes(environment, stack):
         raise StackError(
             f"the broker `{member.node}` on {name} is still in the cluster, and has copies of its queues",
             f"put {name} back into the group `brokers`, and run ./inv nodes --remove {name}",
@@ -56,3 +54,14 @@ def _remove(
             remove()
     finally:
         ssh_login.forget(environment)
+
+
+def _nodes(environment: Environment, stack: Stack) -> list[str]:
+    """The names of all nodes that the cluster counts."""
+    with reach.opened(environment, stack) as there:
+        try:
+            return [one["name"] for one in there.clients(secrets.read(environment)).management("nodes")]
+        except (OSError, Refused) as error:
+            raise StackError(
+                f"no broker says which nodes the cluster has: {error}", "./inv doctor"
+            ) from error

@@ -7,11 +7,9 @@ import json
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.guard import environment_in
-
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.hosts import ansible, inventory, ssh_login
-from rabbitry.hosts.connection import UNREADABLE, WHOSE_STACK
+from rabbitry.hosts.connection import UNREADABLE, WHOSE_STACK, environment_in
 from rabbitry.roster import record
 from rabbitry.roster.record import Member, Roster
 from rabbitry.stack.environment import Environment

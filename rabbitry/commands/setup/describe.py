@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from rabbitry import report
-from rabbitry.hosts import absent, ansible, ssh_access
+from rabbitry.hosts import absent, ansible, connect
 from rabbitry.stack import changes
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
@@ -18,7 +18,7 @@ def describe(environment: Environment, as_json: bool = False) -> None:
         ansible.run("describe", environment, listen=progress.hear, all_or_none=False)
     environment.mark_described()
     stack = Stack.load(environment.stack)
-    absent.name(environment, ssh_access.faults(environment))
+    absent.name(environment, connect.unreachable(environment, stack).values())
     if as_json:
         report.foreign(environment.stack.read_text(encoding="utf-8").rstrip())
         return

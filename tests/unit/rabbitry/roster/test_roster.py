@@ -252,7 +252,7 @@ def test_only_a_host_that_has_left_can_be_forgotten(hosts, capsys):
 
 def test_a_broker_that_is_still_in_the_cluster_is_not_removed(hosts, monkeypatch):
     hosts.run("up", data=FOUR)
-    monkeypatch.setattr(cleaning.nodes, "ask", lambda *_: ([{"name": "rabbit@h4"}], []))
+    monkeypatch.setattr(cleaning, "_nodes", lambda *_: ["rabbit@h4"])
     with pytest.raises(StackError, match="still in the cluster"):
         cleaning.clean(hosts.new_command(), "h4", pytest.fail, forget=False)
 
