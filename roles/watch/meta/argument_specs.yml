@@ -1,6 +1,6 @@
 argument_specs:
   main:
-    short_description: The watcher, which tells by itself what is wrong on its host
+    short_description: The watcher, which sends alerts about the problems of its host
     options:
       watch_stack_file:
         description: The document stack.json that `./inv describe` writes, on the machine that runs Ansible.
