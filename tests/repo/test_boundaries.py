@@ -51,6 +51,8 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/foreground/": ("rabbitry", *SHARED, "watchfiles"),
     # The application's Python imports them.
     "rabbitry/foreground/injected/": (),
+    # The manual's table of ports is made from the plan's own.
+    "rabbitry/development/ports.py": ("rabbitry", *PURE),
     "rabbitry/stack/pins.py": ("rabbitry", *PURE),
     # They judge a login and an unchanged host as the playbooks do.
     "rabbitry/hosts/": ("rabbitry", *PURE, "ansible.parsing.vault", "ansible.errors", "yaml"),
