@@ -64,6 +64,16 @@ def test_a_task_is_called_and_the_schedule_is_known(stack: Contained) -> None:
     application.check_call_and_schedule(stack.inv)
 
 
+def test_a_failure_is_recorded_under_the_image(stack: Contained) -> None:
+    assert stack.inv("call", "sample.tasks.add", "1", "null", check=False).rc == 1
+    found = wait_until(
+        lambda: json.loads(stack.inv("tasks", "--failed", "add", "--json").out)["failures"], 30
+    )
+    latest = next(one["latest"] for one in found if one["exception"] == "TypeError")
+    assert latest["place"].startswith("sample/tasks.py:")
+    assert stack.containers()["stack-worker-default"]["Config"]["Image"].endswith(f"-{latest['release']}")
+
+
 def test_no_password_is_where_the_engine_shows_it(stack: Contained) -> None:
     secrets = json.loads(stack.environment.secrets.read_text(encoding="utf-8"))
     shown = json.dumps(stack.containers())
