@@ -206,7 +206,7 @@ def standing(entries: Iterable[Mapping[str, Any]]) -> list[str]:
         last = history.uses[-1]
         pair, deployment = (last.pair, last) if last.failed else refused[0]
         when = time.strftime("%Y-%m-%d %H:%M", time.localtime(deployment.since))
-        reason = "did not work" if deployment.failed else "was rolled back"
+        reason = "did not work" if deployment.failed not in ("", ELSEWHERE) else "was rolled back"
         where = f"{path.parent} on {socket.gethostname()}"
         sentences.append(
             f"{where} stays at release `{history.current.release}` until the source changes, "
