@@ -22,6 +22,7 @@ def gone(stack: Stack, evidence: Evidence) -> list[Finding]:
     silent = evidence.section("servers").get("gone") or {}
     out = evidence.marks.hosts
     speaker = next((host.name for host in stack.watched if host.name not in {*silent, *out}), "")
+    patience = stack.alerts.host_silence_seconds - evidence.section("servers").get("silent_for", 0)
     found = []
     for host in (one for one in stack.hosts if one.name in silent and one.name not in out):
         names = [one.name for one in host.services if one.name not in (WATCHER, EPMD)]
@@ -32,7 +33,7 @@ def gone(stack: Stack, evidence: Evidence) -> list[Finding]:
                 own=True,
                 harmless=not {BROKER, BACKEND}.intersection(names),
                 # On the other hosts the finding only hides what follows from it.
-                patience=stack.alerts.host_silence_seconds if speaker == evidence.host else NEVER,
+                patience=patience if speaker == evidence.host else NEVER,
             )
         )
     return found

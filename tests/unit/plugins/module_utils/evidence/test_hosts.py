@@ -54,13 +54,16 @@ def test_a_host_is_gone_without_a_note_and_without_an_answer(notes, answering, g
 
 
 def test_the_first_host_that_is_left_alerts():
-    def patience(host, gone):
-        (found,) = JUDGE.findings([Evidence(host, NOW, {"servers": {"gone": {gone: "no answer"}}})])
+    def patience(host, gone, silent_for=0):
+        (found,) = JUDGE.findings(
+            [Evidence(host, NOW, {"servers": {"gone": {gone: "no answer"}, "silent_for": silent_for}})]
+        )
         assert found.wrong.startswith(f"the host {gone} is gone, with ")
         return found.patience
 
     assert [patience(host, "localhost") for host in ("w1", "w2")] == [90, NEVER]
     assert [patience(host, "w1") for host in ("localhost", "w2")] == [90, NEVER]
+    assert patience("localhost", "w1", silent_for=40) == 50, "the time without a note counts"
 
 
 def test_different_releases_are_one_finding_of_all_hosts_evidence():
