@@ -15,7 +15,7 @@ from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
-SOURCE, DATA = "/srv/app", "/var/lib/rabbitry/data/default"
+SOURCE, DATA = "/srv/app", "/var/lib/rabbitry/data"
 NUMBERS = itertools.count(1)
 
 
