@@ -49,12 +49,15 @@ def take(settings: Settings, memory: status.Memory | None = None) -> Look:
 
 
 def _other_hosts(question: Question, releases: Mapping[str, str]) -> dict[str, Any]:
-    """{"gone": see `hosts.gone`, "in_use": {host: {application: release}} of the hosts with a new note}."""
+    """{"gone": see `hosts.gone`, "silent_for": seconds that those have left no note at least, "in_use":
+    {host: {application: release}} of the hosts with a new note}.
+    """
     notes = hosts.exchange(question, {"releases": releases})
     in_use = {
         name: one.get("releases", {}) for name, one in (notes or {}).items() if one["age"] <= hosts.FRESH
     }
-    return {"gone": hosts.gone(question, notes), "in_use": in_use}
+    silence = 0 if notes is None else hosts.FRESH
+    return {"gone": hosts.gone(question, notes), "silent_for": silence, "in_use": in_use}
 
 
 def verb_at_work(run: Mapping[str, Any]) -> str:
