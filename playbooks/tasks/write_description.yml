@@ -4,7 +4,7 @@
     directory: "{{ stack_state_dir }}"
     # Passwords that check mode has made are gone after the run.
     documents: >-
-      {{ {'stack.json': described} | combine(described | rabbitry.stack.prometheus_files,
+      {{ {'stack.json': described} | combine(described | rabbitry.stack.prometheus_files(rabbitry_plan.watch.program),
         {} if ansible_check_mode else {'secrets.json': rabbitry_plan.accounts.secrets}) }}
   vars:
     described_hosts: "{{ groups | rabbitry.stack.stack_hosts | map('extract', hostvars, ['rabbitry_plan', 'described_host']) | list }}"

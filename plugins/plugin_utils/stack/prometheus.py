@@ -8,7 +8,6 @@ from typing import Any
 from ...module_utils import hints
 from ...module_utils.alert_limits import AlertLimits
 from ...module_utils.health import limits
-from ..collection import COLLECTION
 from .grafana import DEAD, IDLE, dashboard
 
 FOLDER = "prometheus"
@@ -59,13 +58,16 @@ OF_CHECKS = {
 Data = dict[str, Any]
 
 
-def prometheus_files(stack: Mapping[str, Any]) -> Data:
-    """{path: content} of the files for a stack that metrics are wanted of; `stack` is its description."""
+def prometheus_files(stack: Mapping[str, Any], program: str = "./inv") -> Data:
+    """{path: content} of the files for a stack that metrics are wanted of; `stack` is its description.
+
+    `program` is what the commands in the alerts begin with.
+    """
     if not stack["metrics"]:
         return {}
     return {
         f"{FOLDER}/targets.json": targets(stack),
-        f"{FOLDER}/rules.yml": rules(stack),
+        f"{FOLDER}/rules.yml": rules(stack, program),
         f"{FOLDER}/dashboard.json": dashboard(stack),
     }
 
@@ -92,15 +94,14 @@ def _target(stack: Mapping[str, Any], address: str, job: str, host: str, **label
     return {"targets": [address], "labels": {"job": job, "stack": stack["env"], "host": host, **labels}}
 
 
-def rules(stack: Mapping[str, Any]) -> Data:
+def rules(stack: Mapping[str, Any], program: str = "./inv") -> Data:
     """The document for `rule_files`; each alert is for this stack only."""
     env = stack["env"]
     mine = f'stack="{env}"'
     alerts = list(_alerts(mine, stack.get("alerts", {}).get("dead_letters", AlertLimits.dead_letters)))
-    program = "./inv " if (COLLECTION / "inv").is_file() else "rabbitry "
     for about in (one["annotations"] for one in alerts):
         completed = hints.completed(about["summary"], "" if env == "local" else f" --env {env}")
-        about["summary"] = completed.replace("./inv ", program)
+        about["summary"] = completed.replace("./inv ", f"{program} ")
     return {"groups": [{"name": f"rabbitry-{env}", "rules": alerts}]}
 
 

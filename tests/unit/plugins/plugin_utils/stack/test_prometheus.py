@@ -71,11 +71,11 @@ def test_without_metrics_there_are_no_files() -> None:
 
 
 def test_the_rules_follow_the_stack() -> None:
-    rules = prometheus.rules({**stack(), "env": "shop", "alerts": {"dead_letters": 5000}})["groups"][0][
-        "rules"
-    ]
+    rules = prometheus.rules({**stack(), "env": "shop", "alerts": {"dead_letters": 5000}}, "rabbitry")[
+        "groups"
+    ][0]["rules"]
     (dead,) = [one for one in rules if one["alert"] == "DeadLettersPileUp"]
     assert dead["expr"].endswith(">= 5000") and dead["annotations"]["summary"].endswith(
-        "./inv dead-letters --env shop"
+        "rabbitry dead-letters --env shop"
     )
     assert set(prometheus.OF_CHECKS) <= set(checks())
