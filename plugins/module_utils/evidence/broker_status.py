@@ -2,25 +2,21 @@
 
 from __future__ import annotations
 
-import subprocess
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 from typing import Any
 from urllib.parse import quote
 
-from .. import programs
 from ..health.limits import INTERNAL_QUEUES
 from ..model import BROKER, WATCHER
-from ..rabbitmq import drained, management_api
+from ..rabbitmq import management_api
 from ..rabbitmq.amqp import AmqpError, Connection
 from ..redis import queues as redis_queues
 from ..redis.client import NotReady, Refused
-from ..services import supervisor
 from . import rabbitmq, redis
 from .question import Question
 
-# Seconds for an answer of the API, and for one of `rabbitmqctl`.
-TIMEOUT, TOOL = 2.0, 10.0
+TIMEOUT = 2.0
 DELAYED = "celery_delayed_"
 PRODUCTS = ("rabbitmq", "erlang", "lavinmq")
 # Of a quorum queue: the nodes that it is on.
@@ -248,32 +244,21 @@ def ask(question: Question) -> tuple[dict[str, Any] | None, Mapping[str, Any] | 
 
 
 def is_drained(question: Question, answer: Mapping[str, Any]) -> bool:
-    """Whether this host's node is drained; `answer` is that of `ask`."""
+    """Whether the cluster says that this host's node is drained; `answer` is that of `ask`."""
     if question.docker or not question.runs(BROKER):
         return False
     own = rabbitmq.endpoints(question)
     if "nodes" in answer:
         return any(one["being_drained"] for one in answer["nodes"] if one["name"] == own.get("node"))
     # A drain closes the API's port too.
-    if (
-        "refuses connections" not in answer.get("fault", "")
-        or not supervisor.states([BROKER])[BROKER]["running"]
-    ):
-        return False
-    # The tool takes seconds on a busy host, and is for a node of which no other one can tell.
-    for other in (one for one in question.stack["brokers"] if one != own):
-        with suppress(management_api.ApiError, KeyError):
-            api = question.management(other["management"], "monitor", TIMEOUT)
-            nodes = api.request("GET", "/api/nodes?columns=name,being_drained")
-            return any(one["being_drained"] is True for one in nodes if one["name"] == own["node"])
-    return drained.is_drained(_ctl)
-
-
-def _ctl(*words: str) -> str:
-    """What `rabbitmqctl` prints; "" when it cannot be asked."""
-    with suppress(OSError, subprocess.TimeoutExpired):
-        return programs.run([drained.CTL, *words], TOOL, cwd="/").stdout
-    return ""
+    if "refuses connections" in answer.get("fault", ""):
+        for other in (one for one in question.stack["brokers"] if one != own):
+            with suppress(management_api.ApiError, KeyError):
+                api = question.management(other["management"], "monitor", TIMEOUT)
+                nodes = api.request("GET", "/api/nodes?columns=name,running,being_drained")
+                (node,) = [one for one in nodes if one["name"] == own["node"]] or [{}]
+                return node["running"] is True and node["being_drained"] is True
+    return False
 
 
 def _without_own_rabbitmq(question: Question) -> dict[str, Any]:

@@ -137,9 +137,15 @@ def partition(stack: Stack, evidence: Evidence) -> Finding | None:
     return Finding(wrong, shown(log_line)) if log_line else None
 
 
+DRAIN_OR_REVIVAL = r"maintenance \(drain\) mode|ready to be shut down for maintenance"
+
+
 def drained(stack: Stack, evidence: Evidence) -> Finding | None:
     """This host's node runs, but is drained."""
-    if not evidence.broker.drained:
+    # The log tells where no other node does: of a single node, and in older releases.
+    is_closed = evidence.runs(BROKER) and evidence.broker.fault
+    log_line = evidence.last_line(BROKER, DRAIN_OR_REVIVAL) if is_closed else ""
+    if not evidence.broker.drained and (not log_line or "revived" in log_line):
         return None
     return Finding(
         "the broker is drained: it takes no clients, and has stopped its members of queues", service=BROKER

@@ -14,20 +14,16 @@ HOSTS = [{"name": "q1", "services": [{"name": "rabbitmq-server"}]}]
 
 
 @pytest.mark.parametrize(
-    ("other_says", "tool_says", "runs", "expected"),
+    ("other_says", "expected"),
     [
-        ({"being_drained": True}, "", True, True),
-        ({"being_drained": False}, '{"is_under_maintenance": true}', True, False),
-        # The API of RabbitMQ 3.10 does not tell.
-        ({}, '{"is_under_maintenance": true}', True, True),
-        ({}, '{"is_under_maintenance": false}', True, False),
-        ({"being_drained": True}, "", False, False),
+        ({"running": True, "being_drained": True}, True),
+        ({"running": True, "being_drained": False}, False),
+        ({"running": False, "being_drained": True}, False),
+        ({"running": True}, False),
     ],
 )
-def test_another_node_is_asked_before_the_tool(monkeypatch, other_says, tool_says, runs, expected):
+def test_another_node_is_asked(monkeypatch, other_says, expected):
     api = SimpleNamespace(request=lambda method, path: [{"name": "q1", **other_says}])
     monkeypatch.setattr(Question, "management", lambda *arguments: api)
-    monkeypatch.setattr(broker_status, "_ctl", lambda *words: tool_says)
-    monkeypatch.setattr(broker_status.supervisor, "states", lambda names: {names[0]: {"running": runs}})
     question = Question({"brokers": BROKERS, "hosts": HOSTS, "endpoints": {}}, {}, "q1")
     assert broker_status.is_drained(question, CLOSED) is expected

@@ -177,3 +177,14 @@ def test_a_drained_node_is_named_by_its_host_and_by_nodes(capsys: pytest.Capture
     assert drained(stack(), Evidence("q1", 0.0, {"servers": {"broker": {"fault": REFUSED, "drained": True}}}))
     assert show(stack(), said["nodes"], said["queues"]) == 1
     assert "./inv fix rabbitmq/drained --host q1" in capsys.readouterr().out
+
+
+def test_the_log_tells_of_a_drain_where_no_other_node_does() -> None:
+    def closed(*log: str) -> Evidence:
+        return Evidence(
+            "q3", 0.0, {**seen("q3", {}, [*log]).sections, "servers": {"broker": {"fault": REFUSED}}}
+        )
+
+    drain = "Node is ready to be shut down for maintenance or upgrade"
+    assert drained(stack(), closed(drain, "closing AMQP connection"))
+    assert drained(stack(), closed(drain, "This node is being revived from maintenance (drain) mode")) is None
