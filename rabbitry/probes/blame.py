@@ -7,9 +7,9 @@ import re
 from collections.abc import Iterator
 
 from rabbitry.probes import redis_queues
+from rabbitry.probes.check_result import Alarm, Broken, Unreachable
 from rabbitry.probes.clients import Clients
 from rabbitry.probes.http import Refused
-from rabbitry.probes.promise import Alarm, Broken, Unreachable
 from rabbitry.probes.wait import DeadlinePassed
 from rabbitry.stack.model import Stack
 

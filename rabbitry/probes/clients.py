@@ -15,8 +15,8 @@ from urllib.parse import quote
 
 from rabbitry.errors import StackError
 from rabbitry.probes import app_serializer, sentinels
+from rabbitry.probes.check_result import Alarm
 from rabbitry.probes.http import ANSWER_TIMEOUT, Refused, Response, get
-from rabbitry.probes.promise import Alarm
 from rabbitry.stack.model import TRANSPORT_OPTIONS, Account, Endpoint, Stack
 
 if TYPE_CHECKING:

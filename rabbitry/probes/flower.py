@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from rabbitry.probes.blame import blaming
+from rabbitry.probes.check_result import Broken
 from rabbitry.probes.http import Response
-from rabbitry.probes.promise import Broken
 from rabbitry.probes.sent_tasks import FLOWER_WORKERS, SmokeTasks
 from rabbitry.stack.model import Stack, Worker
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from rabbitry.probes.blame import services_of
-from rabbitry.probes.promise import Broken
+from rabbitry.probes.check_result import Broken
 from rabbitry.probes.sent_tasks import ANSWER, SLOW, SmokeTasks
 from rabbitry.probes.wait import Deadline, until
 

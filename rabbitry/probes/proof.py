@@ -11,9 +11,9 @@ from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import services
 from rabbitry.probes import app_serializer, broker_effect, reach, redis_queues
 from rabbitry.probes.blame import explain, no_answer, services_of
+from rabbitry.probes.check_result import Broken, CheckResult, Unreachable
 from rabbitry.probes.clients import Clients
 from rabbitry.probes.http import Refused
-from rabbitry.probes.promise import Broken, Promise, Unreachable
 from rabbitry.probes.tasks import ProbeTasks, SentTask
 from rabbitry.probes.wait import Deadline, until
 from rabbitry.report import Progress
@@ -55,9 +55,9 @@ def _prove(
                 passwords = secrets.read(environment)
                 try:
                     kept = [
-                        promise
+                        result
                         for app_stack in stack.per_app()
-                        for promise in prove_queues(app_stack, passwords, DEADLINE, addresses)
+                        for result in prove_queues(app_stack, passwords, DEADLINE, addresses)
                     ]
                 finally:
                     warnings += broker_effect.faults(stack, passwords, addresses)
@@ -70,7 +70,7 @@ def _prove(
             detail = services.last_lines(environment, stack, service) if service else ()
             raise StackError(error.message, error.hint, (*error.detail, *detail)) from error
         phase.remark = f"{len(kept)} of {sum(len(app.queues) for app in stack.apps)} queues carried a task"
-        slowest = max((promise.seconds for promise in kept), default=0.0)
+        slowest = max((result.seconds for result in kept), default=0.0)
         if slowest > SLOW:
             phase.remark += f"; slow: the last result came after {slowest:.0f} s"
 
@@ -84,7 +84,7 @@ def prove_queues(
     secrets: Mapping[str, str],
     deadline: float = 30.0,
     addresses: Mapping[str, tuple[str, int]] | None = None,
-) -> list[Promise]:
+) -> list[CheckResult]:
     """Send a task to every queue with a worker and get its result; returns a passed result for each.
 
     `addresses` as for Clients. Broker and workers have `deadline` seconds to start. The first result then has
@@ -164,7 +164,7 @@ def _send(probe_tasks: ProbeTasks, queue: str, deadline: Deadline) -> SentTask:
 
 def _collect(
     probe_tasks: ProbeTasks, sent: list[SentTask], deadline: Deadline, started: float
-) -> list[Promise]:
+) -> list[CheckResult]:
     """Get the results in the order in which they come; the deadline begins again with each."""
     waiting, kept = list(sent), []
 
@@ -183,6 +183,6 @@ def _collect(
         if answer != 5:
             raise Broken(f"a task on queue {task.queue} adds 2 and 3 and gets {answer!r}")
         name = f"a task went through queue {task.queue} and came back"
-        kept.append(Promise(name=name, kept=True, seconds=time.monotonic() - started))
+        kept.append(CheckResult(name=name, passed=True, seconds=time.monotonic() - started))
         deadline.restart()
     return kept

@@ -10,8 +10,8 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field
 from functools import partial
 
+from rabbitry.probes.check_result import Alarm, Broken
 from rabbitry.probes.http import Refused, Response
-from rabbitry.probes.promise import Alarm, Broken
 from rabbitry.probes.tasks import ProbeTasks, SentTask
 from rabbitry.probes.wait import Deadline, until
 from rabbitry.stack.model import Stack

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from rabbitry.probes.promise import Broken
+from rabbitry.probes.check_result import Broken
 from rabbitry.stack.model import Endpoint
 
 TIMEOUT = 1.0

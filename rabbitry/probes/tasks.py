@@ -9,8 +9,8 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from rabbitry.probes.blame import count, explain, no_answer, services_of
+from rabbitry.probes.check_result import Broken, Unreachable
 from rabbitry.probes.clients import Clients
-from rabbitry.probes.promise import Broken, Unreachable
 from rabbitry.probes.wait import Deadline, until, within
 
 PROBE = "rabbitry.probe."

@@ -1,4 +1,4 @@
-"""Fixtures and hooks of all promises: the stack, clients, tasks, deadlines and errors of one sentence."""
+"""Fixtures and hooks of all checks: the stack, clients, tasks, deadlines and errors of one sentence."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings impo
 from rabbitry.hosts import connect
 from rabbitry.hosts.connection import Connection
 from rabbitry.probes.blame import explain
+from rabbitry.probes.check_result import LEFT_OUT, Alarm, Broken, Unreachable
 from rabbitry.probes.clients import Clients
 from rabbitry.probes.http import Refused
-from rabbitry.probes.promise import LEFT_OUT, Alarm, Broken, Unreachable
 from rabbitry.probes.sent_tasks import SmokeTasks
 from rabbitry.probes.tasks import ProbeTasks
 from rabbitry.probes.wait import Deadline, DeadlinePassed, within
@@ -25,7 +25,7 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
 DEADLINE = 6.0
-# Causes come before effects. Beat's promise needs a whole interval, which passes during the others.
+# Causes come before effects. Beat's check needs a whole interval, which passes during the others.
 ORDER = (
     "test_encryption",
     "test_broker",
@@ -42,7 +42,7 @@ ORDER = (
 FAULTS = pytest.StashKey[dict[str, Broken]]()
 OVERALL = pytest.StashKey[Deadline]()
 SLACK = pytest.StashKey[dict[str, float]]()
-# Needs of the promises that RabbitMQ keeps; without it they are left out.
+# What checks need of RabbitMQ; without RabbitMQ those checks are left out.
 RABBITMQ = ("amqp", "management")
 # HTTP statuses of an API that refuses the account.
 REFUSED = (401, 403)
@@ -61,8 +61,8 @@ def pytest_configure(config: pytest.Config) -> None:
     """Start the deadline of the whole run."""
     config.addinivalue_line(
         "markers",
-        "promise(deadline, needs, shared, own): seconds; required servers; whether all applications share "
-        "it; the service that it examines, if the check is left out for a managed one",
+        "smoke_check(deadline, needs, shared, own): seconds; required servers; whether all applications "
+        "share it; the service that it examines, if the check is left out for a managed one",
     )
     config.stash[FAULTS] = {}
     config.stash[SLACK] = {}
@@ -70,14 +70,14 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Sort the promises so that causes are found before their effects."""
+    """Sort the checks so that causes are found before their effects."""
     items.sort(key=lambda item: ORDER.index(Path(item.path).stem))
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
-    """Repeat promises for each application, worker and queue, except those that all applications share."""
+    """Repeat checks for each application, worker and queue, except those that all applications share."""
     stack = _stack(metafunc.config)
-    marker = metafunc.definition.get_closest_marker("promise")
+    marker = metafunc.definition.get_closest_marker("smoke_check")
     if "consumption" in metafunc.fixturenames:
         triples = [
             (one, worker, queue)
@@ -103,13 +103,13 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 
 
 def _has(stack: Stack, fixtures: Sequence[str]) -> bool:
-    """Whether the application has the service that a promise is about."""
+    """Whether the application has the service that a check is about."""
     return bool(stack.app.flower) or "_needs_flower" not in fixtures
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_pyfunc_call(pyfuncitem: pytest.Function) -> Generator[None, object, object]:
-    """Run a promise with its deadline; turn every exception into Broken, with the cause in one sentence."""
+    """Run a check with its deadline; turn every exception into Broken, with the cause in one sentence."""
     call = pyfuncitem.obj
     pyfuncitem.obj = lambda **arguments: _guarded(pyfuncitem, lambda: call(**arguments))
     try:
@@ -120,7 +120,7 @@ def pytest_pyfunc_call(pyfuncitem: pytest.Function) -> Generator[None, object, o
 
 def _guarded(item: pytest.Function, call: Any) -> None:
     config = item.config
-    marker = item.get_closest_marker("promise")
+    marker = item.get_closest_marker("smoke_check")
     settings = marker.kwargs if marker else {}
     overall = config.stash[OVERALL]
     if overall.passed:
@@ -135,7 +135,7 @@ def _guarded(item: pytest.Function, call: Any) -> None:
     for need in settings.get("needs", ()):
         if fault := config.stash[FAULTS].get(f"flower/{name}" if need == "flower" else need):
             raise Broken(f"not tried: {fault.cause}", service=fault.service, hint=fault.hint)
-    # Some promises wait for tasks twice.
+    # Some checks wait for tasks twice.
     slack = 2 * config.stash[SLACK].get(name, 0.0)
     if isinstance(own := item.funcargs.get("own_task"), SmokeTask):
         slack += own.timeout
@@ -161,7 +161,7 @@ def _guarded(item: pytest.Function, call: Any) -> None:
 def pytest_runtest_makereport(
     item: pytest.Item, call: pytest.CallInfo[None]
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
-    """Add the cause, the service and the hint to the report, and store faults that affect other promises."""
+    """Add the cause, the service and the hint to the report, and store faults that affect other checks."""
     report = yield
     if call.excinfo is not None and isinstance(call.excinfo.value, Broken):
         broken = call.excinfo.value
@@ -175,7 +175,7 @@ def pytest_runtest_makereport(
 
 
 def _remember(config: pytest.Config, broken: Broken) -> None:
-    """Store a fault under the needs of other promises, so that these are not tried in vain."""
+    """Store a fault under the needs of other checks, so that these are not tried in vain."""
     faults = config.stash[FAULTS]
     if isinstance(broken, Alarm):
         faults.setdefault("publishing", broken)
@@ -200,7 +200,7 @@ def stack(request: pytest.FixtureRequest) -> Stack:
 
 @pytest.fixture(scope="session")
 def tasks_by_app(request: pytest.FixtureRequest) -> dict[str, SmokeTasks]:
-    """{application: its tasks}, which also have its clients; created once for all promises."""
+    """{application: its tasks}, which also have its clients; created once for all checks."""
     secrets = json.loads((Path(request.config.getoption("state")) / "secrets.json").read_text())
     pairs = [way.partition("=")[::2] for way in request.config.getoption("way")]
     places = {name: address.rpartition(":")[::2] for name, address in pairs}
@@ -226,7 +226,7 @@ def environment(request: pytest.FixtureRequest) -> Environment:
 
 @pytest.fixture(scope="session")
 def connections(request: pytest.FixtureRequest, environment: Environment) -> list[Connection]:
-    """The connections to the stack's hosts. Promises only `peek`, which needs no inventory or password."""
+    """The connections to the stack's hosts. Checks only `peek`, which needs no inventory or password."""
     stack = _stack(request.config)
     return connect.to_all(environment, stack, [host for host in stack.hosts if host.name not in stack.away])
 
@@ -241,9 +241,9 @@ def probe_tasks(smoke_tasks: SmokeTasks) -> ProbeTasks:
 def smoke_tasks(
     request: pytest.FixtureRequest, stack: Stack, tasks_by_app: dict[str, SmokeTasks]
 ) -> SmokeTasks:
-    """The tasks for all promises, which are sent at once, so that slow ones run at the same time.
+    """The tasks for all checks, which are sent at once, so that slow ones run at the same time.
 
-    The speed of the workers is measured first. With slow workers the promises have more time.
+    The speed of the workers is measured first. With slow workers the checks have more time.
     """
     tasks, known = tasks_by_app[stack.app.name], request.config.stash[SLACK]
     if stack.app.name not in known:

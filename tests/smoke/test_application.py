@@ -1,4 +1,4 @@
-"""Promises of the application: the tasks that the inventory names in `stack_app_smoke_tasks`."""
+"""Checks of the application: the tasks that the inventory names in `stack_app_smoke_tasks`."""
 
 from __future__ import annotations
 
@@ -9,11 +9,11 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings impo
 from rabbitry.calls import ending
 from rabbitry.calls.application import Application, Request
 from rabbitry.errors import StackError
+from rabbitry.probes.check_result import Broken
 from rabbitry.probes.clients import Clients
-from rabbitry.probes.promise import Broken
 from rabbitry.stack.environment import Environment
 
-pytestmark = pytest.mark.promise(deadline=15.0, needs=("broker", "publishing", "redis"))
+pytestmark = pytest.mark.smoke_check(deadline=15.0, needs=("broker", "publishing", "redis"))
 
 
 def test_the_smoke_task_succeeds(own_task: SmokeTask, clients: Clients, environment: Environment) -> None:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from rabbitry.probes.check_result import Broken
 from rabbitry.probes.clients import Clients
 from rabbitry.probes.http import Refused
-from rabbitry.probes.promise import Broken
 from rabbitry.probes.sent_tasks import SmokeTasks
 from rabbitry.probes.tasks import PROBE
 from rabbitry.probes.wait import Deadline, until
@@ -18,7 +18,7 @@ PLAIN_TIMEOUT = 3.0
 MOST_TASKS = 400
 
 
-@pytest.mark.promise(deadline=12.0, needs=("broker", "publishing", "redis"))
+@pytest.mark.smoke_check(deadline=12.0, needs=("broker", "publishing", "redis"))
 def test_a_plain_task_overtakes_a_backlog_of_countdown_tasks(
     clients: Clients, stack: Stack, smoke_tasks: SmokeTasks
 ) -> None:

@@ -11,8 +11,8 @@ import pytest
 from rabbitry.doctor import beats
 from rabbitry.hosts import connect
 from rabbitry.hosts.connection import Connection
+from rabbitry.probes.check_result import Broken
 from rabbitry.probes.clients import Clients
-from rabbitry.probes.promise import Broken
 from rabbitry.probes.sent_tasks import SmokeTasks
 from rabbitry.probes.wait import Deadline, until
 from rabbitry.stack.model import Stack
@@ -24,7 +24,7 @@ LATE = 3.0
 MARGIN = 0.8
 
 
-@pytest.mark.promise(deadline=20.0, needs=("broker", "publishing", "redis"))
+@pytest.mark.smoke_check(deadline=20.0, needs=("broker", "publishing", "redis"))
 def test_beat_ticks_in_time_and_is_the_only_one(
     smoke_tasks: SmokeTasks, clients: Clients, stack: Stack
 ) -> None:
@@ -67,7 +67,7 @@ def test_beat_ticks_in_time_and_is_the_only_one(
         raise Broken(f"{len(both)} beats are ticking: {' and '.join(sorted(both))}", service=beat.service)
 
 
-@pytest.mark.promise(deadline=12.0)
+@pytest.mark.smoke_check(deadline=12.0)
 def test_no_other_beat_of_the_application_runs(stack: Stack, connections: list[Connection]) -> None:
     """No other beat of the application runs.
 

@@ -14,20 +14,20 @@ from pika.adapters.blocking_connection import BlockingChannel
 
 from rabbitry.probes import broker_effect
 from rabbitry.probes.blame import blaming
+from rabbitry.probes.check_result import Broken
 from rabbitry.probes.clients import Clients
-from rabbitry.probes.promise import Broken
 from rabbitry.probes.wait import Deadline, until
 from rabbitry.stack.model import Stack
 
 
-@pytest.mark.promise(needs=("management",), shared=True)
+@pytest.mark.smoke_check(needs=("management",), shared=True)
 def test_the_broker_raises_no_alarm(clients: Clients, stack: Stack) -> None:
     """The broker raises no alarm."""
     with blaming("rabbitmq-server", stack.where(stack.endpoints.management)):
         clients.check_alarms()
 
 
-@pytest.mark.promise(needs=("amqp", "publishing"))
+@pytest.mark.smoke_check(needs=("amqp", "publishing"))
 def test_a_message_is_published_with_a_confirm_consumed_and_acknowledged(clients: Clients) -> None:
     """A message is published, confirmed, consumed and acknowledged."""
     connection = clients.amqp()
@@ -48,7 +48,7 @@ def test_a_message_is_published_with_a_confirm_consumed_and_acknowledged(clients
         connection.close()
 
 
-@pytest.mark.promise(needs=("amqp", "publishing"))
+@pytest.mark.smoke_check(needs=("amqp", "publishing"))
 def test_direct_fanout_and_topic_exchanges_route_what_they_must_and_nothing_else(clients: Clients) -> None:
     """Direct, fanout and topic exchanges route correctly."""
     connection = clients.amqp()
@@ -96,7 +96,7 @@ def _route(
     return [(key, arrived[key], want) for key, want in expected.items()]
 
 
-@pytest.mark.promise(needs=("management",))
+@pytest.mark.smoke_check(needs=("management",))
 def test_bindings_lead_each_task_to_one_queue(clients: Clients, stack: Stack) -> None:
     """Bindings lead each task to one queue."""
     with blaming("rabbitmq-server", stack.where(stack.endpoints.management)):
@@ -105,7 +105,7 @@ def test_bindings_lead_each_task_to_one_queue(clients: Clients, stack: Stack) ->
         raise Broken(faults[0].message, service="rabbitmq-server", hint=faults[0].hint)
 
 
-@pytest.mark.promise(needs=("management",))
+@pytest.mark.smoke_check(needs=("management",))
 def test_the_policy_of_each_queue_keeps_dead_letters(clients: Clients, stack: Stack) -> None:
     """The policy of each queue keeps dead letters."""
     with blaming("rabbitmq-server", stack.where(stack.endpoints.management)):
@@ -114,7 +114,7 @@ def test_the_policy_of_each_queue_keeps_dead_letters(clients: Clients, stack: St
         raise Broken(faults[0].message, service="rabbitmq-server", hint=faults[0].hint)
 
 
-@pytest.mark.promise(needs=("amqp",), own="rabbitmq-server")
+@pytest.mark.smoke_check(needs=("amqp",), own="rabbitmq-server")
 def test_a_wrong_password_and_the_guest_account_are_refused(clients: Clients, stack: Stack) -> None:
     """A wrong password and the guest account are refused."""
     user = stack.app.account.username
@@ -128,7 +128,7 @@ def test_a_wrong_password_and_the_guest_account_are_refused(clients: Clients, st
         )
 
 
-@pytest.mark.promise(needs=("management",), shared=True)
+@pytest.mark.smoke_check(needs=("management",), shared=True)
 def test_the_monitoring_user_reads_the_management_api(clients: Clients, stack: Stack) -> None:
     """The monitoring user can read the management API."""
     with blaming("rabbitmq-server", stack.where(stack.endpoints.management)):
@@ -138,7 +138,7 @@ def test_the_monitoring_user_reads_the_management_api(clients: Clients, stack: S
     assert until(lambda: clients.management("nodes"), Deadline(2)), "the management API lists no node"
 
 
-@pytest.mark.promise(needs=("management",), shared=True, own="rabbitmq-server")
+@pytest.mark.smoke_check(needs=("management",), shared=True, own="rabbitmq-server")
 def test_every_node_runs_and_every_queue_has_its_members_and_a_leader(clients: Clients, stack: Stack) -> None:
     """Every node runs, and every queue has its members and a leader.
 

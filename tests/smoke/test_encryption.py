@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from rabbitry.probes.check_result import Broken
 from rabbitry.probes.clients import Clients
-from rabbitry.probes.promise import Broken
 from rabbitry.stack.model import Stack
 
 # What reads certificates is imported where it is used: it takes 0.1 s, which a stack without TLS saves.
@@ -23,7 +23,7 @@ def _needs_encryption(stack: Stack) -> None:
         pytest.skip("this stack has no TLS")
 
 
-@pytest.mark.promise(shared=True)
+@pytest.mark.smoke_check(shared=True)
 def test_every_server_shows_a_certificate_for_its_name(clients: Clients, stack: Stack) -> None:
     """Every server shows a certificate for its name."""
     from rabbitry.probes.certificates import served
@@ -42,7 +42,7 @@ def test_every_server_shows_a_certificate_for_its_name(clients: Clients, stack: 
             )
 
 
-@pytest.mark.promise(shared=True)
+@pytest.mark.smoke_check(shared=True)
 def test_nothing_answers_without_encryption(stack: Stack) -> None:
     """Nothing answers without encryption."""
     from rabbitry.probes.certificates import open_plain_ports

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 import redis
 
+from rabbitry.probes.check_result import Broken
 from rabbitry.probes.clients import Clients
-from rabbitry.probes.promise import Broken
 from rabbitry.probes.wait import Deadline, until
 from rabbitry.stack.model import Stack
 
@@ -14,7 +14,7 @@ SERVICE = "redis-sentinel"
 HINT = "./inv doctor"
 
 
-@pytest.mark.promise(shared=True)
+@pytest.mark.smoke_check(shared=True)
 def test_enough_sentinels_name_the_same_master(clients: Clients, stack: Stack) -> None:
     """Enough Sentinels name the same master."""
     group = stack.replication
@@ -44,7 +44,7 @@ def test_enough_sentinels_name_the_same_master(clients: Clients, stack: Stack) -
             )
 
 
-@pytest.mark.promise(needs=("redis",), shared=True)
+@pytest.mark.smoke_check(needs=("redis",), shared=True)
 def test_the_other_redis_follow_the_master(clients: Clients, stack: Stack) -> None:
     """The Redis replicas follow the master."""
     group = stack.replication

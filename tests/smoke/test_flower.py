@@ -6,8 +6,8 @@ import pytest
 
 from rabbitry.probes import flower
 from rabbitry.probes.blame import blaming
+from rabbitry.probes.check_result import Broken
 from rabbitry.probes.clients import Clients
-from rabbitry.probes.promise import Broken
 from rabbitry.probes.sent_tasks import SmokeTasks
 from rabbitry.stack.model import Stack
 
@@ -28,7 +28,7 @@ def test_flower_refuses_a_client_without_the_password(clients: Clients, stack: S
             raise Broken(f"{name} answers {status} to a request for {page} without a password", service=name)
 
 
-@pytest.mark.promise(needs=("broker", "publishing", "flower"))
+@pytest.mark.smoke_check(needs=("broker", "publishing", "flower"))
 def test_flower_lists_every_worker_with_its_queues(smoke_tasks: SmokeTasks) -> None:
     """Flower lists every worker with its queues."""
     flower.check_workers(smoke_tasks)

@@ -5,14 +5,14 @@ from __future__ import annotations
 import pytest
 import redis
 
+from rabbitry.probes.check_result import Broken
 from rabbitry.probes.clients import Clients
-from rabbitry.probes.promise import Broken
 from rabbitry.probes.wait import Deadline, until
 
 SERVICE = "redis-server"
 
 
-@pytest.mark.promise(needs=("redis",), shared=True, own="redis-server")
+@pytest.mark.smoke_check(needs=("redis",), shared=True, own="redis-server")
 def test_redis_refuses_a_client_without_the_password(clients: Clients) -> None:
     """Redis refuses a client without the password."""
     for password, how in ((None, "without a password"), ("wrong", "with a wrong password")):
@@ -28,7 +28,7 @@ def test_redis_refuses_a_client_without_the_password(clients: Clients) -> None:
         raise Broken(f"{SERVICE} answers a client {how}", service=SERVICE, hint="./inv up")
 
 
-@pytest.mark.promise(needs=("redis",), shared=True, own="redis-server")
+@pytest.mark.smoke_check(needs=("redis",), shared=True, own="redis-server")
 def test_redis_saves_its_data_to_disk(clients: Clients) -> None:
     """Redis saves its data to disk."""
     store = clients.redis()
@@ -49,7 +49,7 @@ def test_redis_saves_its_data_to_disk(clients: Clients) -> None:
         raise Broken(f"{SERVICE} cannot write its append-only file", service=SERVICE)
 
 
-@pytest.mark.promise(needs=("redis",), shared=True, own="redis-server")
+@pytest.mark.smoke_check(needs=("redis",), shared=True, own="redis-server")
 def test_redis_keeps_results_when_memory_runs_out(clients: Clients) -> None:
     """Redis keeps results when memory runs out."""
     policy = clients.redis().info("memory")["maxmemory_policy"]

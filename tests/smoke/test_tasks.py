@@ -1,4 +1,4 @@
-"""Promises of the workers and of the result backend."""
+"""Checks of the workers and of the result backend."""
 
 from __future__ import annotations
 
@@ -7,14 +7,14 @@ import pytest
 
 from rabbitry.probes import many_tasks
 from rabbitry.probes.blame import no_answer
+from rabbitry.probes.check_result import Broken
 from rabbitry.probes.clients import Clients
-from rabbitry.probes.promise import Broken
 from rabbitry.probes.sent_tasks import COUNTDOWN, RETRY_DELAY, SmokeTasks
 from rabbitry.probes.tasks import ProbeTasks
 from rabbitry.probes.wait import Deadline, until
 from rabbitry.stack.model import Stack, Worker
 
-pytestmark = pytest.mark.promise(deadline=8.0, needs=("broker", "publishing", "redis"))
+pytestmark = pytest.mark.smoke_check(deadline=8.0, needs=("broker", "publishing", "redis"))
 
 
 def test_a_worker_takes_tasks(
@@ -50,11 +50,11 @@ def test_a_result_is_stored_and_read_back(
     result.forget()
 
 
-@pytest.mark.promise(deadline=20.0, needs=("broker", "publishing", "redis"))
+@pytest.mark.smoke_check(deadline=20.0, needs=("broker", "publishing", "redis"))
 def test_hundreds_of_short_tasks_drain_on_every_worker(smoke_tasks: SmokeTasks) -> None:
     """Every worker finishes hundreds of short tasks.
 
-    This comes early: meanwhile the tasks of the following promises wait for their time.
+    This comes early: meanwhile the tasks of the following checks wait for their time.
     """
     smoke_tasks.send()
     many_tasks.drain(smoke_tasks)

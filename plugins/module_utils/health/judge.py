@@ -39,7 +39,7 @@ NO_APP = App("", "", "", "", "", Account("", ""), 0, "", "", (), 0, (), None, No
 
 @dataclass(frozen=True)
 class Judge:
-    """The checks of a stack, and what is known of their troubles; both by slug."""
+    """The checks of a stack, and what is known of their problems; both by slug."""
 
     stack: Stack
     checks: Mapping[str, Check]
@@ -77,7 +77,7 @@ class Judge:
             if slug in self.stack.alerts.ignore or (is_paused and slug != IN_MAINTENANCE):
                 continue
             try:
-                # A trouble that all applications share is found once for each of them and reported once.
+                # A problem that all applications share is found once for each of them and reported once.
                 judged = views if slug.partition("/")[0] in BESIDE_DEV else awake
                 once = dict.fromkeys(one for view in judged for one in _each(check(*view)))
                 found += [self._completed(one, slug, host) for one in once]
@@ -138,7 +138,7 @@ class Judge:
         )
 
     def _remedy(self, trouble: Trouble, host: str) -> str:
-        """The command that mends the trouble; for containers that is `up`, which does the work of a fix."""
+        """The command that fixes the problem; for containers that is `up`, which does the work of a fix."""
         if not self.stack.abilities.fixes and trouble.fix != "by hand":
             return "./inv up"
         for group, name, service in (("rabbitmq/", "RabbitMQ", BROKER), ("redis/", "Redis", BACKEND)):
@@ -176,7 +176,7 @@ def unreachable(host: str, wrong: str, command: str, lines: tuple[str, ...] = ()
 
 
 def following(slug: str, troubles: Mapping[str, Trouble]) -> set[str]:
-    """The slugs of all troubles that a trouble causes, directly or through others."""
+    """The slugs of all problems that a problem causes, directly or through others."""
     caused: set[str] = set()
     pending = [slug]
     while pending:

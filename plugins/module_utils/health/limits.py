@@ -24,7 +24,7 @@ NEARLY_FULL = 0.9
 
 # An entry of the schedule with so many seconds between its runs has a finding after a single failure.
 RARE_ENTRY = 290.0
-# Queues, tasks or entries of one application that get a finding each; others follow when those are mended.
+# Queues, tasks or entries of one application that get a finding each; others follow when those are fixed.
 MOST_FINDINGS = 20
 
 # Beginnings of the names of internal queues, for tasks with a countdown and for Rabbitry's own tasks.

@@ -31,7 +31,7 @@ def listed(redis: Reader) -> list[Kept]:
 
 
 def take(redis: Reader, kept: Kept) -> tuple[str, str] | None:
-    """Remove a message; returns its JSON and its time, or None if somebody else has taken it."""
+    """Remove a message; returns its JSON and its time, or None if another process has taken it."""
     text, moment = redis.call("HGET", MESSAGES, kept.field), redis.call("ZSCORE", TIMES, kept.field)
     redis.call("ZREM", TIMES, kept.field)
     return (str(text), str(moment or 0)) if redis.call("HDEL", MESSAGES, kept.field) else None

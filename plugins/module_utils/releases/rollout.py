@@ -165,7 +165,7 @@ UP = "up"
 
 @dataclass
 class Rollout:
-    """Switches the application at `home` to another release; `run` identifies the run of the verb."""
+    """Switches the application at `home` to another release; `run` identifies the run of the command."""
 
     home: Path
     application: Application

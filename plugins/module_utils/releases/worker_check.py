@@ -83,7 +83,7 @@ class Unanswered(Exception):
 class Remote:
     """Controls workers by one process of in_application/worker.py, in the release that is in use.
 
-    The process outlives this one, unless it is told to `end`.
+    The process outlives this one, unless `end` is called.
     """
 
     def __init__(self, application: Application, home: Path) -> None:

@@ -18,7 +18,7 @@ from ..model import Stack
 from .look import Look
 from .settings import Settings
 
-# Troubles that stop nothing yet, and that nobody notices before they do.
+# Problems that stop nothing yet, and that nobody notices before they do.
 COMING = ("certificates/ends_soon", "backup/overdue", "backup/unreadable")
 # With this argument the watcher's program examines once, and ends.
 OPTION = "--examine"

@@ -13,7 +13,7 @@ from ..health.finding import Finding
 from ..health.judge import Judge
 
 SCHEMA = 1
-# Seconds after which a trouble is told again, and for which it must be gone to be over.
+# Seconds after which an alert is repeated, and for which a problem must be gone to be over.
 AGAIN = 4 * 3600.0
 CALM = 25.0
 
@@ -47,7 +47,7 @@ class Alert:
 
 @dataclass(frozen=True)
 class News:
-    """What one look has to tell: troubles that are new, those that are still there, those that are over."""
+    """The alerts of one poll: new problems, lasting ones, and those that are over."""
 
     new: tuple[Alert, ...] = ()
     again: tuple[Alert, ...] = ()
@@ -59,7 +59,7 @@ class News:
 
 @dataclass
 class Alerts:
-    """`told` are the troubles that were told and are not over, `since` those that are not told yet."""
+    """`told` are the open alerts, `since` the problems that have no alert yet."""
 
     told: dict[str, Alert] = field(default_factory=dict)
     since: dict[str, float] = field(default_factory=dict)
@@ -79,7 +79,7 @@ class Alerts:
         return {"schema": SCHEMA, "told": {key: asdict(one) for key, one in self.told.items()}}
 
     def pause(self) -> None:
-        """Forget what is not told yet, since a verb may be the cause: it must last anew."""
+        """Forget problems without an alert, since a command may be the cause; their delay starts again."""
         self.since.clear()
 
     def update(

@@ -12,7 +12,7 @@ from ..evidence.question import Question
 from ..health.evidence import Evidence
 from .settings import Settings
 
-# A verb at work counts no more after so many seconds, so that a forgotten one does not silence the watcher.
+# Seconds after which a running command is ignored, so that a forgotten one does not silence the watcher.
 LONGEST_PAUSE = 3600.0
 
 
@@ -38,14 +38,14 @@ class Look:
 
 def take(settings: Settings, memory: status.Memory | None = None) -> Look:
     """Look at this host. Raises SupervisorError when its supervisor does not answer."""
-    question, verb = settings.question, verb_at_work(current_run.last())
+    question, command = settings.question, verb_at_work(current_run.last())
     services = status.services(settings.services)
     answer = {"host": settings.host, "services": services, **status.servers(question, memory)}
     if len(question.stack["hosts"]) > 1 and question.stack["apps"]:
         # During a deployment the releases differ for a good reason.
-        answer |= _other_hosts(question, {} if verb else answer["in_use"][settings.host])
+        answer |= _other_hosts(question, {} if command else answer["in_use"][settings.host])
     evidence = Evidence.from_status(answer)
-    return Look(evidence, verb or ("maintenance" if evidence.marks.pauses(settings.host) else ""))
+    return Look(evidence, command or ("maintenance" if evidence.marks.pauses(settings.host) else ""))
 
 
 def _other_hosts(question: Question, releases: Mapping[str, str]) -> dict[str, Any]:
@@ -61,6 +61,6 @@ def _other_hosts(question: Question, releases: Mapping[str, str]) -> dict[str, A
 
 
 def verb_at_work(run: Mapping[str, Any]) -> str:
-    """The verb that changes this host now; `run` is what `current_run.last` returned."""
+    """The command that changes this host now; `run` is what `current_run.last` returned."""
     is_at_work = run.get("at_work") and run["age"] < LONGEST_PAUSE
     return str(run.get("verb") or "up") if is_at_work else ""

@@ -16,7 +16,7 @@ SCHEMA = 1
 
 @dataclass(frozen=True)
 class Message:
-    """`subject` is one line, `text` has all troubles, `document` the same for programs."""
+    """`subject` is one line, `text` has all problems, `document` the same for programs."""
 
     subject: str
     text: str

@@ -20,7 +20,7 @@ HELP = {
     "rabbitry_service_up": "Whether a service runs and works.",
     "rabbitry_worker_seen_timestamp_seconds": "When a worker last said that it works.",
     "rabbitry_beat_tick_timestamp_seconds": "When beat last sent its tick.",
-    "rabbitry_look_timestamp_seconds": "When the watcher last looked.",
+    "rabbitry_look_timestamp_seconds": "When the watcher last polled.",
     "rabbitry_redis_memory_bytes": "The memory that Redis uses.",
     "rabbitry_release": "The release that a host has in use.",
     "rabbitry_tasks_total": "Runs of a task that succeeded, failed or were retried.",

@@ -1,4 +1,4 @@
-"""Says to the watcher of this host that a verb begins to stop services, or that it has ended."""
+"""Notifies this host's watcher that a command begins to stop services, or that it has ended."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from .. import current_run, ledger
 
 def say(who: Mapping[str, str], begins: bool, root: Path = ledger.ROOT) -> None:
     """Write down or remove the mark of `who` {verb, user, machine, checkout}, see current_run.py."""
-    # While somebody else's run is at work, the watcher is silent already.
+    # While another user's run is at work, the watcher is silent already.
     with suppress(current_run.Busy):
         if begins:
             current_run.begin(who, root, whole=False)

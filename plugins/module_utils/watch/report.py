@@ -1,4 +1,4 @@
-"""What `./inv watch` shows of a host: what the watcher sees now, and what it told."""
+"""What `./inv watch` shows of a host: what the watcher sees now, and the alerts that it sent."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .settings import FILE, SERVICE, STATE, Settings
 
 
 def report(file: Path = FILE, state: Path = STATE) -> dict[str, Any]:
-    """Return what the watcher of this host sees and has told; {"watched": False} of a host without one.
+    """Return this host's watcher's findings and sent alerts; {"watched": False} of a host without one.
 
     {"watched": True, "state": of its service, "verb": that keeps it silent or "", "sees": [{"slug",
     "subject", "wrong", "command"}], "told": [{the same, "since", "told"}], "messages": [{"time", "text",

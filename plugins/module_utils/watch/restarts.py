@@ -29,7 +29,7 @@ class Restarts:
     def due(self, findings: Iterable[Alert], look: Look) -> list[str]:
         """The workers to restart now.
 
-        None while a verb is at work, while the broker does not answer or blocks senders, and for an hour
+        None while a command is at work, while the broker does not answer or blocks senders, and for an hour
         after the third restart within one.
         """
         broker = look.evidence.broker

@@ -90,7 +90,7 @@ class Watcher:
         wrong = "\n".join(one.wrong for one in told if one.slug not in DEAD_LETTERS)
         self.switch.report("" if look.verb else wrong, time.monotonic())
         self.page.text = metrics.text(self.judge.stack, look, told, metrics.workers_seen(look))
-        with suppress(OSError):  # a full disk is told by the judge
+        with suppress(OSError):  # the checks report a full disk
             self.samples.take(look, self.judge.stack)
         return news
 
@@ -116,7 +116,7 @@ class Watcher:
         self._keep(TOLD, {"schema": SCHEMA, "told": kept[-KEPT:]})
 
     def _keep(self, name: str, document: Mapping[str, Any]) -> None:
-        """Write a file; a disk that is full keeps nobody from being told of it."""
+        """Write a file; a full disk must not prevent the alert about it."""
         try:
             written(self.state / name, document)
         except OSError as error:
@@ -169,7 +169,7 @@ def main() -> None:
         try:
             watcher.step(looks.take(settings, memory))
         except Exception as error:  # whatever is wrong with one look, the next one comes
-            say(f"this look failed: {type(error).__name__}: {error}")
+            say(f"this poll failed: {type(error).__name__}: {error}")
         if READY.exists():
             READY.touch()
         else:

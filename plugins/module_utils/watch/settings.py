@@ -1,4 +1,4 @@
-"""What the watcher is told by `up`, in a file that only the watcher reads: it has passwords and addresses."""
+"""The watcher's settings from `up`, in a file that only the watcher reads, since it has passwords."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `dead-letters`: lists tasks that workers refused or never took, sends them again or drops them."""
+"""The command `dead-letters`: lists, resends or drops tasks that workers refused or never took."""
 
 from __future__ import annotations
 

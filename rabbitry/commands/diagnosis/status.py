@@ -1,4 +1,4 @@
-"""The verb `status`: shows the findings, the tasks and queues, and the services of all hosts."""
+"""The command `status`: shows the findings, the tasks and queues, and the services of all hosts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `tasks`: finds tasks, shows failed ones, revokes them, sends them again, and empties queues."""
+"""The command `tasks`: finds tasks, shows failed ones, revokes them, sends them again, and empties queues."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `watch`: shows what the watchers of all hosts see and have told, and tests whom they tell."""
+"""The command `watch`: shows the watchers' findings and sent alerts, and sends test alerts."""
 
 from __future__ import annotations
 
@@ -60,8 +60,8 @@ def _faults(answers: Answers) -> Iterator[Fault]:
     for host, answer in answers.items():
         if answer.get("state") != "running":
             state = answer.get("state", "missing")
-            verb = "fix watch/down" if answer["watched"] else "up"
-            yield Fault(f"the watcher of {host} is {state} and sends no alerts", f"./inv {verb}")
+            command = "fix watch/down" if answer["watched"] else "up"
+            yield Fault(f"the watcher of {host} is {state} and sends no alerts", f"./inv {command}")
         for one in answer.get("sees", ()):
             yield Fault(f"{host}: {one['wrong']}", one["command"])
 

@@ -9,8 +9,8 @@ import pytest
 import redis.exceptions
 
 from rabbitry.probes.blame import explain, no_answer
+from rabbitry.probes.check_result import Alarm, Broken, Unreachable
 from rabbitry.probes.http import Refused
-from rabbitry.probes.promise import Alarm, Broken, Unreachable
 from tests.unit.stack_document import stack
 
 STACK = stack()

@@ -8,8 +8,8 @@ from unittest.mock import Mock
 import pytest
 
 from rabbitry.probes import flower
+from rabbitry.probes.check_result import Broken
 from rabbitry.probes.http import Response
-from rabbitry.probes.promise import Broken
 from tests.unit.stack_document import stack
 
 WORKERS = {

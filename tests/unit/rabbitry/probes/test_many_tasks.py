@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from rabbitry.probes import many_tasks, wait
-from rabbitry.probes.promise import Broken
+from rabbitry.probes.check_result import Broken
 from tests.unit.rabbitry.probes.test_slow_workers import Clock
 from tests.unit.stack_document import stack
 

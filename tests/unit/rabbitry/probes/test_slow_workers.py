@@ -10,7 +10,7 @@ import pytest
 from rabbitry.errors import StackError
 from rabbitry.probes import proof, sent_tasks, tasks, wait
 from rabbitry.probes.blame import explain
-from rabbitry.probes.promise import Alarm, Broken
+from rabbitry.probes.check_result import Alarm, Broken
 from rabbitry.probes.sent_tasks import SmokeTasks
 from rabbitry.probes.tasks import SentTask
 from tests.unit.stack_document import SECRETS, stack

@@ -13,7 +13,7 @@ from kombu import Exchange, Queue
 from kombu.transport import memory
 
 from rabbitry.probes import sent_tasks, tasks
-from rabbitry.probes.promise import Broken
+from rabbitry.probes.check_result import Broken
 from rabbitry.probes.sent_tasks import SmokeTasks
 from rabbitry.probes.tasks import ProbeTasks, SentTask
 from tests.unit.stack_document import stack

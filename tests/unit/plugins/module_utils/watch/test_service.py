@@ -212,5 +212,5 @@ def test_a_look_that_fails_is_named_and_the_next_one_comes(
         service.main()
     finally:
         signal.signal(signal.SIGTERM, before)
-    assert "this look failed: ValueError: odd" in capsys.readouterr().out
+    assert "this poll failed: ValueError: odd" in capsys.readouterr().out
     assert json.loads(ready.read_text())["time"] > 0

@@ -7,6 +7,8 @@ from typing import Any
 
 # The first words of the reason when a check is skipped because the server is managed.
 LEFT_OUT = "left out"
+# Fields that have another name in `--json`.
+JSON_KEYS = {"passed": "kept"}
 
 
 class Broken(Exception):
@@ -32,15 +34,15 @@ class Unreachable(Broken):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Promise:
+class CheckResult:
     """One line in the output of `smoke`, or of the proof in `up`.
 
     `seconds` is the duration of the probe. `tried` is false when the probe was left out because of an earlier
-    fault; such a check is not `kept`.
+    fault; such a check has not `passed`.
     """
 
     name: str
-    kept: bool
+    passed: bool
     seconds: float
     tried: bool = True
     cause: str = ""
@@ -54,6 +56,6 @@ class Promise:
 
     def as_dict(self) -> dict[str, Any]:
         """The result for `--json`, with rounded seconds and without title and traceback."""
-        document = asdict(self)
+        document = {JSON_KEYS.get(key, key): value for key, value in asdict(self).items()}
         del document["details"], document["title"]
         return document | {"seconds": round(self.seconds, 3)}

@@ -16,7 +16,7 @@ import pytest
 
 from rabbitry.errors import Fault
 from rabbitry.installation import PRODUCT, spoken
-from rabbitry.probes.promise import LEFT_OUT, Promise
+from rabbitry.probes.check_result import LEFT_OUT, CheckResult
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
@@ -34,9 +34,9 @@ def smoke(
     unreachable: Mapping[str, Fault] | None = None,
     overall: float = FIRST_APP,
     only: Sequence[str] = (),
-    tell: Callable[[Promise], None] = lambda _: None,
+    tell: Callable[[CheckResult], None] = lambda _: None,
     leave_out: Callable[[str, str], None] = lambda _, __: None,
-) -> list[Promise]:
+) -> list[CheckResult]:
     """Run every check of tests/smoke on the stack of `environment`.
 
     `junit` is a file for a JUnit report. `addresses` are as for Clients. After `overall` seconds, and 25 more
@@ -67,12 +67,12 @@ def smoke(
     if junit and (report := Path(junit)).is_file():
         report.write_text(spoken(report.read_text(encoding="utf-8")), encoding="utf-8")
     _free_last_failure()
-    if not listener.promises or code not in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED):
+    if not listener.results or code not in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED):
         printed = [line for line in noise.getvalue().splitlines() if line.strip()]
         listener.add(
-            Promise(
+            CheckResult(
                 name="smoke runs",
-                kept=False,
+                passed=False,
                 seconds=0.0,
                 cause=f"pytest ended with {code}: {printed[-1] if printed else 'it collected no check'}",
                 details=noise.getvalue(),
@@ -80,8 +80,8 @@ def smoke(
         )
     for host, fault in (unreachable or {}).items():
         name = f"every host can be reached: {host}"
-        listener.add(Promise(name=name, kept=False, seconds=0.0, cause=fault.message, hint=fault.hint))
-    return listener.promises
+        listener.add(CheckResult(name=name, passed=False, seconds=0.0, cause=fault.message, hint=fault.hint))
+    return listener.results
 
 
 def _choices(stack: Stack) -> list[str]:
@@ -112,19 +112,19 @@ def _free_last_failure() -> None:
 class _Listener:
     """A pytest plugin that turns reports into results."""
 
-    def __init__(self, tell: Callable[[Promise], None], leave_out: Callable[[str, str], None]) -> None:
+    def __init__(self, tell: Callable[[CheckResult], None], leave_out: Callable[[str, str], None]) -> None:
         self.tell = tell
         self.leave_out = leave_out
         self.streams = sys.stdout, sys.stderr
-        self.promises: list[Promise] = []
+        self.results: list[CheckResult] = []
         self.docstrings: dict[str, str] = {}
 
-    def add(self, promise: Promise) -> None:
-        promise = replace(promise, title=promise.title or promise.name[0].upper() + promise.name[1:])
-        self.promises.append(promise)
+    def add(self, result: CheckResult) -> None:
+        result = replace(result, title=result.title or result.name[0].upper() + result.name[1:])
+        self.results.append(result)
         out, err = self.streams
         with contextlib.redirect_stdout(out), contextlib.redirect_stderr(err):
-            self.tell(promise)
+            self.tell(result)
 
     def pytest_itemcollected(self, item: pytest.Function) -> None:
         self.docstrings[item.nodeid] = item.function.__doc__ or ""
@@ -137,9 +137,9 @@ class _Listener:
         if report.failed:
             cause = report.longreprtext.strip().splitlines()[-1]
             self.add(
-                Promise(
+                CheckResult(
                     name=f"{report.nodeid} loads",
-                    kept=False,
+                    passed=False,
                     seconds=0.0,
                     cause=cause,
                     details=report.longreprtext,
@@ -158,10 +158,10 @@ class _Listener:
         properties = dict(report.user_properties)
         cause = str(properties.get("cause", "")) or _first_line(report)
         self.add(
-            Promise(
+            CheckResult(
                 name=name_of(report.nodeid),
                 title=title_of(report.nodeid, self.docstrings[report.nodeid]),
-                kept=report.passed,
+                passed=report.passed,
                 seconds=report.duration,
                 tried=not cause.startswith("not tried"),
                 cause="" if report.passed else cause,
@@ -196,13 +196,13 @@ def name_of(nodeid: str) -> str:
     return f"{words}: {parameter.removesuffix(']')}" if parameter else words
 
 
-def as_json(promises: list[Promise], env: str, seconds: float) -> str:
+def as_json(results: list[CheckResult], env: str, seconds: float) -> str:
     """The results of all checks as JSON: {"schema", "env", "kept": bool, "seconds", "promises": [...]}."""
     document = {
         "schema": 1,
         "env": env,
-        "kept": all(promise.kept for promise in promises),
+        "kept": all(result.passed for result in results),
         "seconds": round(seconds, 3),
-        "promises": [promise.as_dict() for promise in promises],
+        "promises": [result.as_dict() for result in results],
     }
     return json.dumps(document, indent=2)

@@ -12,9 +12,9 @@ import pytest
 
 from rabbitry.errors import StackError
 from rabbitry.probes import clients
-from rabbitry.probes.promise import Promise
-from rabbitry.probes.promises import as_json, name_of, smoke, title_of
+from rabbitry.probes.check_result import CheckResult
 from rabbitry.probes.proof import prove_queues
+from rabbitry.probes.smoke_checks import as_json, name_of, smoke, title_of
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 from tests.unit.stack_document import SECRETS, document, stack
@@ -52,19 +52,19 @@ def _environment(root: Path, port: int) -> Environment:
 
 
 def test_a_stack_that_is_down_is_named_at_once(tmp_path: Path, closed: int) -> None:
-    told: list[Promise] = []
-    promises = smoke(_environment(tmp_path, closed), junit=str(tmp_path / "junit.xml"), tell=told.append)
-    assert promises == told
-    assert len(promises) >= 19
-    titles = {promise.name: promise.title for promise in promises}
+    told: list[CheckResult] = []
+    results = smoke(_environment(tmp_path, closed), junit=str(tmp_path / "junit.xml"), tell=told.append)
+    assert results == told
+    assert len(results) >= 19
+    titles = {result.name: result.title for result in results}
     assert titles["beat ticks in time and is the only one"] == "Beat ticks in time, and is the only one"
-    assert {promise.name for promise in promises if promise.kept} <= NEEDS_NO_SERVER
-    assert promises[0].cause == f"rabbitmq-server refuses connections at 127.0.0.1:{closed}"
-    assert promises[0].hint == "./inv logs rabbitmq-server"
-    assert all(promise.cause for promise in promises if not promise.kept)
+    assert {result.name for result in results if result.passed} <= NEEDS_NO_SERVER
+    assert results[0].cause == f"rabbitmq-server refuses connections at 127.0.0.1:{closed}"
+    assert results[0].hint == "./inv logs rabbitmq-server"
+    assert all(result.cause for result in results if not result.passed)
     suite = xml.etree.ElementTree.parse(tmp_path / "junit.xml").getroot().find("testsuite")
     assert suite is not None
-    assert int(suite.attrib["failures"]) == sum(not promise.kept for promise in promises)
+    assert int(suite.attrib["failures"]) == sum(not result.passed for result in results)
 
 
 def test_a_stack_that_hangs_is_named_within_the_deadline(
@@ -72,10 +72,10 @@ def test_a_stack_that_hangs_is_named_within_the_deadline(
 ) -> None:
     for name in ("CONNECT_TIMEOUT", "ANSWER_TIMEOUT"):
         monkeypatch.setattr(clients, name, TIMEOUT)
-    promises = smoke(_environment(tmp_path, port))
-    assert {promise.name for promise in promises if promise.kept} <= NEEDS_NO_SERVER
-    assert f"rabbitmq-server does not answer at 127.0.0.1:{port}" in {promise.cause for promise in promises}
-    assert [promise for promise in promises if not promise.tried]
+    results = smoke(_environment(tmp_path, port))
+    assert {result.name for result in results if result.passed} <= NEEDS_NO_SERVER
+    assert f"rabbitmq-server does not answer at 127.0.0.1:{port}" in {result.cause for result in results}
+    assert [result for result in results if not result.tried]
 
 
 def test_a_missing_model_is_an_error(tmp_path: Path) -> None:
@@ -84,9 +84,11 @@ def test_a_missing_model_is_an_error(tmp_path: Path) -> None:
 
 
 def test_the_verdict_for_machines() -> None:
-    kept = Promise(name="a", kept=True, seconds=0.12345)
-    broken = Promise(name="b", kept=False, seconds=1, cause="c", service="d", hint="e", details="traceback")
-    verdict = json.loads(as_json([kept, broken], "local", 2.0))
+    passed = CheckResult(name="a", passed=True, seconds=0.12345)
+    broken = CheckResult(
+        name="b", passed=False, seconds=1, cause="c", service="d", hint="e", details="traceback"
+    )
+    verdict = json.loads(as_json([passed, broken], "local", 2.0))
     assert verdict["kept"] is False
     assert verdict["promises"][0]["seconds"] == 0.123
     assert not {"details", "title"} & verdict["promises"][1].keys()
