@@ -72,7 +72,7 @@ def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> Any:
 
 @pytest.fixture(autouse=True)
 def no_environment_selected() -> Generator[None]:
-    """A verb selects its environment for its whole process, which the tests share."""
+    """A command selects its environment for its whole process, which the tests share."""
     yield
     complete_commands(None)
 

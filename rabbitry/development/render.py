@@ -1,4 +1,4 @@
-"""The verb `render`: writes generated pages, such as tables of variables and the index of troubles."""
+"""The command `render`: writes generated pages, such as tables of variables and the index of problems."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FOLDER, Entry, Trouble
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FOLDER, Entry, Problem
 
 from rabbitry import report
 from rabbitry.development import command_page, filters, inventory_variables, ports
@@ -61,7 +61,7 @@ def outdated(root: Path = ROOT) -> dict[Path, str]:
     wanted = {path: _rendered(path) for path in readmes}
     if (root / FOLDER).is_dir():
         wanted[root / PAGE] = index(entries(root))
-        wanted[root / KNOWN] = known_troubles(entries(root))
+        wanted[root / KNOWN] = known_problems(entries(root))
     if (root / TABLE).exists():
         wanted[root / RELEASES] = releases(json.loads((root / TABLE).read_text(encoding="utf-8")))
     if (root / inventory_variables.DEFAULTS).exists():
@@ -170,7 +170,7 @@ PAGE = f"{FOLDER}/README.md"
 KNOWN = "plugins/module_utils/health/known.py"
 KNOWN_HEAD = '''"""The known problems, for the checks. Written by `./inv render` from troubleshooting/."""
 
-from .entry import Trouble
+from .entry import Problem
 
 # ruff: noqa: E501
 # fmt: off
@@ -201,13 +201,13 @@ def index(known: Mapping[str, Entry]) -> str:
     return "".join(parts)
 
 
-def known_troubles(known: Mapping[str, Entry]) -> str:
+def known_problems(known: Mapping[str, Entry]) -> str:
     """The module with a line for each entry."""
     rows = (
-        ", ".join(f"{key.name}={getattr(entry, key.name)!r}" for key in fields(Trouble))
+        ", ".join(f"{key.name}={getattr(entry, key.name)!r}" for key in fields(Problem))
         for entry in known.values()
     )
-    return KNOWN_HEAD + "".join(f"    Trouble({row}),\n" for row in rows) + ")\n"
+    return KNOWN_HEAD + "".join(f"    Problem({row}),\n" for row in rows) + ")\n"
 
 
 def _by_text(pair: tuple[str, Entry]) -> tuple[str, str]:

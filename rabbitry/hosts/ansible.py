@@ -42,7 +42,7 @@ class Run:
     """A successful run of a playbook.
 
     `changed` are the results of tasks that changed something, or would in check mode. `notes` are warnings.
-    `answers` are what the playbook has found out for its verb.
+    `answers` are what the playbook has found out for its command.
     """
 
     playbook: str

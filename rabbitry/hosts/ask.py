@@ -17,7 +17,7 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
 DEADLINE = 20.0
-# Functions of module_utils, by name because a verb need not spend the time to import them. Those of
+# Functions of module_utils, by name because a command need not spend the time to import them. Those of
 # `evidence` take a `Question`.
 COLLECTORS = {
     "evidence.collect": ("evidence.collect", "collect"),
@@ -66,7 +66,7 @@ ACCOUNTS = ("monitor", "redis")
 
 def host_states(environment: Environment, stack: Stack) -> dict[str, dict[str, Any]]:
     """{host: the state of its services and servers}; the faults of unreachable hosts are printed."""
-    # A broker of somebody else's may tell nobody but its applications.
+    # A managed broker may tell nobody but its applications.
     accounts = (*ACCOUNTS, "app") if stack.managed else ACCOUNTS
     answers, faults = all_hosts(environment, stack, "evidence.status", accounts)
     absent.name(environment, filter(absent.host_of, faults))

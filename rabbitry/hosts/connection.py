@@ -1,4 +1,4 @@
-"""The one way by which verbs reach a host. Its kinds are in local.py, ssh.py and container.py."""
+"""The one way by which commands reach a host. Its kinds are in local.py, ssh.py and container.py."""
 
 from __future__ import annotations
 
@@ -150,7 +150,7 @@ class Connection(ABC):
         return {}
 
     def whose_stack(self) -> str:
-        """What WHOSE_STACK prints; "" for a host that cannot be reached, which the verb reports itself."""
+        """What WHOSE_STACK prints; "" for a host that cannot be reached, which the command reports itself."""
         output = self.look(WHOSE_STACK.read_text(encoding="utf-8"))
         return UNREADABLE if output is None else output
 
@@ -246,7 +246,7 @@ class Connection(ABC):
         return [*self._program(user_command), app.home, *self._hints(), self.host.name, *command]
 
     def _hints(self) -> tuple[str, str]:
-        """What stands before and after a verb in the hints that a host prints itself."""
+        """What stands before and after a command in the hints that a host prints itself."""
         return spoken("./inv ").strip(), self.environment.option
 
     def data_directory(self, app: App) -> str:

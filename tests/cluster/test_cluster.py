@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.cluster.stream import Stream
-from tests.cluster.troubles import TROUBLES, doctor_names
+from tests.cluster.troubles import PROBLEMS, doctor_names
 from tests.support import ssh
 from tests.support.sockets import beyond_loopback
 from tests.support.wait import wait_until
@@ -173,9 +173,9 @@ class TestThreeBrokers:
         assert all(one == NODES for one in members(site))
         assert "checks passed" in site.inv("smoke", "--env", "trio", seconds=QUICK).text
 
-    @pytest.mark.parametrize("slug", TROUBLES)
+    @pytest.mark.parametrize("slug", PROBLEMS)
     def test_a_problem_of_one_node_is_named_and_fixed(self, site: ssh.Site, slug: str) -> None:
-        bring_about, mend = TROUBLES[slug]
+        bring_about, mend = PROBLEMS[slug]
         wait_until(lambda: doctor_names(site), QUICK, "all is well to begin with")
         bring_about(site)
         wait_until(lambda: doctor_names(site, slug), QUICK, f"doctor names {slug} alone")

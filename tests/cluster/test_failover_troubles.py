@@ -17,7 +17,7 @@ WITH = {
     "redis/masters": {"redis/sentinel_down", "redis/sentinel_quorum"},
     "beat/two_active": {"beat/double"},
 }
-TROUBLES = (
+PROBLEMS = (
     "redis/sentinel_down", "redis/sentinel_quorum", "redis/replica_link", "redis/masters",
     "beat/none_active", "beat/two_active",
 )  # fmt: skip
@@ -36,7 +36,7 @@ def three() -> Iterator[Three]:
 @pytest.mark.steps
 @pytest.mark.long
 class TestTroublesOfSeveralHosts:
-    @pytest.mark.parametrize("slug", TROUBLES)
+    @pytest.mark.parametrize("slug", PROBLEMS)
     def test_a_problem_is_named_and_fixed(self, three: Three, slug: str) -> None:
         wait_until(lambda: named(three) == set(), 60, "all is well to begin with")
         play(three, slug, "break")

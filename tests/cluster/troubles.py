@@ -45,7 +45,7 @@ def mended_by_fix(slug: str) -> Step:
     return lambda site: site.inv("fix", slug, "--yes", *ENV, seconds=MENDING)
 
 
-TROUBLES: Mapping[str, tuple[Step, Step]] = {
+PROBLEMS: Mapping[str, tuple[Step, Step]] = {
     "rabbitmq/partition": (lambda site: _filter(site, "-I"), lambda site: _filter(site, "-D")),
     **{
         slug: (broken_by_playbook(slug), mended_by_fix(slug))

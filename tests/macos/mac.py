@@ -52,7 +52,7 @@ chown -R dev:dev {HOME}
 
 @dataclass(frozen=True)
 class Mac:
-    """The host, its Homebrew prefix, and the verbs as its user runs them."""
+    """The host, its Homebrew prefix, and the commands as its user runs them."""
 
     host: Host
     prefix: str

@@ -105,7 +105,7 @@ def test_the_wheel_has_the_package_and_the_collection(site: Path) -> None:
     assert not (site / "rabbitry" / "development").exists()
     committed = {str(path) for path in files()}
     assert sorted(collection - committed) == []
-    # All that the verbs play, ask and show.
+    # All that the commands play, ask and show.
     parts = ("playbooks/", "plugins/", "tests/smoke/", "troubleshooting/", "compose/images/")
     left_out = {name for name in committed - collection if name.startswith(parts)}
     assert sorted(name for name in left_out if not name.endswith("/break.yml")) == []
@@ -248,7 +248,7 @@ def test_a_folder_refuses_another_version(site: Path, team: Path) -> None:
     assert f"works with Rabbitry >=77.1,<78, and the installed collection is {version}" in said
 
 
-def test_plain_invoke_has_the_verbs_beside_a_teams_own_tasks(site: Path, team: Path) -> None:
+def test_plain_invoke_has_the_commands_beside_a_teams_own_tasks(site: Path, team: Path) -> None:
     (team / "tasks.py").write_text("from rabbitry.tasks import smoke, up\n")
     (team / "docs").mkdir()
     command = [sys.executable, "-m", "invoke"]

@@ -136,7 +136,7 @@ def given(
     "case",
     [pytest.param(case, marks=[pytest.mark.long] if number > 1 else []) for number, case in enumerate(CASES)],
 )
-def test_roles_and_verbs_get_what_they_got(case: str, tmp_path: Path) -> None:
+def test_roles_and_commands_get_what_they_got(case: str, tmp_path: Path) -> None:
     # The release comes first and leaves its passwords and certificates, as on a user's machine.
     was, now = given(tmp_path, case, released=True), given(tmp_path, case, released=False)
     assert was.keys() == now.keys() and len(was["documents"]) == 4

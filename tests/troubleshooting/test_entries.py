@@ -1,4 +1,4 @@
-"""Every entry that can be executed here: broken, seen, named by doctor and explain, mended, green again."""
+"""Every entry that can be executed here: broken, seen, named by doctor and explain, fixed, green again."""
 
 from __future__ import annotations
 

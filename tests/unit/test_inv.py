@@ -121,7 +121,7 @@ def test_the_callers_python_is_not_ours(checkout: Checkout) -> None:
     assert checkout.run("up", PYTHONHOME="/usr", PYTHONPATH="/srv/shop")[1] == "verb tasks.py up"
 
 
-def test_without_a_verb_the_verbs_are_listed(checkout: Checkout) -> None:
+def test_without_a_command_the_commands_are_listed(checkout: Checkout) -> None:
     assert checkout.run()[1] == "verb tasks.py --help"
 
 

@@ -43,7 +43,7 @@ class Question:
         return service in self.services
 
     def reaches(self, service: str) -> bool:
-        """Whether this host speaks for a service: it runs it, or reaches somebody else's."""
+        """Whether this host speaks for a service: it runs the service, or reaches the managed one."""
         ends = self.stack["endpoints"]
         end = ends["amqp"] if service == "rabbitmq-server" else ends["redis"]
         is_managed = service in self.stack.get("managed", ())

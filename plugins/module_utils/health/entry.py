@@ -21,7 +21,7 @@ class Shown:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Trouble:
+class Problem:
     """What the checks need of an entry. `explains` are the slugs of problems that this one causes."""
 
     slug: str
@@ -41,7 +41,7 @@ class Trouble:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Entry(Trouble):
+class Entry(Problem):
     """The whole front matter of a problem's page.
 
     `symptoms` are texts as they are printed, with `…` for parts that vary. `weak` symptoms are printed by

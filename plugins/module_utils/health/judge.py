@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ..model import BACKEND, BROKER, Account, App, Stack
-from .entry import Trouble
+from .entry import Problem
 from .evidence import Evidence
 from .finding import QUEUE, SEVERITIES, Finding
 from .limits import LONG
@@ -43,7 +43,7 @@ class Judge:
 
     stack: Stack
     checks: Mapping[str, Check]
-    troubles: Mapping[str, Trouble]
+    problems: Mapping[str, Problem]
 
     def findings(self, evidence: Sequence[Evidence]) -> list[Finding]:
         """The findings of all hosts, worst first, without those that another finding causes."""
@@ -92,7 +92,7 @@ class Judge:
 
     def hides(self, cause: Finding, other: Finding) -> bool:
         """Whether `other` follows from `cause`: a server affects all services, Flower only itself."""
-        if other.own or cause.harmless or other.slug not in following(cause.slug, self.troubles):
+        if other.own or cause.harmless or other.slug not in following(cause.slug, self.problems):
             return False
         ends = (*(one.amqp for one in self.stack.brokers), self.stack.endpoints.redis)
         if cause.host != other.host and cause.host not in {end.on for end in ends}:
@@ -119,38 +119,38 @@ class Judge:
         there = {one.name for one in self.stack.host(other.host).services}
         return bool(services & there - here) and other.severity != "threatens"
 
-    def _trouble(self, slug: str) -> Trouble:
+    def _problem(self, slug: str) -> Problem:
         """A check whose entry `./inv render` has not yet seen is judged all the same."""
-        return self.troubles.get(slug) or Trouble(slug=slug, why="", severity="harms", command="./inv doctor")
+        return self.problems.get(slug) or Problem(slug=slug, why="", severity="harms", command="./inv doctor")
 
     def _completed(self, found: Finding, slug: str, host: str) -> Finding:
-        trouble = self._trouble(slug)
+        problem = self._problem(slug)
         lines = found.lines and f"write this into your group_vars and run `./inv up`\n{found.lines}"
         return replace(
             found,
             slug=slug,
             host=host,
-            why=trouble.why,
-            page=trouble.page,
-            severity=trouble.severity,
-            command=lines or found.command or self._remedy(trouble, host),
+            why=problem.why,
+            page=problem.page,
+            severity=problem.severity,
+            command=lines or found.command or self._remedy(problem, host),
             by_hand=found.by_hand or bool(lines),
         )
 
-    def _remedy(self, trouble: Trouble, host: str) -> str:
+    def _remedy(self, problem: Problem, host: str) -> str:
         """The command that fixes the problem; for containers that is `up`, which does the work of a fix."""
-        if not self.stack.abilities.fixes and trouble.fix != "by hand":
+        if not self.stack.abilities.fixes and problem.fix != "by hand":
             return "./inv up"
         for group, name, service in (("rabbitmq/", "RabbitMQ", BROKER), ("redis/", "Redis", BACKEND)):
-            if trouble.slug.startswith(group) and service in self.stack.managed:
+            if problem.slug.startswith(group) and service in self.stack.managed:
                 return f"./inv up   # says what the administrator of {name} must do"
-        return trouble.remedy(f" --host {host}")
+        return problem.remedy(f" --host {host}")
 
     def _crashed(self, slug: str, host: str, error: Exception) -> Finding:
         return Finding(
             f"the check `{slug}` crashed", (f"{type(error).__name__}: {error}",), slug=CRASHED, host=host,
             subject=slug, why="the evidence has a form that it does not know", patience=LONG,
-            command="./inv doctor --save evidence.json", page=self._trouble(slug).page, blind=True,
+            command="./inv doctor --save evidence.json", page=self._problem(slug).page, blind=True,
         )  # fmt: skip
 
 
@@ -175,13 +175,13 @@ def unreachable(host: str, wrong: str, command: str, lines: tuple[str, ...] = ()
     return Finding(wrong, lines, slug=UNREACHABLE, host=host, why=why, command=command, blind=True)
 
 
-def following(slug: str, troubles: Mapping[str, Trouble]) -> set[str]:
+def following(slug: str, problems: Mapping[str, Problem]) -> set[str]:
     """The slugs of all problems that a problem causes, directly or through others."""
     caused: set[str] = set()
     pending = [slug]
     while pending:
-        trouble = troubles.get(pending.pop())
-        new = set(trouble.explains if trouble else ()) - caused
+        problem = problems.get(pending.pop())
+        new = set(problem.explains if problem else ()) - caused
         caused |= new
         pending += new
     return caused - {slug}

@@ -77,7 +77,7 @@ def _each(news: News) -> Iterator[tuple[str, Alert]]:
 
 def _subject(news: News, env: str, host: str) -> str:
     wrong, over = len(news.new) + len(news.again), len(news.over)
-    parts = [f"{wrong} trouble{'s' * (wrong != 1)}"] if wrong else []
+    parts = [f"{wrong} problem{'s' * (wrong != 1)}"] if wrong else []
     parts += [f"{over} over"] if over else []
     return f"{' and '.join(parts)} on {host} ({env})"
 

@@ -215,7 +215,7 @@ backup_python: "{{ rabbitry_plan.backup.python }}"
 # The role shell_path.
 shell_path_users: "{{ stack_shell_path_users }}"
 
-# What a verb or a playbook says about one run.
+# What a command or a playbook says about one run.
 rabbitmq_former_node: "{{ rabbitry_node | default('') }}"
 rabbitmq_aside: "{{ rabbitry_aside | default('') }}"
 rabbitmq_drain_timeout: "{{ rabbitry_drain | default(-1) | int }}"

@@ -99,7 +99,7 @@ def shared_switches(addresses: Mapping[str, str]) -> list[dict[str, str]]:
     return [
         {
             "message": f"{', '.join(hosts)} have the same `stack_watch_ping`: while one of them calls it, "
-            "the death of the others is not noticed",
+            "a failure of the others is not noticed",
             "hint": 'write `stack_watch_ping: "https://hc-ping.com/KEY/{{ inventory_hostname }}?create=1"`',
         }
         for address, hosts in callers.items()

@@ -76,7 +76,7 @@ def _password(description: str) -> Option:
 
 
 def _server(description: str) -> Option:
-    """The address of a server that somebody else runs; it may have a password."""
+    """The address of a managed server; it may have a password."""
     return Option(description, empty=True, secret=True)
 
 

@@ -1,4 +1,4 @@
-"""The verb `deploy`: puts a new release in use, worker by worker, and rolls back if it does not work."""
+"""The command `deploy`: puts a new release in use, worker by worker, and rolls back if it does not work."""
 
 from __future__ import annotations
 

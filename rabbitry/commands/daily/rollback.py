@@ -1,4 +1,4 @@
-"""The verb `rollback`: puts the previous release, or a chosen older one, in use again."""
+"""The command `rollback`: puts the previous release, or a chosen older one, in use again."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The verb `doctor`: looks at every host without changing it and names each known trouble that it finds."""
+"""The command `doctor`: checks every host without changing it, and names each known problem it finds."""
 
 from __future__ import annotations
 

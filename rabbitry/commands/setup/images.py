@@ -1,4 +1,4 @@
-"""The verb `images`: builds the images of compose.yaml from Debian packages, without a registry."""
+"""The command `images`: builds the images of compose.yaml from Debian packages, without a registry."""
 
 from __future__ import annotations
 

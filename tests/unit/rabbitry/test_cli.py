@@ -37,11 +37,11 @@ from tests.support.repository import ROOT
         (["run", "shop", "--", "logs", "-f"], ["run", "--app=shop", "--", "logs", "-f"]),
         (["run", "--app", "shop", "--", "a", "b"], ["run", "--app", "shop", "--", "a", "b"]),
         (["dead-letters", "--send", "a", "b"], ["dead-letters", "--send", "--id=a b"]),
-        # The same letter is a switch of one verb, and of another an option with a value.
+        # The same letter is a switch of one command, and of another an option with a value.
         (["dead-letters", "-s", "a"], ["dead-letters", "-s", "--id=a"]),
         (["logs", "-s", "redis"], ["logs", "-s", "redis"]),
         (["up", "--check"], ["up", "--check"]),
-        # One of the developers' verbs, which an installed Rabbitry has not.
+        # One of the developers' commands, which an installed Rabbitry has not.
         (["bench", "scale"], ["bench", "scale"]),
         ([], []),
     ],
@@ -67,7 +67,7 @@ def test_a_measurement_gets_the_options_after_its_name(own: str, passed_on: str)
 
 @pytest.fixture
 def made(monkeypatch: pytest.MonkeyPatch) -> Callable[[Callable[..., int | None]], Command]:
-    """Makes the verb that runs a function."""
+    """Makes the command that runs a function."""
 
     def make(function: Callable[..., int | None]) -> Command:
         module = SimpleNamespace(**{function.__name__: function})
@@ -80,7 +80,7 @@ def made(monkeypatch: pytest.MonkeyPatch) -> Callable[[Callable[..., int | None]
 Make = Callable[[Callable[..., int | None]], Command]
 
 
-def test_a_verb_still_has_its_help_after_that(made: Make) -> None:
+def test_a_command_still_has_its_help_after_that(made: Make) -> None:
     def logs(service: str = "", lines: int = 5) -> None:
         """Print logs.
 
@@ -156,7 +156,7 @@ start(tasks)
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
-def test_a_verb_that_is_ended_ends_what_it_began(number: signal.Signals) -> None:
+def test_a_command_that_is_ended_ends_what_it_began(number: signal.Signals) -> None:
     command = [sys.executable, "-c", WAITING]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
         assert process.stdout is not None
@@ -194,14 +194,14 @@ NO_OPTIONS = {
 
 
 @pytest.mark.parametrize("verb", COMMANDS, ids=lambda verb: str(verb.name))
-def test_every_parameter_of_a_verb_s_function_is_an_option_with_its_help(verb: Command) -> None:
+def test_every_parameter_of_a_command_s_function_is_an_option_with_its_help(verb: Command) -> None:
     parameters = {one.removeprefix("as_").strip("_") for one in signature(verb.function).parameters}
     told = {found["name"].replace("-", "_") for found in OPTION.finditer(verb.help_text)}
     assert told == parameters - {"environment", *NO_OPTIONS.get(verb.name, [])}
     assert all(option.help for option in verb.get_arguments()) and len(COMMANDS) > 30
 
 
-def test_a_verb_that_is_not_named_is_not_imported() -> None:
+def test_a_command_that_is_not_named_is_not_imported() -> None:
     script = "import sys, tasks; sys.argv[1:] = ['--list']; tasks.start(tasks)"
     watch = f"import atexit, sys; atexit.register(lambda: print(*sys.modules, file=sys.stderr)); {script}"
     done = subprocess.run([sys.executable, "-c", watch], cwd=ROOT, capture_output=True, text=True, check=True)
@@ -226,11 +226,11 @@ def test_options_reach_the_function(monkeypatch: pytest.MonkeyPatch) -> None:
     assert given == [("local", {"as_json": True})]
 
 
-def test_tasks_py_names_every_verb() -> None:
+def test_tasks_py_names_every_command() -> None:
     offered = {name for name, one in vars(tasks).items() if isinstance(one, Command)}
     assert offered - vars(developers).keys() == set()
 
 
 @pytest.mark.parametrize("verb", COMMANDS, ids=lambda verb: str(verb.name))
-def test_hints_give_the_environment_to_the_verbs_that_take_one(verb: Command) -> None:
+def test_hints_give_the_environment_to_the_commands_that_take_one(verb: Command) -> None:
     assert ("env" in verb.option_help) == (verb.name not in WITHOUT_STACK)

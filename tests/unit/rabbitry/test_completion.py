@@ -1,4 +1,4 @@
-"""Shells complete verbs and options, and a mistyped one is told with the one that was meant."""
+"""Shells complete commands and options, and a mistyped one is told with the one that was meant."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def inv(*words: str) -> subprocess.CompletedProcess[str]:
 
 
 @pytest.mark.parametrize(("line", "found"), [("st", "status"), ("up --li", "--limit"), ("zz", "")])
-def test_bash_completes_a_checkouts_own_verbs(line: str, found: str, tmp_path: Path) -> None:
+def test_bash_completes_a_checkouts_own_commands(line: str, found: str, tmp_path: Path) -> None:
     program = tmp_path / "inv"
     program.write_text(f'#!/bin/sh\nexec {sys.executable} {ROOT}/tasks.py "$@"\n')
     program.chmod(0o755)
