@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import contextlib
 from dataclasses import dataclass
 from typing import Any
 
 import yaml
 
 DEEPEST = 50
+TOO_DEEP = f"values are nested more than {DEEPEST} deep"
 # How many values all aliases of a file may add. A text counts as one more for each hundred characters.
 MOST_REPEATED, CHARACTERS = 1_000_000, 100
 
@@ -27,7 +27,7 @@ def first_excess(text: str, loader: Any) -> tuple[int, int, str] | None:
     unclosed: list[_Value] = [_Value(None)]
     anchors: dict[str | None, _Value] = {}
     repeated = 0
-    with contextlib.suppress(yaml.YAMLError):
+    try:
         for event in yaml.parse(text, Loader=loader):
             value, why = None, ""
             if isinstance(event, yaml.CollectionStartEvent):
@@ -46,10 +46,14 @@ def first_excess(text: str, loader: Any) -> tuple[int, int, str] | None:
                 unclosed[-1].size += value.size
                 unclosed[-1].levels = max(unclosed[-1].levels, value.levels + 1)
             if len(unclosed) - 1 + (value.levels if value else 0) > DEEPEST:
-                why = f"values are nested more than {DEEPEST} deep"
+                why = TOO_DEEP
             if repeated > MOST_REPEATED:
                 why = f"aliases add more than {MOST_REPEATED:,} values to the file"
             if why:
                 mark: Any = event.start_mark
                 return mark.line + 1, mark.column + 1, why
+    except yaml.YAMLError as error:
+        # Newer versions of PyYAML have a limit of their own, which they reach while they read ahead.
+        if "nesting depth" in str(error) and (mark := getattr(error, "problem_mark", None)):
+            return mark.line + 1, mark.column + 1, TOO_DEEP
     return None

@@ -82,7 +82,7 @@ def play(stack: Path, commands: list[str], in_turn: bool = False, broken: str = 
     variables = {
         "ansible_connection": "local", "ansible_python_interpreter": sys.executable, "ansible_become": False,
         "celery_app_release_commands": commands, "celery_app_release_shared": True,
-        "rabbitry_plan": {"apps": [app], "groups": "{{ group_names }}"},
+        "rabbitry_plan": {"apps": [app], "kept": [], "groups": "{{ group_names }}"},
     }  # fmt: skip
     children = {name: {"hosts": dict.fromkeys(hosts)} for name in groups}
     children["brokers"] = {"hosts": {"one": None}}

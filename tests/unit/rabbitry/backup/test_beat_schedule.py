@@ -17,14 +17,17 @@ ENTRIES = {"often": [1.5, 7]}
 
 
 def test_it_is_the_answer_of_the_playbook(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    def run(playbook: str, *_: Any) -> ansible.Run:
+    def run(playbook: str, *_: Any, only: str) -> ansible.Run:
         (block, _) = load(f"playbooks/tasks/{playbook}.yml")
         assert "rabbitry_answers" in block["block"][-1]["ansible.builtin.set_stats"]["data"]
         return ansible.Run(playbook, 1.0, (), tmp_path, answers={"shop": ENTRIES, "blog": None})
 
     monkeypatch.setattr(ansible, "run", run)
     beats = {"shop": (), "blog": ("web2",)}
-    apps = [SimpleNamespace(name=name, beat=SimpleNamespace(others=one)) for name, one in beats.items()]
+    apps = [
+        SimpleNamespace(name=name, beat=SimpleNamespace(host="web1", others=one))
+        for name, one in beats.items()
+    ]
     environment = Environment("local", tmp_path / "inventory.yml", tmp_path)
     assert beat_schedule.read(environment, SimpleNamespace(apps=apps)) == {"shop": ENTRIES}
 

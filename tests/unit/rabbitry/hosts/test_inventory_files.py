@@ -93,7 +93,7 @@ def multiplying(levels: int, value: str = "x") -> str:
         ("local.yml", "a: &a [*a]", "line 1, column 8: the alias `*a` stands within its own value"),
         (
             "local.yml",
-            "a: " + "[" * 2000 + "]" * 2000,
+            "a: " + "[" * 500 + "]" * 500,
             "line 1, column 53: values are nested more than 50 deep",
         ),
         ("local.yml", "a: " + "[" * 200_000, "more than 50 deep"),
