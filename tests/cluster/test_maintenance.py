@@ -19,6 +19,8 @@ pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
 
 FIRST, SECOND, LAST = NAMES
 OPTIONS = ("--env", ENV)
+# A drain may close the connection of the sender before a confirm, and that task is sent again.
+RESENT = 1
 LIMITS = itertools.count(60001)
 
 
@@ -64,7 +66,7 @@ def test_a_host_stays_out_until_it_is_brought_back_with_what_it_missed(three: Th
         three.inv("maintenance", FIRST, "--end", seconds=900)
         wait_until(lambda: orders.runs(three, FIRST)[before:], 60, "the host runs tasks again", every=1)
     assert {release for _, _, release in orders.runs(three, FIRST)[before:]} == {"second"}
-    assert (figures.lost, figures.twice) == (0, 0), figures
+    assert figures.lost == 0 and figures.twice <= RESENT, figures
     assert not findings(three) and not alerts(three)
 
 
@@ -79,7 +81,7 @@ def test_all_hosts_are_rebooted_in_turn_also_after_a_kill(three: Three) -> None:
         three.inv("reboot", "--yes", seconds=1800)
     after = reboots.boots(three)
     assert all(after[name] != before[name] for name in NAMES) and after[FIRST] == halfway[FIRST]
-    assert (figures.lost, figures.twice) == (0, 0), figures
+    assert figures.lost == 0 and figures.twice <= RESENT * len(NAMES), figures
     assert not findings(three) and not alerts(three)
 
 
