@@ -7,7 +7,7 @@ DOCUMENTATION:
   description: |-
     Return what the broker `kind` is: {kind, name, service, group, managed, unpromised, lacks}.
 
-    `managed` are the groups in whose place somebody else runs the servers.
+    `managed` are the groups that managed servers replace.
 
     Deprecated: no role or playbook of the collection uses this filter. It stays for those of users.
 EXAMPLES: |

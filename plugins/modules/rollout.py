@@ -49,7 +49,7 @@ options:
     choices: [workers, others, all]
     default: workers
   by:
-    description: The verb that the history records. With V(rollback) the application is imported first.
+    description: The command that the history records. With V(rollback) the application is imported first.
     type: str
     choices: [deploy, rollback, up]
     default: deploy

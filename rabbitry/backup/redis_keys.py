@@ -52,8 +52,8 @@ class Counts:
 def source(clients: Clients) -> Redis:
     """The stack's Redis, for the writer of a backup.
 
-    Where Redis is the broker, tasks are left out: they would run a second time after `restore`. A Redis that
-    somebody else runs may have the databases of others.
+    Where Redis is the broker, tasks are left out: they would run a second time after `restore`. A managed
+    Redis may have the databases of others.
     """
     stack, account = clients.stack, clients.stack.accounts["redis"]
     names = [f"redis/{one.on}" for one in stack.replication.nodes] if stack.replication else ["redis"]

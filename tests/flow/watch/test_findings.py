@@ -54,7 +54,7 @@ cat /tmp/short.crt >rabbitmq.crt
 
 
 @dataclass(frozen=True)
-class Trouble:
+class Problem:
     """How a problem begins, and seconds until its alert is due.
 
     It is over by the script `end`, if there is one, and the command that the message names.
@@ -73,41 +73,41 @@ def frozen(service: str) -> str:
 
 GROUPS = {
     "servers in need": (
-        Trouble(
+        Problem(
             "rabbitmq/resource_alarm",
             "memory",
             60,
             "rabbitmqctl -q set_vm_memory_high_watermark absolute 1MB",
             "rabbitmqctl -q set_vm_memory_high_watermark 0.4",
         ),
-        Trouble("redis/misconf", "redis-server", 150, f"chown root: /var/lib/redis && {REDIS} bgsave"),
+        Problem("redis/misconf", "redis-server", 150, f"chown root: /var/lib/redis && {REDIS} bgsave"),
     ),
     "servers that are gone": (
-        Trouble("rabbitmq/node_down", "rabbitmq-server", 150, "systemctl stop rabbitmq-server"),
-        Trouble("redis/server_down", "redis-server", 150, "systemctl stop redis-server"),
+        Problem("rabbitmq/node_down", "rabbitmq-server", 150, "systemctl stop rabbitmq-server"),
+        Problem("redis/server_down", "redis-server", 150, "systemctl stop redis-server"),
     ),
     "the rest": (
         # The hourly examination comes 5 minutes after the watcher's start, and is confirmed after 5 more.
-        Trouble("certificates/ends_soon", "", 720, SHORT_LIVED),
-        Trouble("backup/unreadable", "", 720, f"echo >>{BACKUP}/redis.jsonl"),
-        Trouble(
+        Problem("certificates/ends_soon", "", 720, SHORT_LIVED),
+        Problem("backup/unreadable", "", 720, f"echo >>{BACKUP}/redis.jsonl"),
+        Problem(
             "redis/out_of_memory",
             "redis-server",
             400,
             f'{REDIS} eval "{FILL}" 0 && {REDIS} config set maxmemory $(({USED} * 21 / 20))',
             f"{REDIS} config set maxmemory 0",
         ),
-        Trouble(
+        Problem(
             "rabbitmq/resource_alarm",
             "disk",
             400,
             f"rabbitmqctl -q set_disk_free_limit $(({FREE} * 2 / 3))",
             "rabbitmqctl -q set_disk_free_limit 50MB",
         ),
-        Trouble("flower/down", "stack-flower", 150, "systemctl stop stack-flower"),
-        Trouble("beat/frozen", "stack-beat", 240, frozen("stack-beat")),
-        Trouble("celery/worker_frozen", "stack-worker-default", 240, frozen("stack-worker-default")),
-        Trouble(
+        Problem("flower/down", "stack-flower", 150, "systemctl stop stack-flower"),
+        Problem("beat/frozen", "stack-beat", 240, frozen("stack-beat")),
+        Problem("celery/worker_frozen", "stack-worker-default", 240, frozen("stack-worker-default")),
+        Problem(
             "celery/worker_down",
             "stack-worker-crashing",
             150,
@@ -115,14 +115,14 @@ GROUPS = {
             " && systemctl daemon-reload && systemctl restart --no-block stack-worker-crashing",
             f"rm -r {DROP_IN} && systemctl daemon-reload",
         ),
-        Trouble(
+        Problem(
             "celery/queue_not_consumed",
             "stack-worker-math",
             240,
             f"{AS_APPLICATION}; {CANCEL} && {SEND} math",
         ),
         # Its only child holds a task for ever.
-        Trouble(
+        Problem(
             "celery/no_answer",
             "stack-worker-held",
             LONGEST_TASK + 210,
@@ -142,37 +142,37 @@ def site() -> Iterator[Watched]:
 
 @pytest.mark.parametrize("group", GROUPS)
 def test_each_problem_is_alerted_once_and_its_command_ends_it(site: Watched, group: str) -> None:
-    host, troubles, before = site.checkout.host, GROUPS[group], len(site.told("new"))
+    host, problems, before = site.checkout.host, GROUPS[group], len(site.told("new"))
     began, after = {}, {}
     host.run("systemctl restart stack-watch")
-    for one in troubles:
+    for one in problems:
         began[one] = time.monotonic()
         host.run(one.begin, seconds=90)
 
-    def told() -> dict[Trouble, dict[str, Any]]:
+    def told() -> dict[Problem, dict[str, Any]]:
         """What was told of this group, and when that was first seen."""
         new = site.told("new")[before:]
-        found = {one: of for one in troubles for of in new if is_of(one, of)}
+        found = {one: of for one in problems for of in new if is_of(one, of)}
         for one in found:
             after.setdefault(one, time.monotonic() - began[one])
         return found
 
-    longest = max(one.within for one in troubles)
-    wait_until(lambda: len(told()) == len(troubles), longest, "all is told", every=2)
+    longest = max(one.within for one in problems)
+    wait_until(lambda: len(told()) == len(problems), longest, "all is told", every=2)
     for one, finding in told().items():
         print(f"| {one.slug} | {after[one]:.0f} s | {finding['wrong']} | `{finding['command']}` |")
-    assert {one.slug: after[one] for one in troubles if after[one] > one.within} == {}
+    assert {one.slug: after[one] for one in problems if after[one] > one.within} == {}
     # Nothing else, and nothing twice.
-    assert len(site.told("new")) == before + len(troubles) and site.told("again") == []
+    assert len(site.told("new")) == before + len(problems) and site.told("again") == []
 
-    for one in troubles:
+    for one in problems:
         host.run(one.end)
     for finding in told().values():
         command = finding["command"].removeprefix("sudo ") + " --yes" * (" fix " in finding["command"])
         # As long as there are others, it ends without proof.
         host.run(command, cwd=CLONE, seconds=400, env=ENVIRONMENT, check=False)
-    wait_until(lambda: len(site.told("over")) == before + len(troubles), OVER, "all is over", every=2)
+    wait_until(lambda: len(site.told("over")) == before + len(problems), OVER, "all is over", every=2)
 
 
-def is_of(trouble: Trouble, finding: dict[str, Any]) -> bool:
-    return finding["slug"] == trouble.slug and finding["subject"].endswith(trouble.subject)
+def is_of(problem: Problem, finding: dict[str, Any]) -> bool:
+    return finding["slug"] == problem.slug and finding["subject"].endswith(problem.subject)
