@@ -14,7 +14,7 @@
     # Beat may send tasks that only the new workers know, so it waits for those of other hosts.
     deploy_has_all_workers: "{{ groups.workers | default([]) == [inventory_hostname] }}"
   tasks:
-    - name: Say that a run begins
+    - name: Mark the host as busy
       rabbitry.stack.seal:
         state: busy
         verb: deploy
@@ -72,7 +72,7 @@
       vars:
         rabbitry_phase: Seal
 
-    - name: Say that the run has ended
+    - name: Mark the host as free
       rabbitry.stack.seal:
         state: free
         verb: deploy

@@ -18,7 +18,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Say that a run begins
+    - name: Mark the host as busy
       rabbitry.stack.seal:
         state: busy
       # The run of another user keeps the watcher silent already.
@@ -33,7 +33,7 @@
   any_errors_fatal: true
   tasks:
     # This fails while a run from another checkout works on the host. A mark that is left shows that a run stopped halfway.
-    - name: Say that a run begins
+    - name: Mark the host as busy
       rabbitry.stack.seal:
         state: absent
         env: "{{ stack_env }}"
@@ -117,7 +117,7 @@
     - name: Start Flower
       ansible.builtin.import_tasks: tasks/dashboard.yml
 
-# The description comes before the wait, so that other verbs can examine services that do not start.
+# The description comes before the wait, so that other commands can examine services that do not start.
 - name: Stack description
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false
@@ -180,7 +180,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Say that the run has ended
+    - name: Mark the host as free
       rabbitry.stack.seal:
         state: free
       when: stack_watch and groups.rabbitry_stale | default([]) | length > 0

@@ -176,7 +176,7 @@ class Command(Task[Any]):
             options["as_json"] = options.pop("json")
         # Imported here, because `--list` and `--help` need none of it.
         from rabbitry.hosts import guard
-        from rabbitry.roster.verbs import around
+        from rabbitry.roster.around import around
 
         environment = find(env, inventory, on=on).select()
         guard.check(environment, self.name)

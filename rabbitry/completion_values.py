@@ -50,12 +50,12 @@ def _tasks(line: Line) -> list[str]:
     return line.names("tasks")
 
 
-def _troubles(line: Line) -> list[str]:
+def _slugs(line: Line) -> list[str]:
     pages = (PRODUCT / "troubleshooting").glob("*/*/README.md")
     return [f"{page.parent.parent.name}/{page.parent.name}" for page in pages]
 
 
-# By `option` for all verbs, and by `verb option`.
+# By `option` for all commands, and by `command option`.
 SOURCES: dict[str, Callable[[Line], Iterable[str]]] = {
     "env": lambda line: environment.names(),
     "on": lambda line: environment.RUNS_ON,
@@ -70,22 +70,24 @@ SOURCES: dict[str, Callable[[Line], Iterable[str]]] = {
     "dead-letters task": _tasks,
     "schedule run": lambda line: line.names("schedule"),
     "secrets name": lambda line: secrets.read(line.environment),
-    "doctor slug": _troubles,
-    "fix name": _troubles,
+    "doctor slug": _slugs,
+    "fix name": _slugs,
 }
 
 
 def of(words: Sequence[str], bare: str, valued: Callable[[], Collection[str]]) -> list[str] | None:
-    """The values for the last of a verb's words, which may be ""; None where an option or a verb belongs.
+    """Values for the last of a command's words, which may be ""; None in place of an option or command.
 
-    `bare` is the option that the verb's bare words are for, or "". `valued` has its options with a value, and
-    is called only if necessary: it imports the verb.
+    `bare` is the option for the command's bare words, or "". `valued` has its options with a value, and
+    is called only if necessary: it imports the command.
     """
-    verb, *before, typed = words
-    letters = {f"-{letter}": name for name, letter in short_options.accepted(verb.replace("-", "_")).items()}
+    command, *before, typed = words
+    letters = {
+        f"-{letter}": name for name, letter in short_options.accepted(command.replace("-", "_")).items()
+    }
 
     def source(option: str) -> Callable[[Line], Iterable[str]] | None:
-        return SOURCES.get(f"{verb} {option}") or SOURCES.get(option)
+        return SOURCES.get(f"{command} {option}") or SOURCES.get(option)
 
     options, waiting, has_bare, start = {}, "", False, ""
     # bash makes three words of `--env=shop`.

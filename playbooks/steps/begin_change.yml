@@ -6,7 +6,7 @@
   become: true
   any_errors_fatal: true
   tasks:
-    - name: Say that a run begins
+    - name: Mark the host as busy
       rabbitry.stack.seal:
         state: busy
         verb: "{{ rabbitry_verb }}"

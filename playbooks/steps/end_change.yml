@@ -4,7 +4,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Say that the run has ended
+    - name: Mark the host as free
       rabbitry.stack.seal:
         state: free
       when: not wiring_contained

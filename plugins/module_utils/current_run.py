@@ -31,7 +31,7 @@ Run = dict[str, Any]
 
 
 class Busy(Exception):
-    """Somebody else's run is at work here: `run`, as `last` says it."""
+    """Another user's run is at work here: `run`, as `last` says it."""
 
     def __init__(self, run: Run) -> None:
         super().__init__(f"`{run.get('verb')}` of `{run.get('user')}` on `{run.get('machine')}` is at work")
@@ -113,7 +113,7 @@ def done(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:
 def leave(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:
     """Say that the run of `who` is at work no more, however it ended.
 
-    Only a deployment that has come to its end says so under its own verb.
+    Only a deployment that has come to its end says so under its own command.
     """
     left = _read(root)
     if left.get("at_work") and _place(left["at_work"]) == _place(who):

@@ -19,8 +19,8 @@ options:
     description:
       - V(absent) removes the seal when a run of all roles begins, and V(present) writes a new one when it has
         completed. In between, the host has a record of the run.
-      - V(busy) records that another verb begins to change the host, such as a deployment. V(free) removes
-        that record afterwards, whether the verb succeeded or not.
+      - V(busy) records that another command begins to change the host, such as a deployment. V(free) removes
+        that record afterwards, whether the command succeeded or not.
       - V(renewed) says that the run is still in progress. A record with a C(lease) in O(run) counts for so
         many seconds after that.
       - V(absent) and V(busy) fail while a run from another checkout is in progress on the host, and while
@@ -37,7 +37,7 @@ options:
     type: str
     default: ""
   verb:
-    description: Name of the verb that begins.
+    description: Name of the command that begins.
     type: str
     default: up
   run:
@@ -90,7 +90,7 @@ from ..module_utils.errors import HintedError
 from ..module_utils.module import ansible_module
 from ..module_utils.services import out_of_service
 
-# The verbs that start no service.
+# The commands that start no service.
 ENDING = ("down", "destroy")
 ARGUMENTS = {
     "state": {

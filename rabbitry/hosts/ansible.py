@@ -34,7 +34,7 @@ from rabbitry.stack.model import COMPOSE
 
 INTERRUPTED = 130
 # The task that marks a host as one on which a run is working.
-BEGINS = "Say that a run begins"
+BEGINS = "Mark the host as busy"
 
 
 @dataclass(frozen=True)

@@ -1,4 +1,4 @@
-"""Announces a verb that stops services to the watchers of all hosts, which tell nothing meanwhile."""
+"""Announces a command that stops services to the watchers of all hosts, which send no alerts meanwhile."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ from rabbitry.stack.model import Stack
 SECONDS = 20.0
 
 
-def runner(verb: str) -> dict[str, str]:
-    """Who runs a verb, as the action `seal` names the run of a playbook that the verb may start."""
+def runner(command: str) -> dict[str, str]:
+    """Who runs a command, as the action `seal` names the run of a playbook that the command may start."""
     return {
-        "verb": verb,
+        "verb": command,
         "user": getpass.getuser(),
         "machine": socket.gethostname(),
         "checkout": str(PRODUCT.resolve()),
@@ -30,10 +30,10 @@ def runner(verb: str) -> dict[str, str]:
 
 
 @contextlib.contextmanager
-def planned(environment: Environment, stack: Stack, verb: str) -> Iterator[None]:
-    """Keep the watchers silent until the block ends. One that cannot be told does not stop the verb."""
+def planned(environment: Environment, stack: Stack, command: str) -> Iterator[None]:
+    """Keep the watchers silent until the block ends. An unreachable one does not stop the command."""
     connections = connect.to_all(environment, stack, stack.watched)
-    who = {**runner(verb), "lease": LEASE}
+    who = {**runner(command), "lease": LEASE}
 
     def tell(module: str, function: str, **more: bool) -> None:
         call = Call(module, function, {"who": who, **more})

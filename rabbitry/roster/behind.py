@@ -22,12 +22,12 @@ OF_RELEASES = ("deploy", "rollback")
 HINT = "./inv up"
 
 
-def marked(roster: Roster, hosts: Collection[str], verb: str) -> Roster:
+def marked(roster: Roster, hosts: Collection[str], command: str) -> Roster:
     """The roster in which these hosts have missed a command."""
     behind = dict(roster.behind)
     for host in hosts:
         before = behind.get(host, Missed((), int(time.time())))
-        behind[host] = replace(before, verbs=tuple(dict.fromkeys((*before.verbs, verb))))
+        behind[host] = replace(before, verbs=tuple(dict.fromkeys((*before.verbs, command))))
     return replace(roster, behind=behind)
 
 
@@ -35,7 +35,7 @@ def warnings(roster: Roster, stack: Stack) -> Iterator[Fault]:
     """A warning for each host of the stack that is behind."""
     for host in (host for host in stack.hosts if host.name in roster.behind):
         missed = roster.behind[host.name]
-        verbs = " and ".join(f"`{verb}`" for verb in missed.verbs)
+        verbs = " and ".join(f"`{command}`" for command in missed.verbs)
         since = time.strftime("%H:%M on %d %B", time.localtime(missed.since))
         message = f"host {host.name} is behind since {since}: it was left out of {verbs}"
         if any(worker.host == host.name for app in stack.apps for worker in app.workers):
@@ -43,11 +43,11 @@ def warnings(roster: Roster, stack: Stack) -> Iterator[Fault]:
         yield Fault(message, f"{HINT}   # when {host.name} is back")
 
 
-def concerned(stack: Stack, verb: str) -> list[str]:
+def concerned(stack: Stack, command: str) -> list[str]:
     """The hosts that a command changes."""
-    if verb in OF_RELEASES:
+    if command in OF_RELEASES:
         return releases.hosts(stack)
-    return [host.name for host in stack.hosts if verb != "topology" or "brokers" in host.groups]
+    return [host.name for host in stack.hosts if command != "topology" or "brokers" in host.groups]
 
 
 def tell_refusals(environment: Environment, stack: Stack, roster: Roster, hosts: Collection[str]) -> None:
@@ -64,13 +64,13 @@ def tell_refusals(environment: Environment, stack: Stack, roster: Roster, hosts:
 
 
 def caught_up(
-    environment: Environment, stack: Stack, roster: Roster, hosts: Sequence[str], verb: str
+    environment: Environment, stack: Stack, roster: Roster, hosts: Sequence[str], command: str
 ) -> tuple[Roster, list[Fault]]:
     """After a command that these hosts took part in: (the roster without their marks, why some stay).
 
     After `up`, a host that is still on a release which the others have rolled back is rolled back too.
     """
-    done = [host for host in hosts if verb == "up" or set(roster.behind[host].verbs) <= set(OF_RELEASES)]
+    done = [host for host in hosts if command == "up" or set(roster.behind[host].verbs) <= set(OF_RELEASES)]
     faults: dict[str, Fault] = {}
     for own in stack.per_app() if done else ():
         histories = releases.histories(environment, own)
@@ -81,7 +81,9 @@ def caught_up(
             if host in histories and wanted not in ("", _release(histories[host]))
         }
         pairs = {
-            host: pair for host, history in differing.items() if verb == "up" and (pair := history.to(wanted))
+            host: pair
+            for host, history in differing.items()
+            if command == "up" and (pair := history.to(wanted))
         }
         if pairs:
             from rabbitry.probes.proof import prove
@@ -90,7 +92,7 @@ def caught_up(
                 releases.roll_back(environment, own, pairs, releases.new_run(), progress)
                 prove(environment, own, progress)
         for host in differing.keys() - pairs.keys():
-            faults[host] = _differs(own.app, host, histories, wanted, verb)
+            faults[host] = _differs(own.app, host, histories, wanted, command)
     behind = {host: one for host, one in roster.behind.items() if host not in done or host in faults}
     return replace(roster, behind=behind), list(faults.values())
 
@@ -105,10 +107,12 @@ def _release_of_the_others(histories: Mapping[str, ReleaseHistory], behind: Coll
     return max(uses, key=lambda use: use.since).release if uses else ""
 
 
-def _differs(app: App, host: str, histories: Mapping[str, ReleaseHistory], wanted: str, verb: str) -> Fault:
+def _differs(
+    app: App, host: str, histories: Mapping[str, ReleaseHistory], wanted: str, command: str
+) -> Fault:
     own = _release(histories[host])[:SHORT]
     message = f"host {host} runs release {own} of `{app.name}`, and the other hosts run {wanted[:SHORT]}"
-    if verb != "up":
+    if command != "up":
         return Fault(message, HINT)
     return Fault(
         f"{message}, which {host} never had",

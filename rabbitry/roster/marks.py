@@ -71,9 +71,9 @@ def write(environment: Environment, stack: Stack, host: Host, absence: Absence |
     return connect.each(others, lambda one: one.call(call(one.host.name), SECONDS)).faults
 
 
-def left_out(environment: Environment, verb: str, *, needs_all: bool) -> list[str]:
+def left_out(environment: Environment, command: str, *, needs_all: bool) -> list[str]:
     """The hosts in maintenance, which a command does without; StackError if it cannot."""
-    if verb not in (*LEAVING_OUT, *NEEDING_ALL):
+    if command not in (*LEAVING_OUT, *NEEDING_ALL):
         return []
     try:
         stack = Stack.load(environment.stack)
@@ -81,7 +81,7 @@ def left_out(environment: Environment, verb: str, *, needs_all: bool) -> list[st
         return []
     out = {name: one for name, one in seen(environment, stack).items() if not one.returning}
     for name, one in out.items():
-        if one.stops_stack or needs_all or verb in NEEDING_ALL or len(out) == len(stack.hosts):
+        if one.stops_stack or needs_all or command in NEEDING_ALL or len(out) == len(stack.hosts):
             error = out_of_service.refusal(name, one)
             raise StackError(error.message, error.hint)
         report.note(f"{name} is in maintenance, and is left out")

@@ -69,7 +69,11 @@ def parsed(text: str | None, env: str) -> Roster | None:
         roster = cast(Roster, build(Roster, json.loads(text or ""), "roster"))
     except ValueError:
         return None
-    words = [*roster.hosts, *roster.behind, *(verb for one in roster.behind.values() for verb in one.verbs)]
+    words = [
+        *roster.hosts,
+        *roster.behind,
+        *(command for one in roster.behind.values() for command in one.verbs),
+    ]
     words += [word for one in roster.hosts.values() for word in asdict(one).values()]
     return (
         roster if (roster.schema, roster.env) == (SCHEMA, env) and all(map(PLAIN.fullmatch, words)) else None

@@ -159,7 +159,7 @@ def broker_at(end: Mapping[str, Any], question: Question) -> dict[str, Any]:
 
 
 def managed_broker(question: Question) -> dict[str, Any]:
-    """What `broker` returns of a RabbitMQ that somebody else runs, as far as the accounts may ask.
+    """What `broker` returns of a managed RabbitMQ, as far as the accounts may ask.
 
     What they may not is left out, and "left_out" says why. Nothing tells which worker has which connection:
     there may be a proxy between them.

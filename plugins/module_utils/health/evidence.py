@@ -152,7 +152,7 @@ class Evidence:
         return bool(is_started and is_young and state.get("restarts", 0) >= CRASHES)
 
     def was_stopped(self, service: str) -> bool:
-        """Whether a user stopped the service: no trouble of the host leaves it in that state."""
+        """Whether a user stopped the service: no problem of the host leaves it in that state."""
         return str(self.services.get(service, {}).get("state", "")) == "stopped"
 
     def log(self, service: str) -> tuple[str, ...]:

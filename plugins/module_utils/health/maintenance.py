@@ -1,4 +1,4 @@
-"""What an application lacks while hosts are in maintenance, which is then no trouble."""
+"""What an application lacks while hosts are in maintenance, which is then no problem."""
 
 from __future__ import annotations
 

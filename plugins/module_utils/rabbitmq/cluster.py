@@ -200,13 +200,13 @@ class Members:
         """Run a command of another tool by `rabbitmqctl`, since Fedora's package lacks some of the tools."""
         self.broker.tool("rabbitmqctl", f"--script-name={tool}", *words)
 
-    def _change(self, verb: str, queue: Queue, node: str) -> None:
-        """Add a queue's member on `node`, or delete it; `verb` is `add` or `delete`."""
-        words = (f"{verb}_member", "--vhost", queue["vhost"], queue["name"], node)
+    def _change(self, action: str, queue: Queue, node: str) -> None:
+        """Add a queue's member on `node`, or delete it; `action` is `add` or `delete`."""
+        words = (f"{action}_member", "--vhost", queue["vhost"], queue["name"], node)
         place = "/".join(quote(str(queue[key]), safe="") for key in ("vhost", "name"))
-        method = "POST" if verb == "add" else "DELETE"
+        method = "POST" if action == "add" else "DELETE"
         try:
-            self.broker.api.request(method, f"/api/queues/quorum/{place}/replicas/{verb}", {"node": node})
+            self.broker.api.request(method, f"/api/queues/quorum/{place}/replicas/{action}", {"node": node})
         except management_api.ManagementError as error:
             # The API has had this only since RabbitMQ 3.13.
             if error.status not in (404, 405):

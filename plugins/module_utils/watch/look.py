@@ -38,7 +38,7 @@ class Look:
 
 def take(settings: Settings, memory: status.Memory | None = None) -> Look:
     """Look at this host. Raises SupervisorError when its supervisor does not answer."""
-    question, command = settings.question, verb_at_work(current_run.last())
+    question, command = settings.question, command_at_work(current_run.last())
     services = status.services(settings.services)
     answer = {"host": settings.host, "services": services, **status.servers(question, memory)}
     if len(question.stack["hosts"]) > 1 and question.stack["apps"]:
@@ -60,7 +60,7 @@ def _other_hosts(question: Question, releases: Mapping[str, str]) -> dict[str, A
     return {"gone": hosts.gone(question, notes), "silent_for": silence, "in_use": in_use}
 
 
-def verb_at_work(run: Mapping[str, Any]) -> str:
+def command_at_work(run: Mapping[str, Any]) -> str:
     """The command that changes this host now; `run` is what `current_run.last` returned."""
     is_at_work = run.get("at_work") and run["age"] < LONGEST_PAUSE
     return str(run.get("verb") or "up") if is_at_work else ""

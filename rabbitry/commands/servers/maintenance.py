@@ -1,4 +1,4 @@
-"""The verb `maintenance`: takes a host out of the stack for planned work, and brings it back."""
+"""The command `maintenance`: takes a host out of the stack for planned work, and brings it back."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from rabbitry.errors import StackError
 from rabbitry.maintenance import turn
 from rabbitry.maintenance.turn import Turn
 from rabbitry.roster import marks, record
-from rabbitry.roster.verbs import around
+from rabbitry.roster.around import around
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 

@@ -1,4 +1,4 @@
-"""The verb `nodes`: lists the brokers of a cluster, and removes, replaces or recovers one."""
+"""The command `nodes`: lists the brokers of a cluster, and removes, replaces or recovers one."""
 
 from __future__ import annotations
 

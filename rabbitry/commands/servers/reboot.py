@@ -1,4 +1,4 @@
-"""The verb `reboot`: takes hosts out one after another, reboots each, and brings it back."""
+"""The command `reboot`: takes hosts out one after another, reboots each, and brings it back."""
 
 from __future__ import annotations
 

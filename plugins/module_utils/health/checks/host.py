@@ -1,4 +1,4 @@
-"""Troubles of a host: ports, disks, clocks, SELinux, systemd, and what users changed or started by hand."""
+"""Problems of a host: ports, disks, clocks, SELinux, systemd, and what users changed or started by hand."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Troubles of the services that have no checks of their own, such as the daily backup, and of whole hosts."""
+"""Problems of the services that have no checks of their own, such as the daily backup, and of whole hosts."""
 
 from __future__ import annotations
 

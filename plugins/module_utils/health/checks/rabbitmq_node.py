@@ -1,4 +1,4 @@
-"""Troubles of running RabbitMQ nodes: settings, plugins, alarms, the cluster, the application's objects."""
+"""Problems of running RabbitMQ nodes: settings, plugins, alarms, the cluster, the application's objects."""
 
 from __future__ import annotations
 
@@ -255,5 +255,5 @@ def _seen_changes(stack: Stack, evidence: Evidence) -> list[str]:
 
 
 def _changed(evidence: Evidence) -> list[str]:
-    """Sentences on declared objects that are missing or changed; objects that users added are no trouble."""
+    """Sentences on declared objects that are missing or changed; objects that users added are no problem."""
     return [one for one in evidence.drift("", "definitions") if "cannot be read" not in one]

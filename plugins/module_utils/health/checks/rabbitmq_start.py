@@ -1,4 +1,4 @@
-"""Troubles that keep a RabbitMQ node from starting, now or at its next start."""
+"""Problems that keep a RabbitMQ node from starting, now or at its next start."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def shown(*lines: str) -> tuple[str, ...]:
 
 
 def cannot_start(evidence: Evidence, pattern: str, wrong: str) -> Finding | None:
-    """The trouble whose log line matches `pattern`; the pattern's groups are filled into the text `wrong`."""
+    """The problem whose log line matches `pattern`; the pattern's groups are filled into the text `wrong`."""
     log_line = start_error(evidence, pattern)
     match = re.search(pattern, log_line)
     return Finding(wrong.format(*match.groups()), shown(log_line)) if match else None

@@ -1,4 +1,4 @@
-"""A verb that stops services is announced where there are watchers, and its end too, however it ends."""
+"""A command that stops services is announced where there are watchers, and its end too, however it ends."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import current_run, ledger
-from ansible_collections.rabbitry.stack.plugins.module_utils.watch.look import verb_at_work
+from ansible_collections.rabbitry.stack.plugins.module_utils.watch.look import command_at_work
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.planned import say
 
 from rabbitry.hosts import programs, sudo
@@ -28,7 +28,7 @@ def stack(*, watched: bool = True) -> Stack:
     return Stack.from_data(data)
 
 
-def test_the_watcher_of_this_machine_is_silent_until_the_verb_ends(
+def test_the_watcher_of_this_machine_is_silent_until_the_command_ends(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     root = tmp_path / "ledger"
@@ -42,9 +42,9 @@ def test_the_watcher_of_this_machine_is_silent_until_the_verb_ends(
     monkeypatch.setattr(programs, "run", run)
     monkeypatch.setattr(sudo, "is_needed", lambda: False)
     with pytest.raises(KeyboardInterrupt), planned(ENVIRONMENT, stack(), "restart"):
-        assert verb_at_work(current_run.last(root)) == "restart"
+        assert command_at_work(current_run.last(root)) == "restart"
         raise KeyboardInterrupt
-    assert verb_at_work(current_run.last(root)) == ""
+    assert command_at_work(current_run.last(root)) == ""
 
 
 def test_without_a_watcher_nothing_is_run(monkeypatch: pytest.MonkeyPatch) -> None:

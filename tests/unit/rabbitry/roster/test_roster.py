@@ -16,7 +16,7 @@ from rabbitry.hosts.releases import ReleaseHistory
 from rabbitry.hosts.ssh import Ssh
 from rabbitry.probes import proof
 from rabbitry.roster import cleaning, record
-from rabbitry.roster.verbs import around
+from rabbitry.roster.around import around
 from tests.unit.cluster_document import NAMES, controller, document, lose, ssh
 
 

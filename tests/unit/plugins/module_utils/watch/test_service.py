@@ -22,7 +22,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch import (
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.look import (
     Look,
-    verb_at_work,
+    command_at_work,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.message import Message
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.restarts import Restarts
@@ -144,7 +144,7 @@ def test_metrics_have_findings_services_workers_and_ticks(tmp_path: Path, sent: 
     ],
 )
 def test_a_pause_ends_by_itself_after_an_hour(run: dict[str, Any], verb: str) -> None:
-    assert verb_at_work(run) == verb
+    assert command_at_work(run) == verb
 
 
 def test_a_host_without_a_watcher_says_so(tmp_path: Path) -> None:

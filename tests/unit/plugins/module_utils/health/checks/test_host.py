@@ -1,4 +1,4 @@
-"""The checks of a host, on evidence as hosts gave it: each names its trouble and is silent without it."""
+"""The checks of a host, on evidence as hosts gave it: each names its problem and is silent without it."""
 
 from __future__ import annotations
 

@@ -75,7 +75,7 @@ def seen(host: str, said: dict[str, Any], log: list[str] | None = None) -> Evide
     return Evidence(host, 0.0, sections)
 
 
-def test_a_whole_cluster_is_no_trouble() -> None:
+def test_a_whole_cluster_is_no_problem() -> None:
     for name in NAMES:
         whole = seen(name, answers(NODES, HEALTHY))
         assert partition(stack(), whole) is None is member_missing(stack(), whole)

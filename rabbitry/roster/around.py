@@ -28,39 +28,41 @@ FOR_ALL_HOSTS = ("new_passwords", "upgrade")
 
 
 @contextlib.contextmanager
-def around(environment: Environment, verb: str, without: str, options: Mapping[str, Any]) -> Iterator[None]:
+def around(
+    environment: Environment, command: str, without: str, options: Mapping[str, Any]
+) -> Iterator[None]:
     """Run a command without the hosts in `without`, a list with commas, and keep the roster up to date."""
     names = _names(without)
     if names:
-        _refuse_wrong_use(environment, verb, names, options)
+        _refuse_wrong_use(environment, command, names, options)
         absent.leave_out(environment, names)
-    out = marks.left_out(environment, verb, needs_all=any(map(options.get, FOR_ALL_HOSTS)))
+    out = marks.left_out(environment, command, needs_all=any(map(options.get, FOR_ALL_HOSTS)))
     absent.leave_out(environment, out)
     if stack := _model(environment):
-        _before(environment, stack, verb, options)
-    is_json = verb in behind.OF_RELEASES and options.get("as_json")
-    changes = verb in CHANGING and not (is_json or any(map(options.get, ONLY_SHOWING)))
+        _before(environment, stack, command, options)
+    is_json = command in behind.OF_RELEASES and options.get("as_json")
+    changes = command in CHANGING and not (is_json or any(map(options.get, ONLY_SHOWING)))
     try:
         yield
     except StackError as error:
         if changes and absent.has_begun_change(environment) and (stack := _model(environment)):
             with contextlib.suppress(StackError):
                 record.write(
-                    environment, stack, _marked(environment, stack, record.read(environment, stack), verb)
+                    environment, stack, _marked(environment, stack, record.read(environment, stack), command)
                 )
-        if verb in LEAVE_OUT and not any(map(options.get, (*FOR_ALL_HOSTS, "host"))):
-            raise _with_way_out(environment, error, verb, names) from error
+        if command in LEAVE_OUT and not any(map(options.get, (*FOR_ALL_HOSTS, "host"))):
+            raise _with_way_out(environment, error, command, names) from error
         raise
-    if verb == "destroy" and not environment.stack.exists():
+    if command == "destroy" and not environment.stack.exists():
         record.own_copy(environment).unlink(missing_ok=True)
-    if verb in STOPPING and names:
+    if command in STOPPING and names:
         report.warnings(
-            [Fault(f"the stack stays on {', '.join(names)}", f"./inv {verb}   # when all are back")]
+            [Fault(f"the stack stays on {', '.join(names)}", f"./inv {command}   # when all are back")]
         )
-    if verb in WARNING and (stack := _model(environment)):
+    if command in WARNING and (stack := _model(environment)):
         roster = record.read(environment, stack)
         if changes:
-            roster = _after_change(environment, stack, roster, verb, _names(options.get("limit", "")))
+            roster = _after_change(environment, stack, roster, command, _names(options.get("limit", "")))
         report.warnings([*behind.warnings(roster, stack), *departed.warnings(roster, stack)])
 
 
@@ -78,7 +80,7 @@ def _model(environment: Environment) -> Stack | None:
 
 
 def _refuse_wrong_use(
-    environment: Environment, verb: str, names: Sequence[str], options: Mapping[str, Any]
+    environment: Environment, command: str, names: Sequence[str], options: Mapping[str, Any]
 ) -> None:
     listing = inventory.listed(environment)
     known = sorted({host for group in inventory.GROUPS for host in inventory.members(listing, group)})
@@ -88,7 +90,7 @@ def _refuse_wrong_use(
         if name not in known
     ]
     if set(known) <= set(names):
-        faults.append(Fault("`--without` names every host of the stack", f"./inv {verb}"))
+        faults.append(Fault("`--without` names every host of the stack", f"./inv {command}"))
     for option in (f"--{one.replace('_', '-')}" for one in FOR_ALL_HOSTS if options.get(one)):
         faults.append(
             Fault(
@@ -102,11 +104,11 @@ def _refuse_wrong_use(
         raise StackError.of(faults)
 
 
-def _before(environment: Environment, stack: Stack, verb: str, options: Mapping[str, Any]) -> None:
+def _before(environment: Environment, stack: Stack, command: str, options: Mapping[str, Any]) -> None:
     # The command may write a model without a host that was set up before there was a roster.
     if not record.own_copy(environment).exists() and environment.in_use.exists():
         record.keep_copy(environment, Roster(stack.env, record.members(environment, stack), {}))
-    if verb != "up":
+    if command != "up":
         return
     # This also finds the hosts that cannot be reached, for which Ansible would wait longer.
     roster, limit = record.read(environment, stack), _names(options.get("limit", ""))
@@ -122,22 +124,24 @@ def _taking_part(environment: Environment, stack: Stack, roster: Roster, limit: 
     return [name for name in names if name in roster.behind and (name in limit or not limit)]
 
 
-def _marked(environment: Environment, stack: Stack, roster: Roster, verb: str) -> Roster:
+def _marked(environment: Environment, stack: Stack, roster: Roster, command: str) -> Roster:
     """The roster with a mark for each host that is left out, and that the command would have changed."""
-    concerned = behind.concerned(stack, verb)
-    return behind.marked(roster, [name for name in absent.left_out(environment) if name in concerned], verb)
+    concerned = behind.concerned(stack, command)
+    return behind.marked(
+        roster, [name for name in absent.left_out(environment) if name in concerned], command
+    )
 
 
 def _after_change(
-    environment: Environment, stack: Stack, roster: Roster, verb: str, limit: Sequence[str]
+    environment: Environment, stack: Stack, roster: Roster, command: str, limit: Sequence[str]
 ) -> Roster:
     back, faults = _taking_part(environment, stack, roster, limit), list[Fault]()
-    if back and verb != "topology":
-        roster, faults = behind.caught_up(environment, stack, roster, back, verb)
-    roster = roster if limit else _marked(environment, stack, roster, verb)
+    if back and command != "topology":
+        roster, faults = behind.caught_up(environment, stack, roster, back, command)
+    roster = roster if limit else _marked(environment, stack, roster, command)
     roster = replace(roster, hosts={**roster.hosts, **record.members(environment, stack)})
     roster = record.write(environment, stack, roster)
-    if verb == "up" and (settled := departed.without_settled(environment, stack, roster)) != roster:
+    if command == "up" and (settled := departed.without_settled(environment, stack, roster)) != roster:
         roster = record.write(environment, stack, settled)
     for name in (name for name in back if name not in roster.behind):
         report.line(f"\nhost {name} has caught up")
@@ -145,13 +149,15 @@ def _after_change(
     return roster
 
 
-def _with_way_out(environment: Environment, error: StackError, verb: str, names: Sequence[str]) -> StackError:
+def _with_way_out(
+    environment: Environment, error: StackError, command: str, names: Sequence[str]
+) -> StackError:
     """The error in which a host that cannot be reached has the command without that host as its hint."""
     lost = [name for name in dict.fromkeys(map(absent.host_of, error.faults)) if name and name not in names]
     stack = _model(environment)
     if not lost or not stack or {host.name for host in stack.hosts} <= {*names, *lost}:
         return error
-    if verb not in STOPPING and not _can_do_without(stack, [*names, *lost]):
+    if command not in STOPPING and not _can_do_without(stack, [*names, *lost]):
         return error
     typed = re.sub(r" --without[ =](?:'[^']*'|\S+)", "", programs.typed())
     hint = f"{typed} --without {','.join([*names, *lost])}"
