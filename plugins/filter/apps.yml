@@ -8,6 +8,7 @@ DOCUMENTATION:
     Return every application with the keys of DECISIONS, name, label, secret, db and home.
 
     ``entries`` are those of ``stack_apps``; without any, ``one`` is the only application, whose name is "".
+    Entries with the key ``project`` come last, and leave ``one`` in place unless it is the sample.
     ``passwords`` (one for each entry) and ``secret_keys`` (one for each Django project) were generated, for
     entries that set none. ``home`` is the directory of the only application; several have theirs below it.
     In each result ``label`` names the application on the command line, ``secret`` its password in
