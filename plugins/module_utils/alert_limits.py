@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 
 @dataclass(frozen=True)
 class AlertLimits:
-    """Each field is a key of `stack_alerts`; docs/watching.md explains them."""
+    """Each field is a key of `stack_alerts`; docs/alerts.md explains them."""
 
     failure_rise_percent: int = 10
     wait_seconds: int = 300

@@ -26,7 +26,7 @@ def run(shard: str, pytest: Callable[[list[str]], int]) -> int:
     suite, _, number = shard.rpartition("-")
     with tempfile.TemporaryDirectory() as folder:
         failed_to = Path(folder, "failed")
-        own = ["-p", "tests.support.shards", f"--failed-to={failed_to}"]
+        own = ["-p", "tests.shards", f"--failed-to={failed_to}"]
         own += ["--numprocesses=0"] if suite in ONE_AT_A_TIME else []
         code = pytest([*own, f"--part={number}/{PARTS.get(suite, 1)}"])
         failed = failed_to.read_text(encoding="utf-8").splitlines() if code == TESTS_FAILED else []

@@ -220,7 +220,7 @@ stack_flower_url_prefix: ""
 # Where the watcher sends an alert, once for each problem: `["mailto:ops@example.org", "https://example.org/hook"]`, also
 # `slack:` and `apprise:` before such an address. Secret addresses belong in a vault, like the passwords in vault.example.yml.
 stack_watch_notify: []
-# Other thresholds for the alerts about tasks, the schedule, dead letters, hosts and backups; docs/watching.md has all keys:
+# Other thresholds for the alerts about tasks, the schedule, dead letters, hosts and backups; docs/alerts.md has all keys:
 # `{wait_seconds: 900, ignore: [shop.import_*]}`.
 stack_alerts: {}
 # A dead man's switch: an address that a host calls every minute, and its /fail while something is wrong. Each host needs its

@@ -64,7 +64,7 @@ def message(
 
 def trial(env: str, host: str) -> Message:
     """What `./inv watch --test` sends."""
-    text = f"{host}: this is a test of `./inv watch --test`, nothing is wrong"
+    text = f"{host}: this is a test alert, and nothing is wrong"
     document = {"schema": SCHEMA, "env": env, "host": host, "text": text, "findings": []}
     return Message(f"test from {host} ({env})", text, document)
 

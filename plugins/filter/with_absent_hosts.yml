@@ -1,0 +1,13 @@
+# Written by `./inv render` from the function.
+DOCUMENTATION:
+  name: with_absent_hosts
+  author: The Rabbitry contributors
+  short_description: Return the hosts for `stack_description`, with what only a look would tell of the `absent`
+    ones
+  description: |-
+    Return the hosts for `stack_description`, with what only a look would tell of the `absent` ones.
+
+    That is taken from `former`, the text of the last stack.json. A host that it lacks is taken to be like the
+    first one that the run has seen.
+EXAMPLES: |
+  {{ hosts | rabbitry.stack.with_absent_hosts(absent, former) }}
