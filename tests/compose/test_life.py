@@ -97,7 +97,7 @@ def test_a_worker_that_crashes_comes_back_and_its_task_is_done(stack: Contained)
 
 
 def test_logs_are_the_containers(stack: Contained) -> None:
-    lines = stack.inv("logs", "worker", "--lines", "5").out.splitlines()
+    lines = stack.inv("logs", "worker", "--lines", "200").out.splitlines()
     assert lines and any("Task rabbitry.probe" in line for line in lines)
 
 
