@@ -52,7 +52,8 @@ def first_up(checkout: Checkout) -> Case:
 
 def changing_up(checkout: Checkout) -> Case:
     def change() -> None:
-        limit = 60000 + next(NUMBERS)
+        # A container cannot have more open files than Docker itself.
+        limit = 10000 + next(NUMBERS)
         decide(checkout, stack_open_files=limit)
         checkout.host.write("/srv/wanted", str(limit))
 
