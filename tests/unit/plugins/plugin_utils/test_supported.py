@@ -20,7 +20,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import (
     [
         ("RabbitMQ", "3.9.27-0ubuntu0.1", REFUSED),
         ("RabbitMQ", "3.10.8-1.1+deb12u1", TESTED),
-        ("RabbitMQ", "3.13.7", EXPECTED),
+        ("RabbitMQ", "3.11.28", EXPECTED),
         ("RabbitMQ", "4.0.5-6+deb13u2", TESTED),
         ("RabbitMQ", "4.4.1", EXPECTED),
         ("Redis", "5:6.0.16-1ubuntu1", REFUSED),
