@@ -5,9 +5,11 @@ from __future__ import annotations
 
 import sys
 
+from rabbitry import interrupts
 from rabbitry.plain_invoke import hand_over
 
 hand_over()
+interrupts.end_quietly()
 
 from rabbitry.cli import Command, start
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import platform
 import sys
 
-from rabbitry import installation, report
+from rabbitry import installation, interrupts, report
 from rabbitry.errors import StackError
 
 # uv ignores the upper bound of `requires-python`, so the command checks it.
@@ -27,6 +27,7 @@ def too_new() -> StackError:
 
 def main() -> None:
     """Run the given command for the team's folder around the current directory."""
+    interrupts.end_quietly()
     if sys.version_info[:2] > NEWEST_PYTHON:
         report.failure(too_new())
         sys.exit(1)

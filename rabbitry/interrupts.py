@@ -1,0 +1,17 @@
+"""Keeps Python's traceback off the screen when Ctrl-C comes while the commands are still being imported."""
+
+from __future__ import annotations
+
+import sys
+from types import TracebackType
+
+
+def end_quietly() -> None:
+    """From now on an interrupt that nothing catches only ends the program."""
+    usual = sys.excepthook
+
+    def hook(kind: type[BaseException], error: BaseException, traceback: TracebackType | None) -> None:
+        if not issubclass(kind, KeyboardInterrupt):
+            usual(kind, error, traceback)
+
+    sys.excepthook = hook
