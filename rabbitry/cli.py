@@ -274,6 +274,13 @@ class CommandLine(Program):
         except ParseError as error:
             raise self._unknown(error) from error
 
+    def parse_cleanup(self) -> None:
+        """Say of an unknown command after `help` too which one may have been meant."""
+        try:
+            super().parse_cleanup()
+        except ParseError as error:
+            raise self._unknown(error) from error
+
     def parse_core_args(self) -> None:
         """Print the script for a shell, or the values that it may complete, where they are asked for."""
         super().parse_core_args()
