@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import importlib
+import os
 import sys
 from collections.abc import Generator
 from pathlib import Path
@@ -68,6 +69,12 @@ def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> Any:
     from tests.support.scheduling import Scheduling  # a run without workers needs no xdist
 
     return Scheduling(config, log)
+
+
+@pytest.fixture(autouse=True, scope="session")
+def no_inherited_options() -> None:
+    """A pytest that a test starts does not know the options of this run."""
+    os.environ.pop("PYTEST_ADDOPTS", None)
 
 
 @pytest.fixture(autouse=True)

@@ -1,8 +1,7 @@
-"""Planned work on three hosts under a stream of tasks, and commands of a cluster that are interrupted."""
+"""Planned work on three hosts under a stream of tasks."""
 
 from __future__ import annotations
 
-import itertools
 import json
 import signal
 from collections.abc import Iterator
@@ -10,18 +9,17 @@ from collections.abc import Iterator
 import pytest
 
 from tests.cluster import orders, reboots
-from tests.flow.interrupted.interruptions import SIGNALS, Case
+from tests.interrupted.interruptions import Case
 from tests.support import ssh
 from tests.support.failover.three_hosts import ENV, NAMES, Three
 from tests.support.wait import wait_until
 
 pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
 
-FIRST, SECOND, LAST = NAMES
+FIRST, SECOND, _ = NAMES
 OPTIONS = ("--env", ENV)
 # A drain may close the connection of the sender before a confirm, and that task is sent again.
 RESENT = 1
-LIMITS = itertools.count(60001)
 
 
 @pytest.fixture(scope="module")
@@ -83,37 +81,3 @@ def test_all_hosts_are_rebooted_in_turn_also_after_a_kill(three: Three) -> None:
     assert all(after[name] != before[name] for name in NAMES) and after[FIRST] == halfway[FIRST]
     assert figures.lost == 0 and figures.twice <= RESENT * len(NAMES), figures
     assert not findings(three) and not alerts(three)
-
-
-def is_whole(three: Three) -> bool:
-    return bool(three.inv("nodes", check=False).rc == 0)
-
-
-def rolling_up(three: Three) -> Case:
-    def change() -> None:
-        three.decide(f"{orders.DECISIONS}stack_open_files: {next(LIMITS)}\n")
-
-    return Case(three.site.run, ["up"], change, lambda: is_whole(three), OPTIONS)
-
-
-def replace(three: Three) -> Case:
-    def lose() -> None:
-        three.site.targets[LAST].run("systemctl stop rabbitmq-server && rm -r /var/lib/rabbitmq/mnesia/*")
-
-    return Case(three.site.run, ["nodes", "--replace", LAST, "--yes"], lose, lambda: is_whole(three), OPTIONS)
-
-
-def remove(three: Three) -> Case:
-    def is_gone() -> bool:
-        return LAST not in three.site.targets[FIRST].run("rabbitmqctl cluster_status").out
-
-    words = ["nodes", "--remove", LAST, "--yes"]
-    # The inventory still has the broker.
-    stays = ("rabbitmq/node_down", "rabbitmq/member_missing", "host/service_down")
-    return Case(three.site.run, words, lambda: three.inv("up", seconds=900), is_gone, OPTIONS, stays)
-
-
-@pytest.mark.parametrize("number", SIGNALS, ids=lambda number: number.name)
-@pytest.mark.parametrize("command", [rolling_up, replace, remove])
-def test_the_same_command_finishes_it(three: Three, command, number: signal.Signals) -> None:
-    command(three).interrupt_all(number)

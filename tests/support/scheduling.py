@@ -5,13 +5,15 @@ from __future__ import annotations
 from xdist.scheduler import LoadScopeScheduling  # type: ignore[import-untyped]
 
 EXAMPLES = "tests/examples/"
+# Each of these tests has hosts of its own.
+INTERRUPTED = "tests/interrupted/"
 # The id of each of these tests begins with the name of its stack.
 APPLICATIONS = "tests/celery/test_applications.py::"
 
 
 def group_of(nodeid: str) -> str:
     """A test's file or class; all examples are one group, a scenario is alone, and entries go by part."""
-    if "::test_scenario[" in nodeid:
+    if "::test_scenario[" in nodeid or nodeid.startswith(INTERRUPTED):
         return nodeid
     if "::test_entry[" in nodeid:
         return nodeid.rpartition(":")[0]

@@ -12,7 +12,7 @@ from tests.support.docker import Result
 from tests.support.wait import wait_until
 
 SIGNALS = (signal.SIGINT, signal.SIGKILL)
-DRIVER = "tests/flow/interrupted/driver.py"
+DRIVER = "tests/interrupted/driver.py"
 SECONDS = 900
 # Nobody has changed anything by hand, and every check can judge.
 FALSE = ("host/changed_by_hand", "host/added_by_hand", "doctor/check_crashed")

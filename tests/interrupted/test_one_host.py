@@ -10,7 +10,7 @@ from functools import partial
 import pytest
 import yaml
 
-from tests.flow.interrupted.interruptions import SIGNALS, Case
+from tests.interrupted.interruptions import SIGNALS, Case
 from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
@@ -30,7 +30,7 @@ def set_up(checkout: Checkout) -> None:
     checkout.inv("up", seconds=600)
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def stack() -> Iterator[Checkout]:
     with Checkout.fresh("interrupted") as checkout:
         set_up(checkout)
