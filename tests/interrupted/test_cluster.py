@@ -1,0 +1,61 @@
+"""A rolling `up` and `nodes` on three hosts, interrupted in each phase: the same command finishes it."""
+
+from __future__ import annotations
+
+import itertools
+import signal
+from collections.abc import Iterator
+
+import pytest
+
+from tests.cluster import orders
+from tests.interrupted.interruptions import SIGNALS, Case
+from tests.support import ssh
+from tests.support.failover.three_hosts import ENV, NAMES, Three
+
+pytestmark = [pytest.mark.hosts, pytest.mark.long]
+
+FIRST, _, LAST = NAMES
+OPTIONS = ("--env", ENV)
+# A container cannot have more open files than Docker itself.
+LIMITS = itertools.count(10001)
+
+
+@pytest.fixture
+def three() -> Iterator[Three]:
+    with ssh.site("trixie", NAMES, label="interrupted") as site:
+        yield orders.set_up(site)
+
+
+def is_whole(three: Three) -> bool:
+    return bool(three.inv("nodes", check=False).rc == 0)
+
+
+def rolling_up(three: Three) -> Case:
+    def change() -> None:
+        three.decide(f"{orders.DECISIONS}stack_open_files: {next(LIMITS)}\n")
+
+    return Case(three.site.run, ["up"], change, lambda: is_whole(three), OPTIONS)
+
+
+def replace(three: Three) -> Case:
+    def lose() -> None:
+        three.site.targets[LAST].run("systemctl stop rabbitmq-server && rm -r /var/lib/rabbitmq/mnesia/*")
+
+    return Case(three.site.run, ["nodes", "--replace", LAST, "--yes"], lose, lambda: is_whole(three), OPTIONS)
+
+
+def remove(three: Three) -> Case:
+    def is_gone() -> bool:
+        return LAST not in three.site.targets[FIRST].run("rabbitmqctl cluster_status").out
+
+    words = ["nodes", "--remove", LAST, "--yes"]
+    # The inventory still has the broker.
+    stays = ("rabbitmq/node_down", "rabbitmq/member_missing", "host/service_down")
+    return Case(three.site.run, words, lambda: three.inv("up", seconds=900), is_gone, OPTIONS, stays)
+
+
+@pytest.mark.parametrize("number", SIGNALS, ids=lambda number: number.name)
+@pytest.mark.parametrize("command", [rolling_up, replace, remove])
+def test_the_same_command_finishes_it(three: Three, command, number: signal.Signals) -> None:
+    command(three).interrupt_all(number)
