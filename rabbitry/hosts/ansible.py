@@ -9,9 +9,12 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import IO, Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.current_run import LEASE
 
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Answers, Event, Result, faults, notes, parse
@@ -151,11 +154,16 @@ def _play(
     answers: dict[str, Any] = {}
     began = time.monotonic()
     name = playbook.replace("/", "-")
+
+    def mark(state: str) -> None:
+        if not check:
+            _mark_hosts(environment, [*results], secret, state)
+
     with run_log.new(environment, name) as (log, lock), log.open("w", encoding="utf-8") as stream:
         process, events = _start(argv, environment, stream, secret, lock)
         code = INTERRUPTED
         try:
-            with events, renewing(lambda: _mark_hosts(environment, [*results], secret, "renewed")):
+            with events, renewing(lambda: mark("renewed")):
                 for line in events:
                     if event := parse(line):
                         results += [event] if isinstance(event, Result) else []
@@ -173,7 +181,7 @@ def _play(
             raise
         finally:
             if code:
-                _mark_hosts(environment, results, secret, "free")
+                mark("free")
     if code:
         found = faults(results) or [_unexplained(playbook, code, log)]
         raise StackError.of(replace(one, hint=one.hint or f"less {shlex.quote(str(log))}") for one in found)
@@ -239,9 +247,9 @@ def _mark_hosts(environment: Environment, results: Sequence[Result], secret: str
     unreachable = {one.host for one in results if one.status == "unreachable"}
     hosts = {one.host for one in results if one.task == BEGINS and one.status == "ok"} - unreachable
     if hosts:
-        _ad_hoc(
-            environment, sorted(hosts), ["--module-name=rabbitry.stack.seal", f"--args=state={state}"], secret
-        )
+        options = ["--module-name=rabbitry.stack.seal", f"--args=state={state}"]
+        with suppress(programs.TooSlow):
+            _ad_hoc(environment, sorted(hosts), options, secret, LEASE)
 
 
 def _start(

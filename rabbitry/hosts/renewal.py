@@ -13,7 +13,10 @@ from rabbitry.errors import StackError
 
 @contextmanager
 def renewing(renew: Callable[[], object]) -> Iterator[None]:
-    """Call `renew` at intervals until the block ends. One that fails is made up for by the next."""
+    """Call `renew` at intervals until the block ends, which waits for a call in progress.
+
+    A call that fails is made up for by the next.
+    """
     ended = threading.Event()
 
     def repeat() -> None:
@@ -21,8 +24,10 @@ def renewing(renew: Callable[[], object]) -> Iterator[None]:
             with suppress(StackError):
                 renew()
 
-    threading.Thread(target=repeat, daemon=True).start()
+    thread = threading.Thread(target=repeat, daemon=True)
+    thread.start()
     try:
         yield
     finally:
         ended.set()
+        thread.join()

@@ -8,6 +8,7 @@ import shutil
 import stat
 import subprocess
 import sys
+import threading
 from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import Any
@@ -134,16 +135,16 @@ BEGINS = f"""
 """
 
 
-@pytest.mark.parametrize("fails", [True, False])
+@pytest.mark.parametrize(("fails", "check"), [(True, False), (False, False), (True, True)])
 def test_hosts_are_told_when_a_run_that_failed_is_at_work_no_more(
-    environment: Environment, monkeypatch: pytest.MonkeyPatch, fails: bool
+    environment: Environment, monkeypatch: pytest.MonkeyPatch, fails: bool, check: bool
 ) -> None:
     told: list[Any] = []
-    monkeypatch.setattr(ansible, "_ad_hoc", lambda _, hosts, words, secret: told.append((hosts, words[-1])))
+    monkeypatch.setattr(ansible, "_ad_hoc", lambda _, hosts, words, *more: told.append((hosts, words[-1])))
     (environment.root / "playbooks/site.yml").write_text(BEGINS)
     with pytest.raises(StackError) if fails else nullcontext():
-        ansible.run("site", environment, extra={"word": "x"} if fails else {})
-    assert told == ([(["here"], "--args=state=free")] if fails else [])
+        ansible.run("site", environment, check=check, extra={"word": "x"} if fails else {})
+    assert told == ([(["here"], "--args=state=free")] if fails and not check else [])
 
 
 @pytest.mark.parametrize("playbook", ["site", "steps/begin_change"])
@@ -300,7 +301,7 @@ def test_the_mark_of_a_run_is_renewed_while_a_task_lasts(
     gate, asked = environment.root / "inventory/gate", list[Any]()
     os.mkfifo(gate)
 
-    def ad_hoc(environment: Environment, hosts: list[str], options: list[str], secret: None) -> None:
+    def ad_hoc(environment: Environment, hosts: list[str], options: list[str], *more: object) -> None:
         if not asked:
             asked.append((hosts, options[-1]))
             gate.write_text("")
@@ -309,6 +310,14 @@ def test_the_mark_of_a_run_is_renewed_while_a_task_lasts(
     monkeypatch.setattr(ansible, "_ad_hoc", ad_hoc)
     ansible.run("site", environment)
     assert asked == [(["here"], "--args=state=renewed")]
+
+
+def test_no_renewal_outlives_its_command(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(renewal, "RENEWAL", 0.01)
+    before, began = set(threading.enumerate()), threading.Event()
+    with renewal.renewing(lambda: (began.set(), subprocess.run([sys.executable, "-c", ""], check=True))):
+        assert began.wait(60)
+    assert set(threading.enumerate()) <= before
 
 
 def test_old_logs_go(environment: Environment) -> None:
