@@ -66,7 +66,12 @@ class CallbackModule(CallbackBase):
         else:
             self.disabled = True
         if path and (command := os.environ.get("RABBITRY_PID")):
-            threading.Thread(target=end_with, args=(int(command),), daemon=True).start()
+            end_with(int(command))
+            # Ansible's workers have sessions of their own, so a kill of the process group misses them.
+            playbook = os.getpid()
+            os.register_at_fork(
+                after_in_child=lambda: end_with(playbook) if os.getppid() == playbook else None
+            )
 
     def _write(self, event: str, **facts: Any) -> None:
         if self._stream is not None:
@@ -146,10 +151,14 @@ class CallbackModule(CallbackBase):
 
 
 def end_with(parent: int) -> None:
-    """End this process when its parent has ended, however it did; Ansible then ends its workers."""
-    while os.getppid() == parent:
-        time.sleep(PARENT_POLL)
-    os.kill(os.getpid(), signal.SIGTERM)
+    """End this process when its parent has ended, however it did; Ansible then ends what it has started."""
+
+    def watch() -> None:
+        while os.getppid() == parent:
+            time.sleep(PARENT_POLL)
+        os.kill(os.getpid(), signal.SIGTERM)
+
+    threading.Thread(target=watch, daemon=True).start()
 
 
 def inventory_names(text: str, variables: Mapping[str, Any], application: str) -> str:

@@ -69,12 +69,10 @@ def test_an_up_that_was_killed_is_told_to_both(running: Checkout) -> None:
     second(running, "up")
 
 
-def test_a_playbook_goes_on_whose_command_was_killed_and_is_alone(running: Checkout) -> None:
+def test_the_next_up_finishes_one_that_was_killed(running: Checkout) -> None:
     line = f"cd {CLONE} && exec ./inv up --full >/tmp/first.log 2>&1 & echo $!"
     verb = running.host.run(line).out.strip()
     wait_until(lambda: running.host.exists(RUN), 60, "the run has begun")
     running.host.run(f"kill -KILL {verb}")
-    refused = running.inv("up", check=False)
-    assert refused.rc == 1 and "is at work in the environment `local`" in refused.err, refused
-    wait_until(lambda: running.inv("up", check=False).rc == 0, UP, "the playbook has ended", 3)
+    running.inv("up", seconds=UP)
     assert "no problem found" in running.inv("doctor").text

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import shutil
+import signal
 import stat
 import subprocess
 import sys
@@ -261,18 +262,21 @@ ansible.run("site", Environment("local", root / "inventory/local.yml", root))
 """
 
 
+@pytest.mark.parametrize("kill", [os.kill, os.killpg], ids=["the command", "the playbook too"])
 def test_a_playbook_ends_with_its_killed_command_and_the_next_one_waits_for_that(
-    environment: Environment,
+    environment: Environment, kill
 ) -> None:
     (environment.root / "playbooks/site.yml").write_text(WAITING, encoding="utf-8")
     gate = environment.root / "inventory/gate"
     os.mkfifo(gate)
     variables = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
-    verb = subprocess.Popen([sys.executable, "-c", VERB, str(environment.root)], env=variables)
+    verb = subprocess.Popen(
+        [sys.executable, "-c", VERB, str(environment.root)], env=variables, process_group=0
+    )
     with gate.open("w") as waiting:  # its task reads there now, until this block ends
         with pytest.raises(StackError, match=rf"pid {verb.pid}\)"), run_log.new(environment, "site"):
             """Two playbooks at once would disturb each other."""
-        verb.kill()
+        kill(verb.pid, signal.SIGKILL)
         verb.wait()
         with run_log.new(environment, "site"):
             wait_until(lambda: is_unread(waiting.fileno()), 30, "the playbook's task has ended")
