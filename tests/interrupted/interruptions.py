@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import signal
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -30,6 +31,8 @@ class Case:
     """Those that choose the environment."""
     stays: Sequence[str] = ()
     """The findings that are true after the command has done its work."""
+    only: str = ""
+    """A pattern for the phases to interrupt, if another case has the others."""
 
     def inv(self, *words: str) -> Result:
         return self.run(["./inv", *words, *self.options], seconds=SECONDS, check=False)
@@ -72,9 +75,14 @@ class Case:
         return found
 
     def interrupt_all(self, number: signal.Signals) -> None:
+        """Interrupt each phase; of those with the same name, such as the locking of hosts, the first."""
         phases = self.phases()
-        for place in range(len(phases)):
-            self.interrupt(number, phases, place)
+        names = [name for name, _ in phases]
+        chosen = [name for name in dict.fromkeys(names) if re.search(self.only, name)]
+        assert chosen, names
+        for name in chosen:
+            found = self.interrupt(number, phases, names.index(name))
+            print(f"{number.name} in `{name}`: doctor found {found}")
 
     def _has_playbook(self) -> bool:
         # The kernel keeps 15 characters of a name.

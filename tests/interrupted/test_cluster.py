@@ -15,7 +15,7 @@ from tests.support.failover.three_hosts import ENV, NAMES, Three
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
-FIRST, _, LAST = NAMES
+FIRST, SECOND, LAST = NAMES
 OPTIONS = ("--env", ENV)
 # A container cannot have more open files than Docker itself.
 LIMITS = itertools.count(10001)
@@ -35,14 +35,15 @@ def rolling_up(three: Three) -> Case:
     def change() -> None:
         three.decide(f"{orders.DECISIONS}stack_open_files: {next(LIMITS)}\n")
 
-    return Case(three.site.run, ["up"], change, lambda: is_whole(three), OPTIONS)
+    return Case(three.site.run, ["up"], change, lambda: is_whole(three), OPTIONS, only=f": {SECOND}$")
 
 
 def replace(three: Three) -> Case:
     def lose() -> None:
         three.site.targets[LAST].run("systemctl stop rabbitmq-server && rm -r /var/lib/rabbitmq/mnesia/*")
 
-    return Case(three.site.run, ["nodes", "--replace", LAST, "--yes"], lose, lambda: is_whole(three), OPTIONS)
+    words = ["nodes", "--replace", LAST, "--yes"]
+    return Case(three.site.run, words, lose, lambda: is_whole(three), OPTIONS, only="Forget|RabbitMQ|Start")
 
 
 def remove(three: Three) -> Case:
