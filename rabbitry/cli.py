@@ -19,7 +19,6 @@ from typing import Any
 from invoke.collection import Collection
 from invoke.context import Context
 from invoke.exceptions import Exit, ParseError
-from invoke.parser import Parser
 from invoke.parser.argument import Argument
 from invoke.parser.context import ParserContext
 from invoke.program import Program
@@ -238,22 +237,27 @@ def _interrupt(number: int, frame: object) -> None:
     raise KeyboardInterrupt
 
 
+class Commands(Collection):
+    """The commands. Only those in `typed` are asked for their options, because that imports their code."""
+
+    typed = ""
+    is_completing = False
+    """Whether options are listed for a shell, which does not get the risky letters."""
+
+    def to_contexts(self, ignore_unknown_help: bool | None = None) -> list[ParserContext]:
+        """The options of the typed commands, for Invoke's parser."""
+        letters = short_options.shown if self.is_completing else short_options.accepted
+        return [
+            ParserContext(name, args=self[name].arguments(letters(self[name].name)))
+            for name in self.task_names
+            if name in self.typed
+        ]
+
+
 class CommandLine(Program):
     """Invoke's reading of a command line, with our errors and completion."""
 
-    def _make_parser(self) -> Parser:
-        """Ask only the commands on the command line for their options, because that imports their code."""
-        words = " ".join(self.argv[1:])
-        commands = [name for name in self.collection.task_names if name in words]
-        return Parser(
-            [self._context(name, shown=self.args.complete.value) for name in commands], self.initial_context
-        )
-
-    def _context(self, name: str, *, shown: bool) -> ParserContext:
-        """A command's options: as the help and completion show them, or with the risky letters too."""
-        command = self.collection[name]
-        letters = (short_options.shown if shown else short_options.accepted)(command.name)
-        return ParserContext(name, args=command.arguments(letters))
+    collection: Commands
 
     def print_task_help(self, name: str) -> None:
         """Print a command's help, without its risky letters."""
@@ -268,6 +272,8 @@ class CommandLine(Program):
 
     def parse_tasks(self) -> None:
         """Take bare words, and say of an unknown word which one may have been meant."""
+        self.collection.typed = " ".join(self.argv[1:])
+        self.collection.is_completing = self.args.complete.value
         self.core.unparsed = named(own_and_passed_on(self.core.unparsed)[0], self.collection)
         try:
             super().parse_tasks()
@@ -339,7 +345,7 @@ def start(tasks: ModuleType) -> None:
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, _interrupt)
     binary = completion.NAME
-    commands = Collection.from_module(tasks)
+    commands = Commands.from_module(tasks)
     program = CommandLine(
         name=binary.removeprefix("./"),
         binary=binary,

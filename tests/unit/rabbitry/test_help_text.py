@@ -16,7 +16,7 @@ COMMANDS = [name.replace("_", "-") for name, one in vars(tasks).items() if isins
 @pytest.fixture
 def shown(capsys: pytest.CaptureFixture[str]):
     def show(*words: str) -> str:
-        program = cli.CommandLine(namespace=cli.Collection.from_module(tasks), version="1.2.3")
+        program = cli.CommandLine(namespace=cli.Commands.from_module(tasks), version="1.2.3")
         program.run([sys.argv[0], *cli.as_invoke_reads(words)], exit=False)
         return capsys.readouterr().out
 

@@ -7,17 +7,16 @@ import sys
 from types import SimpleNamespace
 
 import pytest
-from invoke.collection import Collection
 
 from rabbitry import short_options, tasks
-from rabbitry.cli import Command, CommandLine
+from rabbitry.cli import Command, CommandLine, Commands
 from rabbitry.stack.environment import Environment
 
 RISKY = [(verb, *pair) for verb, letters in short_options.RISKY.items() for pair in letters.items()]
 
 
 def run(*words: str) -> None:
-    CommandLine(namespace=Collection.from_module(tasks), binary_names=["./inv"]).run(
+    CommandLine(namespace=Commands.from_module(tasks), binary_names=["./inv"]).run(
         ["./inv", *words], exit=False
     )
 
