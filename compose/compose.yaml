@@ -1,7 +1,7 @@
 # The stack in containers. RabbitMQ and Redis stand here; the application's programs are in programs.yaml, which
 # `./inv up --on compose` writes from the descriptions that systemd's units are made of, beside the configuration
 # files that are mounted below (by the roles' own templates) and the values of ${…} (compose/.env, see .env.example).
-# Without the verbs: docker compose -f compose/compose.yaml up
+# Without Rabbitry's commands: docker compose -f compose/compose.yaml up
 name: ${RABBITRY_PROJECT:?its values are not written yet, run once ./inv describe --on compose}
 
 include:

@@ -18,7 +18,7 @@
     - name: Refuse while the broker has a problem
       ansible.builtin.include_role:
         name: rabbitry.stack.rabbitmq
-        tasks_from: refuse_while_in_trouble
+        tasks_from: check_safe_to_stop
       when: rabbitry_exports
 
 # The names are those of the described stack: {"beats": {host: [service]}, "workers": {host: [service]}}.

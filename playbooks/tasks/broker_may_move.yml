@@ -19,7 +19,7 @@
   ansible.builtin.include_role:
     name: rabbitry.stack.rabbitmq
     tasks_from: "{{ rabbitry_entry }}"
-  loop: [refuse_while_in_trouble, feature_flags]
+  loop: [check_safe_to_stop, feature_flags]
   loop_control:
     loop_var: rabbitry_entry
   when: ansible_facts.rabbitry.hop | length > 0

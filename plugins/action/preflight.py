@@ -135,7 +135,7 @@ class ActionModule(ModuleRunner):
             "notes": [
                 *warnings,
                 *host.notes(),
-                *broker_change.unpromised(facts, stack, target.own_groups),
+                *broker_change.limits(facts, stack, target.own_groups),
                 *standing,
             ],
             "warnings": warnings,

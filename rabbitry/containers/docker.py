@@ -76,7 +76,7 @@ def refuse_other_servers(environment: Environment, stack: Stack) -> None:
 
 
 def tell(environment: Environment, stack: Stack, *, logs: bool = False) -> dict[str, Any]:
-    """Docker's part of the evidence: `told` in plugins/module_utils/evidence/question.py."""
+    """Docker's part of the evidence: `docker` in plugins/module_utils/evidence/question.py."""
     engine = client()
     containers = by_service(environment, engine)
     names = [service.name for one in stack.hosts for service in one.services]

@@ -62,7 +62,7 @@ def decisions(project: Project, source: str, requirements: str) -> dict[str, str
     return variables | {name: text for name, lines in blocks.items() if (text := "\n".join(lines))}
 
 
-def told(project: Project, path: str) -> Iterator[tuple[str, str]]:
+def summary(project: Project, path: str) -> Iterator[tuple[str, str]]:
     """("found", what was detected), ("note", what was not), and ("edit", what the file `path` lacks)."""
     yield from (("found", f"{what}, in {file}") for what, file in _found(project))
     for reason in dict.fromkeys(project.unreadable.values()):

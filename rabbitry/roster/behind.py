@@ -59,8 +59,8 @@ def tell_refusals(environment: Environment, stack: Stack, roster: Roster, hosts:
         asked = Call("releases.history", "refused_pairs", {"home": app.home})
         answers = connect.each(others, methodcaller("call", asked, SECONDS)).answers
         if pairs := [pair for answer in answers.values() for pair in answer]:
-            told = Call("releases.history", "refuse", {"home": app.home, "pairs": pairs})
-            connect.each(returning, methodcaller("call", told, SECONDS))
+            refuse = Call("releases.history", "refuse", {"home": app.home, "pairs": pairs})
+            connect.each(returning, methodcaller("call", refuse, SECONDS))
 
 
 def caught_up(

@@ -99,7 +99,7 @@ def _apps(environment: Environment) -> tuple[App, ...]:
     return stack.apps if stack else ()
 
 
-def told(environment: Environment, project: Project) -> list[tuple[str, str]]:
+def summary(environment: Environment, project: Project) -> list[tuple[str, str]]:
     """Rows of a table that say what a project has of the stack."""
     others = [one.name for one in project_folder.installed(environment.state) if one.name != project.name]
     beside = f", beside {listed(others)}" if others else ""

@@ -48,8 +48,8 @@ def _releases(overview: Overview, now: float) -> Table:
             f"application {name}" in differing,
         )
         for host, state in overview.states.items()
-        for name, told in state.get("releases", {}).items()
-        if (use := ReleaseHistory.read(told).current)
+        for name, history in state.get("releases", {}).items()
+        if (use := ReleaseHistory.read(history).current)
     ]
     return Table("Releases", ("application", "host", "release", "for", "by"), rows, ("for",))
 

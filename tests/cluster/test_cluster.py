@@ -7,8 +7,8 @@ from collections.abc import Iterator
 
 import pytest
 
+from tests.cluster.problems import PROBLEMS, doctor_names
 from tests.cluster.stream import Stream
-from tests.cluster.troubles import PROBLEMS, doctor_names
 from tests.support import ssh
 from tests.support.sockets import beyond_loopback
 from tests.support.wait import wait_until

@@ -149,7 +149,7 @@ class Cluster:
     def fault(self, name: str) -> Iterator[None]:
         """Watch the stream around what the block does until all is whole, and note it, come what may."""
         wait_until(self.flows, FLOWS, "the stream flows before the fault", every=1)
-        began, trouble = time.monotonic(), ""
+        began, problem = time.monotonic(), ""
         over = healed = until = None
         try:
             yield
@@ -161,11 +161,11 @@ class Cluster:
             until = time.monotonic()
             self.wait_ended(until)
         except AssertionError as error:
-            trouble = str(error).partition("\n")[0]
+            problem = str(error).partition("\n")[0]
             raise
         finally:
             now = time.monotonic()
-            self.faults.append(Fault(name, began, over or now, healed, until or now, trouble))
+            self.faults.append(Fault(name, began, over or now, healed, until or now, problem))
 
     def fault_of(self, task: str) -> str:
         """Return the last fault that had begun when a task first did."""

@@ -87,7 +87,7 @@ class Ledger:
 class Fault:
     """What was done to the stack, from `began` to `over` (the last that the test did).
 
-    At `healed` the cluster was whole again, and it was watched `until`; else `trouble` says what was missing.
+    At `healed` the cluster was whole again, and it was watched `until`; else `problem` says what was missing.
     """
 
     name: str
@@ -95,7 +95,7 @@ class Fault:
     over: float
     healed: float | None
     until: float
-    trouble: str = ""
+    problem: str = ""
 
 
 @dataclass(frozen=True)

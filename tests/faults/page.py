@@ -81,7 +81,7 @@ def _table(rows: Sequence[tuple[Fault, Figures]]) -> str:
     for place, (fault, each) in enumerate(rows):
         confirmed, lost, repeated, gap, *others = each.cells()
         lines.append(
-            f'<tr><td class="{"bad" if fault.trouble else ""}"><a href="#f{place}">{escape(fault.name)}</a>'
+            f'<tr><td class="{"bad" if fault.problem else ""}"><a href="#f{place}">{escape(fault.name)}</a>'
             f'<td>{confirmed}<td class="{_kind(each.lost)}">{lost}<td>{repeated}'
             f'<td><i style="width: {each.gap / longest * WIDEST:.2f}rem"></i>{gap}<td>{"<td>".join(others)}'
         )
@@ -91,5 +91,5 @@ def _table(rows: Sequence[tuple[Fault, Figures]]) -> str:
 
 def _section(place: int, ledger: Ledger, fault: Fault, each: Figures) -> str:
     words = f"longest gap <b>{each.gap:.1f} s</b>, lost <b>{each.lost}</b>, run twice <b>{each.repeated}</b>"
-    trouble = f'<p class="bad">{escape(fault.trouble)}</p>' if fault.trouble else ""
-    return f'<h2 id="f{place}">{escape(fault.name)}</h2>{trouble}<p>{words}</p>{plot(ledger, fault)}'
+    problem = f'<p class="bad">{escape(fault.problem)}</p>' if fault.problem else ""
+    return f'<h2 id="f{place}">{escape(fault.name)}</h2>{problem}<p>{words}</p>{plot(ledger, fault)}'

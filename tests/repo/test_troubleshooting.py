@@ -43,7 +43,7 @@ def test_an_entry_is_whole(entry: Entry) -> None:
     assert matter
     for path in (folder.parent / "break.yml", ROOT / f"{entry.playbook}.yml"):
         assert path.is_file() or not entry.hosts
-    assert not (entry.mends and (folder.parent / "fix.yml").exists())
+    assert not (entry.fixed_by and (folder.parent / "fix.yml").exists())
 
 
 @every_entry

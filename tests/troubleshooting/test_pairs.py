@@ -41,7 +41,7 @@ def _stops(one: Entry, other: Entry) -> bool:
 
 def _order(entry: Entry) -> tuple[bool, bool]:
     """What stands in the way of `up` is fixed first, by hand before all; what `up` itself fixes is last."""
-    return entry.fix != "by hand", bool(entry.mends)
+    return entry.fix != "by hand", bool(entry.fixed_by)
 
 
 def _visible(one: Entry, other: Entry) -> bool:

@@ -227,5 +227,5 @@ def versions(home: Path) -> dict[str, str]:
 
 
 def releases(homes: Mapping[str, Path]) -> dict[str, dict[str, Any]]:
-    """{application: its deployments} of those on this host, see `History.told`."""
-    return {name: History(home).told() for name, home in homes.items() if (home / "current").is_symlink()}
+    """{application: its deployments} of those on this host, see `History.as_dict`."""
+    return {name: History(home).as_dict() for name, home in homes.items() if (home / "current").is_symlink()}

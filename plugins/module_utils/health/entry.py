@@ -54,9 +54,10 @@ class Entry(Problem):
     symptoms: tuple[str, ...]
     weak: tuple[str, ...] = ()
     check: bool = True
-    mends: str = ""
+    fixed_by: str = ""
     """The playbook that fixes the problem; "" for `fix.yml` beside the entry's page."""
-    promises: tuple[str, ...] = ()
+    smoke: tuple[str, ...] = ()
+    """Words in the names of the smoke checks that run after the fix."""
     hosts: tuple[str, ...] = ()
     because: str = ""
     """Why the tests do not execute the entry, if `hosts` is empty."""
@@ -68,4 +69,4 @@ class Entry(Problem):
     @property
     def playbook(self) -> str:
         """What fixes the problem, as a path without its ending."""
-        return f"playbooks/{self.mends}" if self.mends else f"{FOLDER}/{self.slug}/fix"
+        return f"playbooks/{self.fixed_by}" if self.fixed_by else f"{FOLDER}/{self.slug}/fix"

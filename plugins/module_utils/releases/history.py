@@ -143,7 +143,7 @@ class History:
         document = {"schema": SCHEMA, "uses": [asdict(deployment) for deployment in self.uses[-KEPT:]]}
         files.write(self.path, (json.dumps(document, indent=1) + "\n").encode())
 
-    def told(self) -> dict[str, Any]:
+    def as_dict(self) -> dict[str, Any]:
         """The history as JSON: {"uses": [deployment, with "kept"], "before": pair or None}."""
         uses = [{**asdict(one), "kept": one.pair.is_there(self.home)} for one in self.uses]
         before = self.before

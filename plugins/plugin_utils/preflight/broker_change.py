@@ -36,8 +36,8 @@ def _is_managed(stack: Values) -> bool:
     return BROKERS[kind_of(stack)]["group"] in managed_groups(stack)
 
 
-def unpromised(seen: Values, stack: Values, groups: Sequence[str]) -> list[str]:
-    """What the broker cannot promise, as a note on the first run for its host."""
+def limits(seen: Values, stack: Values, groups: Sequence[str]) -> list[str]:
+    """The limits of this kind of broker, as a note on the first run for its host."""
     broker = BROKERS[kind_of(stack)]
     is_new = not seen["seal"] or (kind_of(stack) != RABBITMQ and RABBITMQ in seen["running"])
     return [broker["unpromised"]] if is_new and broker["group"] in groups and broker["unpromised"] else []

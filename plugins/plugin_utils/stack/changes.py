@@ -148,7 +148,7 @@ def _services(app: App, report: Report) -> Iterator[Change]:
         why = f"a stop or `deploy` waits for `{limit.option}`{of}, {limit.seconds} s"
     yield Change("stop timeout", None, app["longest_task"] + STOPPING, why, "stack_longest_task")
     included = list(report.settings.get("include") or ())
-    yield Change("include", included, [*included, "rabbitry_probe"], "the tasks that prove a worker", "")
+    yield Change("include", included, [*included, "rabbitry_probe"], "the test tasks of `up` and `smoke`", "")
     if app.get("task_outcomes") is not False:
         why = "workers measure how long tasks wait"
         yield Change("header of each task", None, "rabbitry_sent", why, "stack_task_outcomes")

@@ -64,7 +64,7 @@ def fix_one(
                     left[0].evidence,
                 )
         prove(environment, Stack.load(environment.stack), progress)
-    _try(environment, entry.promises)
+    _try(environment, entry.smoke)
 
 
 def fix_all(environment: Environment, *, host: str = "", check: bool = False, yes: bool = False) -> int:
@@ -99,7 +99,7 @@ def fix_all(environment: Environment, *, host: str = "", check: bool = False, ye
     if not findings and not done:
         report.line("nothing to fix")
     elif not left:
-        _try(environment, tuple(dict.fromkeys(word for entry in done for word in entry.promises)))
+        _try(environment, tuple(dict.fromkeys(word for entry in done for word in entry.smoke)))
     return 1 if left else 0
 
 
@@ -130,7 +130,7 @@ def explanation(entry: Entry) -> str:
 def _is_for_all(entry: Entry) -> bool:
     """Whether the fix must run on all hosts: it is a playbook such as `site`, or has several plays."""
     book = PRODUCT / f"{entry.playbook}.yml"
-    return bool(entry.mends) or len(yaml.safe_load(book.read_text(encoding="utf-8"))) > 1
+    return bool(entry.fixed_by) or len(yaml.safe_load(book.read_text(encoding="utf-8"))) > 1
 
 
 def _causes_first(slugs: Sequence[str]) -> list[str]:
@@ -160,10 +160,10 @@ def _look(environment: Environment, slug: str, host: str) -> Sequence[Finding]:
     return mine
 
 
-def _try(environment: Environment, promises: Sequence[str]) -> None:
+def _try(environment: Environment, checks: Sequence[str]) -> None:
     from rabbitry.commands.setup.smoke import smoke
 
-    if promises and smoke(environment, only=promises):
+    if checks and smoke(environment, only=checks):
         raise StackError("a check still fails after the fix", "./inv doctor")
 
 

@@ -12,7 +12,7 @@ from rabbitry.commands.setup.new import files
 from rabbitry.errors import StackError
 from rabbitry.installation import DEFAULTS, IS_INSTALLED, MARK, PRODUCT, Link, read_link, spoken, version
 from rabbitry.projects import own_settings
-from rabbitry.projects.decisions import told
+from rabbitry.projects.decisions import summary
 from rabbitry.projects.project import Project
 from rabbitry.sharing import membership
 from rabbitry.stack import machine, project_folder
@@ -91,9 +91,9 @@ def _add(folder: Path, project: Project | None, join: str) -> list[tuple[str, st
     known = project_folder.linked(link) if link and not machine.other_state(link.env, link.state) else None
     environment = plain(link.env, link.root) if link and known else _stack_to_join(join)
     if known and known.settings_file.exists():
-        return [("exists", os.path.relpath(known.settings_file)), *membership.told(environment, known)]
+        return [("exists", os.path.relpath(known.settings_file)), *membership.summary(environment, known)]
     decided = own_settings.decided(project, folder) if project else {}
-    rows = [("wrote", shown), *told(project, shown)] if project else [("exists", shown)]
+    rows = [("wrote", shown), *summary(project, shown)] if project else [("exists", shown)]
     if "stack_broker" in decided:
         rows += _choose_broker(environment, decided["stack_broker"], shown)
     if project:
@@ -113,7 +113,7 @@ def _add(folder: Path, project: Project | None, join: str) -> list[tuple[str, st
         (folder / SETTINGS).write_text(text, encoding="utf-8")
     environment.prepare()
     record.save(environment.state)
-    return [*rows, *membership.told(environment, record)]
+    return [*rows, *membership.summary(environment, record)]
 
 
 def _stack_to_join(join: str) -> Environment:

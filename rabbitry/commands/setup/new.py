@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.groups import STACK
 from rabbitry import report
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.installation import IS_INSTALLED, link_around, spoken
-from rabbitry.projects.decisions import decisions, told
+from rabbitry.projects.decisions import decisions, summary
 from rabbitry.projects.project import Project
 from rabbitry.projects.source import LOGIN, read
 from rabbitry.projects.yaml_text import JINJA, Template, scalar
@@ -82,7 +82,7 @@ def new(what: str = "", source: str = "", root: Path = ROOT, join: str = "") -> 
         record = replace(record, inventory=str(hosts), checksum=digest(hosts.read_bytes()))
         record.save(shared.state)
         rows = [
-            *membership.told(shared, record),
+            *membership.summary(shared, record),
             ("note", f"with other hosts in {hosts.name} it is a stack of its own"),
         ]
     # In a project's folder the inventory is elsewhere.
@@ -92,7 +92,7 @@ def new(what: str = "", source: str = "", root: Path = ROOT, join: str = "") -> 
     report.table(
         [
             *(("wrote", path) for path in written),
-            *(told(project, written[-1]) if project else [("edit", to_edit)]),
+            *(summary(project, written[-1]) if project else [("edit", to_edit)]),
             *rows,
             ("next", f"./inv up --env {name}"),
         ]

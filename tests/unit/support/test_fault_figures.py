@@ -124,7 +124,7 @@ def test_a_plot_has_a_bar_a_second_and_marks_what_happened_when() -> None:
 def test_the_page_says_what_was_lost_and_what_did_not_heal() -> None:
     ledger = steady()
     ledger.read([line("sent", 110, "b"), line("confirmed", 110, "b")])
-    text = page(ledger, [replace(FAULT, healed=None, trouble="replicas: 1 < 2")], "Debian 13, three hosts")
+    text = page(ledger, [replace(FAULT, healed=None, problem="replicas: 1 < 2")], "Debian 13, three hosts")
     assert "kill -9 of the &lt;queue&#x27;s&gt; leader" in text
     assert '<div class="bad">1<span>lost</span></div>' in text
     assert '<p class="bad">replicas: 1 &lt; 2</p>' in text

@@ -1,4 +1,4 @@
-"""Tasks that prove a worker works, and the file that says it is ready (`celery worker -I rabbitry_probe`)."""
+"""The test tasks of a worker, and the file that says it is ready (`celery worker -I rabbitry_probe`)."""
 
 import json
 import logging
@@ -43,7 +43,7 @@ logger = logging.getLogger(__name__)
 
 @cache
 def stack_backend(app: Celery, url: str) -> Any:
-    """A result backend beside the application's own, whose records the verbs can read."""
+    """A result backend beside the application's own, whose records the commands can read."""
     backend, location = by_url(url, app.loader)
     return backend(app=app, url=location, serializer="json", accept=["json"])
 

@@ -6,7 +6,7 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from rabbitry.projects.decisions import decisions, told
+from rabbitry.projects.decisions import decisions, summary
 from rabbitry.projects.project import look
 from tests.unit.rabbitry.projects.projects import DJANGO, laid
 
@@ -38,7 +38,7 @@ def written(root, given):
 
 def said(root, given, kind):
     laid(root, given)
-    return [line for one, line in told(look(root), "x.yml") if one == kind]
+    return [line for one, line in summary(look(root), "x.yml") if one == kind]
 
 
 def evaluated(root, given, name, **variables):

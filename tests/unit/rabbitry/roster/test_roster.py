@@ -43,7 +43,7 @@ class Hosts:
 
     def histories(self, environment, stack):
         names = [name for name in NAMES if name not in absent.left_out(environment)]
-        return {name: ReleaseHistory.read(History(self.root / name).told()) for name in names}
+        return {name: ReleaseHistory.read(History(self.root / name).as_dict()) for name in names}
 
     def call(self, connection, call, seconds=None):
         name = connection.host.name

@@ -156,7 +156,7 @@ def test_the_way_back_is_kept_past_what_was_tried_since(home: Home) -> None:
 def test_a_name_is_remembered_with_the_use(home: Home) -> None:
     past = home.use("A", run="20261123-1")
     assert past.current and (past.current.by, past.current.run) == ("deploy", "20261123-1")
-    told = json.loads(json.dumps(past.told()))
+    told = json.loads(json.dumps(past.as_dict()))
     assert told["uses"][0]["kept"] is True and told["before"] is None
     entry = home.ledger.find(history.KIND, str(home.path / "history.json"))
     assert entry and entry["created"]

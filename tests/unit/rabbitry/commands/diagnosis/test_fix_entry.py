@@ -32,7 +32,7 @@ def entry(slug: str, **more: Any) -> Entry:
 KNOWN = {
     one.slug: one
     for one in (
-        entry("redis/save", fix="automatic", promises=("redis",)),
+        entry("redis/save", fix="automatic", smoke=("redis",)),
         entry("redis/asked", fix="asked"),
         entry("redis/hand", command="sudo less /etc/redis/redis.conf"),
         entry("pika/code", fix="asked", check=False),
@@ -79,7 +79,7 @@ def site(monkeypatch: pytest.MonkeyPatch) -> Site:
     made = Site()
     for module in (fix, fix):
         monkeypatch.setattr(module, "entries", lambda: KNOWN)
-    monkeypatch.setattr(fix, "_is_for_all", lambda one: bool(one.mends) or one.slug in made.whole)
+    monkeypatch.setattr(fix, "_is_for_all", lambda one: bool(one.fixed_by) or one.slug in made.whole)
     monkeypatch.setattr(fix, "explanation", lambda one: f"do what {one.slug} says")
     monkeypatch.setattr(collect, "look", lambda environment: None)
     monkeypatch.setattr(
@@ -219,7 +219,7 @@ def test_all_fixes_causes_first(site: Site, monkeypatch: pytest.MonkeyPatch) -> 
 
 def test_what_up_fixes_takes_one_run_of_it(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     for slug in ("a/unit", "b/settings"):
-        monkeypatch.setitem(KNOWN, slug, entry(slug, fix="automatic", mends="site"))
+        monkeypatch.setitem(KNOWN, slug, entry(slug, fix="automatic", fixed_by="site"))
     site.has("a/unit", "b/settings", "redis/save")
     fix.fix(ENVIRONMENT, all=True, yes=True)
     assert site.did[:2] == ["site on ", "redis/save on web1"]

@@ -25,7 +25,7 @@ PROBLEMS = (
 
 @pytest.fixture(scope="module")
 def three() -> Iterator[Three]:
-    with ssh.site("trixie", NAMES, label="troubles") as site:
+    with ssh.site("trixie", NAMES, label="symptoms") as site:
         built = Three(site)
         built.prepare()
         built.inv("up", seconds=900)
@@ -35,7 +35,7 @@ def three() -> Iterator[Three]:
 @pytest.mark.hosts
 @pytest.mark.steps
 @pytest.mark.long
-class TestTroublesOfSeveralHosts:
+class TestProblemsOfSeveralHosts:
     @pytest.mark.parametrize("slug", PROBLEMS)
     def test_a_problem_is_named_and_fixed(self, three: Three, slug: str) -> None:
         wait_until(lambda: named(three) == set(), 60, "all is well to begin with")
