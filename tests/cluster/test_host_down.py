@@ -139,3 +139,27 @@ def test_a_host_that_has_left_the_inventory_is_named_and_cleaned(three: Three) -
     assert extra.run("pgrep -f 'celery [-]A'", check=False).rc == 1 and not extra.exists("/var/lib/rabbitry")
     status = three.inv("status")
     assert "extra" not in status.text, status
+
+
+def test_a_stack_is_changed_stopped_and_removed_without_a_host(three: Three) -> None:
+    workers = {name: HostService(host, "stack-worker-default") for name, host in three.site.targets.items()}
+    three.inv("backup")
+    with orders.cut_off(three, DOWN):
+        for command in ("status", "nodes", "doctor", "dead-letters"):
+            said = three.inv(command, check=False)
+            assert NAMED in said.text, said
+            print(f"`{command}` has named the host and ended after {said.seconds:.0f} s")
+        refusal = three.inv("restore", "--yes", check=False, seconds=CHANGE)
+        assert refusal.rc == 1 and NAMED in refusal.err and all(workers[name].pid() for name in NAMES), (
+            refusal
+        )
+        three.decide(f"{orders.DECISIONS}stack_extra_queues: [{{name: invoices}}, {{name: letters}}]\n")
+        follow_hint(three, "topology")
+        assert "letters" in three.site.targets[OTHERS[0]].run("rabbitmqctl -q list_queues -p app name").out
+        stopped = three.inv("down", "--without", DOWN, seconds=CHANGE)
+        assert f"the stack stays on {DOWN}" in stopped.err, stopped
+        assert [name for name in NAMES if workers[name].pid()] == [DOWN]
+        three.inv("destroy", "--yes", "--without", DOWN, seconds=CHANGE)
+        assert [name for name in NAMES if three.site.targets[name].exists("/opt/rabbitry")] == [DOWN]
+    three.inv("destroy", "--yes", seconds=CHANGE)
+    assert not three.site.targets[DOWN].exists("/opt/rabbitry")

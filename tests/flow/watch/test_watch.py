@@ -11,7 +11,7 @@ from collections.abc import Iterator
 import pytest
 import yaml
 
-from tests.flow.watch.watched import DECIDED, Watched
+from tests.flow.watch.watched import DECIDED, PORT, Watched
 from tests.support import application
 from tests.support.checkout import CLONE
 from tests.support.service import HostService
@@ -155,6 +155,13 @@ def test_a_browser_shows_the_page_on_a_phone(site: Watched) -> None:
     host.run("apt-get install -qy --no-install-recommends chromium", seconds=300)
     width = host.run(BROWSER, seconds=60).out.split("<title>")[1].split("<")[0]
     assert 300 < int(width) <= 360, "it is wider than the screen"
+
+
+def test_up_installs_apprise_and_a_test_arrives_through_it(site: Watched) -> None:
+    site.checkout.host.write(DECIDED, f"stack_watch_notify: ['apprise:json://127.0.0.1:{PORT}/hook']\n")
+    site.checkout.inv("up", seconds=300)
+    site.checkout.inv("watch", "--test")
+    assert "this is a test" in site.messages()[-1]["message"]
 
 
 def test_it_goes_when_nobody_is_to_be_told(site: Watched) -> None:
