@@ -7,6 +7,7 @@ import re
 
 import pytest
 
+from tests.repo.test_guard import UNGUARDED
 from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 from tests.support.repository import ROOT
 
@@ -16,7 +17,8 @@ UP = 300
 REFUSAL = "host localhost has the stack of the environment `local`, not of `staging`"
 STAGING, DATABASE = f"{CLONE}/.state/staging", "/var/lib/rabbitry/data/db.sqlite3"
 PARTS = ("broker", "backend", "workers", "scheduler", "dashboard", "shells", "watch", "backups")
-PLAYBOOKS = sorted({path.stem for path in (ROOT / "playbooks").glob("*.yml")} - {"access", *PARTS})
+LEFT_OUT = {*PARTS, *(path.stem for path in UNGUARDED)}
+PLAYBOOKS = sorted({path.stem for path in (ROOT / "playbooks").glob("*.yml")} - LEFT_OUT)
 WITH_PLAYBOOKS = ("up", "up --check", "describe", "down", "destroy --yes", "topology", "secrets --fetch")
 WITH_THE_MODEL = (
     *("restart", "run -- true", "status", "logs", "tasks", "dead-letters", "backup", "restore --yes"),
