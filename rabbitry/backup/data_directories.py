@@ -74,14 +74,17 @@ def _is_empty(file: Path) -> bool:
 def plan(environment: Environment, stack: Stack, backup: Backup, scratch: Path) -> Plan:
     """Compare the backup's directories with the stack's; their decrypted archives stay in `scratch`."""
     answer, saved = Plan(), backup.manifest.get("data", [])
+    # A host that is away is not gone, so no new host stands for it.
+    hosts_then = [name for name in backup.manifest.get("app_hosts", ()) if name not in stack.away]
     pairs = []
     for number, one in enumerate(saved):
-        target = place(one["host"], one["app"], backup.manifest.get("app_hosts", ()), of(environment, stack))
+        if one["host"] in stack.away:
+            target, why = None, "which cannot be reached; restore again when the host is back"
+        else:
+            target = place(one["host"], one["app"], hosts_then, of(environment, stack))
+            why = "for which the stack has no host or no application"
         if target is None:
-            answer.remarks.append(
-                f"left out: the data directory of `{one['app']}` on {one['host']}, "
-                "for which the stack has no host or no application"
-            )
+            answer.remarks.append(f"left out: the data directory of `{one['app']}` on {one['host']}, {why}")
             continue
         file = scratch / f"saved-{number}.tar"
         with backup.open(one["file"]) as source, file.open("wb") as plain:

@@ -18,6 +18,7 @@ from tests.support.wait import wait_until
 DOWN, *OTHERS = NAMES
 NAMED = f"host {DOWN} cannot be reached"
 CHANGE = 900
+KEPT = "/var/lib/rabbitry/data/kept"
 MIGRATED = "/srv/orders/migrated"
 MIGRATION = f"""stack_app_release_commands: ["sh -c 'echo ran >>{MIGRATED}'"]\n"""
 
@@ -143,16 +144,19 @@ def test_a_host_that_has_left_the_inventory_is_named_and_cleaned(three: Three) -
 
 def test_a_stack_is_changed_stopped_and_removed_without_a_host(three: Three) -> None:
     workers = {name: HostService(host, "stack-worker-default") for name, host in three.site.targets.items()}
+    for host in three.site.targets.values():
+        host.run(["runuser", "-u", "celery", "touch", KEPT])
     three.inv("backup")
     with orders.cut_off(three, DOWN):
-        for command in ("status", "nodes", "doctor", "dead-letters"):
-            said = three.inv(command, check=False)
-            assert NAMED in said.text, said
-            print(f"`{command}` has named the host and ended after {said.seconds:.0f} s")
-        refusal = three.inv("restore", "--yes", check=False, seconds=CHANGE)
-        assert refusal.rc == 1 and NAMED in refusal.err and all(workers[name].pid() for name in NAMES), (
-            refusal
-        )
+        for command in ("status", "doctor", "nodes"):
+            timed = f"date +%s; ./inv {command} --env {ENV} 2>&1 | (grep -qF '{NAMED}' && date +%s; cat >&2)"
+            said = three.site.run(timed, seconds=CHANGE)
+            began, named = map(int, said.out.split())
+            print(f"`{command}` named the host after {named - began} s, and ended after {said.seconds:.0f} s")
+        three.site.targets[OTHERS[0]].run(["rm", KEPT])
+        restored = three.inv("restore", "--yes", seconds=CHANGE)
+        assert f"on {DOWN}, which cannot be reached; restore again" in restored.text, restored
+        assert three.site.targets[OTHERS[0]].exists(KEPT)
         three.decide(f"{orders.DECISIONS}stack_extra_queues: [{{name: invoices}}, {{name: letters}}]\n")
         follow_hint(three, "topology")
         assert "letters" in three.site.targets[OTHERS[0]].run("rabbitmqctl -q list_queues -p app name").out

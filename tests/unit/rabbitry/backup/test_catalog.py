@@ -103,3 +103,18 @@ def test_advice_on_messages_can_be_followed() -> None:
     delayed, own, dead, other = missing_messages(stack, {f"{stack.app.vhost}/{name}": 2 for name in names})
     assert delayed.endswith("4 tasks with a countdown or a retry") and "let the workers empty" in own
     assert dead.endswith("./inv dead-letters") and other.endswith("/other")
+
+
+def test_the_files_of_a_host_that_is_down_go_to_no_other_host(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    added = SimpleNamespace(host=host("added"), app=SimpleNamespace(name="shop"))
+    monkeypatch.setattr(data_directories, "of", lambda *_: [added])
+    backup = SimpleNamespace(manifest={"data": [{"host": "web1", "app": "shop"}], "app_hosts": ["web1"]})
+    plan = data_directories.plan(None, SimpleNamespace(away=("web1",)), backup, tmp_path)
+    assert plan == data_directories.Plan(
+        remarks=[
+            "left out: the data directory of `shop` on web1, which cannot be reached; "
+            "restore again when the host is back"
+        ]
+    )
