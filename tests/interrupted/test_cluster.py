@@ -32,8 +32,11 @@ def is_whole(three: Three) -> bool:
 
 
 def rolling_up(three: Three) -> Case:
+    """An `up` that restarts the brokers in turn, and then the workers."""
+
     def change() -> None:
-        three.decide(f"{orders.DECISIONS}stack_open_files: {next(LIMITS)}\n")
+        limit = next(LIMITS)
+        three.decide(f"{orders.DECISIONS}stack_open_files: {limit}\nstack_prefetch: {limit % 100}\n")
 
     return Case(three.site.run, ["up"], change, lambda: is_whole(three), OPTIONS, only=f": {SECOND}$")
 
