@@ -74,15 +74,17 @@ class Case:
         )
         return found
 
-    def interrupt_all(self, number: signal.Signals) -> None:
-        """Interrupt each phase; of those with the same name, such as the locking of hosts, the first."""
+    def interrupt_all(self, number: signal.Signals) -> dict[str, list[str]]:
+        """Interrupt each phase, of those with one name the first; returns {phase: the findings after it}."""
         phases = self.phases()
         names = [name for name, _ in phases]
         chosen = [name for name in dict.fromkeys(names) if re.search(self.only, name)]
         assert chosen, names
+        found = {}
         for name in chosen:
-            found = self.interrupt(number, phases, names.index(name))
-            print(f"{number.name} in `{name}`: doctor found {found}")
+            found[name] = self.interrupt(number, phases, names.index(name))
+            print(f"{number.name} in `{name}`: doctor found {found[name]}")
+        return found
 
     def _has_playbook(self) -> bool:
         # The kernel keeps 15 characters of a name.

@@ -88,4 +88,6 @@ def restore(checkout: Checkout) -> Case:
 def test_the_same_command_finishes_it(
     stack: Checkout, command: Callable[[Checkout], Case], number: signal.Signals
 ) -> None:
-    command(stack).interrupt_all(number)
+    found = command(stack).interrupt_all(number)
+    if command is first_up:
+        assert all("host/unfinished_run" in found[name] for name in ("RabbitMQ", "Workers")), found

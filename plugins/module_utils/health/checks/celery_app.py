@@ -28,7 +28,8 @@ def wrong_app(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application cannot be imported with the account and the environment of its services."""
     error = evidence.answers("app").get("error", "")
     if not error and "is not there" in evidence.fault_of("app"):
-        error = evidence.fault_of("app")
+        wrong = f"the application `{stack.app.module}` is not installed: {evidence.fault_of('app')}"
+        return Finding(wrong, command="./inv up")
     return Finding(f"the application `{stack.app.module}` cannot be imported: {error}") if error else None
 
 

@@ -75,8 +75,12 @@ def added_by_hand(stack: Stack, evidence: Evidence) -> Finding | None:
 def unfinished_run(stack: Stack, evidence: Evidence) -> Finding | None:
     """The last `up` stopped halfway with changes still to make, or another command was killed."""
     changes, run = _changes(evidence), evidence.section("facts").get("run")
+    if not run:
+        return None
+    # A host has an environment from the end of its first `up`; what that has not installed is in no ledger.
+    is_first = evidence.section("facts").get("env") == ""
     # Other commands than `up` remove their mark however they end, unless they are killed.
-    if not run or not (changes or (run.get("whole") is False and not run["at_work"])):
+    if not (changes or is_first or (run.get("whole") is False and not run["at_work"])):
         return None
     began = time.strftime("%H:%M on %d %B", time.localtime(evidence.time - run["age"]))
     who = f"`{run['user']}` on `{run['machine']}` began it at {began}, in `{run['checkout']}`"

@@ -133,7 +133,7 @@ MIXED = "celery.exceptions.ImproperlyConfigured: Cannot mix new and old setting 
         (
             "wrong_app",
             evidence(app={"fault": "`/opt/rabbitry/venv/bin/python` is not there"}),
-            "cannot be imported: `/opt/rabbitry/venv/bin/python` is not there",
+            "is not installed: `/opt/rabbitry/venv/bin/python` is not there",
         ),
         (
             "shadow_module",

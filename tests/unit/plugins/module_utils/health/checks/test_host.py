@@ -188,6 +188,11 @@ def test_selinux_denies_what_was_not_allowed_since_the_service_began() -> None:
     assert found and found.wrong == "SELinux denies `launch` execute on `dump.rdb`"
 
 
+@pytest.mark.parametrize(("env", "is_named"), [("", True), ("local", False)])
+def test_a_first_up_that_did_not_end_is_named_without_any_change(env: str, is_named: bool) -> None:
+    assert bool(host.unfinished_run(stack(), evidence(facts={"run": RUN, "env": env}))) == is_named
+
+
 def test_a_killed_deployment_is_named_when_its_mark_has_ended() -> None:
     run = {**RUN, "verb": "deploy", "whole": False}
     found = host.unfinished_run(stack(), evidence(facts={"run": run}))
