@@ -70,7 +70,7 @@
         env: "{{ stack_env }}"
         digest: "{{ ansible_facts.rabbitry.digest }}"
       vars:
-        rabbitry_phase: Seal
+        rabbitry_phase: Finish
 
     - name: Mark the host as free
       rabbitry.stack.seal:
