@@ -74,7 +74,7 @@ def _is_empty(file: Path) -> bool:
 def plan(environment: Environment, stack: Stack, backup: Backup, scratch: Path) -> Plan:
     """Compare the backup's directories with the stack's; their decrypted archives stay in `scratch`."""
     answer, saved = Plan(), backup.manifest.get("data", [])
-    # A host that is away is not gone, so no new host stands for it.
+    # A host that is down still belongs to the stack, so its files must not go to a new host.
     hosts_then = [name for name in backup.manifest.get("app_hosts", ()) if name not in stack.away]
     pairs = []
     for number, one in enumerate(saved):

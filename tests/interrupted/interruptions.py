@@ -75,7 +75,7 @@ class Case:
         return found
 
     def interrupt_all(self, number: signal.Signals) -> dict[str, list[str]]:
-        """Interrupt each phase, of those with one name the first; returns {phase: the findings after it}."""
+        """Interrupt the phases that match `only`, each name once; returns {phase: the findings after it}."""
         phases = self.phases()
         names = [name for name, _ in phases]
         chosen = [name for name in dict.fromkeys(names) if re.search(self.only, name)]

@@ -1,4 +1,4 @@
-"""A rolling `up` and `nodes` on three hosts, interrupted in each phase: the same command finishes it."""
+"""A rolling `up` and `nodes` on three hosts are interrupted: the same command finishes the work."""
 
 from __future__ import annotations
 

@@ -77,7 +77,7 @@ def unfinished_run(stack: Stack, evidence: Evidence) -> Finding | None:
     changes, run = _changes(evidence), evidence.section("facts").get("run")
     if not run:
         return None
-    # A host has an environment from the end of its first `up`; what that has not installed is in no ledger.
+    # `env` is empty until the first `up` has ended. Until then, parts that are missing show as no change.
     is_first = evidence.section("facts").get("env") == ""
     # Other commands than `up` remove their mark however they end, unless they are killed.
     if not (changes or is_first or (run.get("whole") is False and not run["at_work"])):

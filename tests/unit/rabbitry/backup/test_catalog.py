@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import time
 from pathlib import Path
 from types import SimpleNamespace
@@ -118,3 +119,16 @@ def test_the_files_of_a_host_that_is_down_go_to_no_other_host(
             "restore again when the host is back"
         ]
     )
+
+
+def test_a_new_host_gets_the_files_of_the_host_that_is_gone_while_another_is_down(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    added = SimpleNamespace(host=host("added"), app=SimpleNamespace(name="shop"))
+    monkeypatch.setattr(data_directories, "of", lambda *_: [added])
+    monkeypatch.setattr(data_directories.host_folders, "run", Mock(side_effect=InterruptedError))
+    saved = {"data": [{"host": "web2", "app": "shop", "file": ""}], "app_hosts": ["web1", "web2"]}
+    backup = SimpleNamespace(manifest=saved, open=lambda _: io.BytesIO())
+    with pytest.raises(InterruptedError):  # in place of the question to the hosts
+        data_directories.plan(None, SimpleNamespace(away=("web1",)), backup, tmp_path)
+    assert [target for target, _ in data_directories.host_folders.run.call_args.args[1]] == [added]
