@@ -29,9 +29,10 @@ USER = "developer"
 
 @dataclass(frozen=True)
 class OnStack:
-    """What `up` said, what the stack declares for each application, and {application: {sender: observed}}."""
+    """What `up` and `topology` said, each application's changes, and {application: {sender: observed}}."""
 
     up: Result
+    topology: Result
     declared: dict[str, list[dict[str, Any]]]
     observed: dict[str, dict[str, Observed]]
 
@@ -128,12 +129,13 @@ def run_on_stack(checkout: Checkout, stack: Stack, up: Result) -> OnStack:
     host = checkout.host
     described = checkout.inv("describe", "--json", seconds=600, check=False)
     entries = json.loads(described.out)["apps"] if described.rc == 0 else []
+    topology = checkout.inv("topology", "--plan", "--json", seconds=600, check=False)
 
     def run(app: Application) -> dict[str, Observed]:
         return {sender: _caught(_send, host, stack, app, sender) for sender in app.senders}
 
     declared = {entry["name"]: entry.get("changes", []) for entry in entries}
-    return OnStack(up, declared, _each(stack.applications, run))
+    return OnStack(up, topology, declared, _each(stack.applications, run))
 
 
 def _send(host: Host, stack: Stack, app: Application, sender: str) -> Observed:

@@ -7,6 +7,7 @@ Only the applications of the selected tests are set up: `-k 5.6-redis` runs one 
 from __future__ import annotations
 
 import dataclasses
+import json
 from collections.abc import Callable
 
 import pytest
@@ -81,8 +82,11 @@ def both(runs: Runs, app: Application, sender: str = INSIDE) -> tuple[Observed, 
     ],
 )
 def test_up_succeeds(runs, stack):
-    up = runs(stack).stack.up
+    up, topology = runs(stack).stack.up, runs(stack).stack.topology
     assert up.rc == 0, str(up)
+    if stack.broker == "rabbitmq":
+        # `stack_prune` would delete what is listed here.
+        assert [host["plan"] for host in json.loads(topology.out)] == [[]], str(topology)
 
 
 @each_scenario

@@ -14,6 +14,7 @@ from .. import masking
 from ..version import numbers
 from . import countdown_keys
 from .objects import (
+    DEFAULTS,
     IDENTITY,
     LIMITS,
     Fields,
@@ -32,6 +33,8 @@ Names = dict[str, list[list[str]]]
 UNCHANGEABLE = ("exchanges", "queues")
 # Since this version the default queue type of a virtual host can be changed.
 CHANGES_VHOSTS = (3, 11)
+# The bindings that clients make. They and their exchanges are not declared, and do not count as undeclared.
+OF_CLIENTS = "client_bindings"
 
 
 @dataclass(frozen=True)
@@ -132,8 +135,12 @@ def selection(declared: Fields, changes: list[Change]) -> dict[str, list[Fields]
 
 
 def names(declared: Fields) -> Names:
-    """Return the identities of all declared objects by kind, for later calls of ``digest``."""
-    return {kind: [list(one) for one in sorted(found)] for kind, found in objects(document(declared)).items()}
+    """Return the identities of all declared objects by kind, for ``digest`` and ``undeclared``."""
+    found = {kind: set(entries) for kind, entries in objects(document(declared)).items()}
+    found[OF_CLIENTS] = {
+        identity("bindings", DEFAULTS["bindings"] | one) for one in declared.get(OF_CLIENTS) or ()
+    }
+    return {kind: [list(one) for one in sorted(entries)] for kind, entries in found.items()}
 
 
 def digest(exported: Fields, declared_names: Names) -> str:
@@ -308,21 +315,25 @@ ORDER = (
 
 def surplus(declared: Fields, exported: Fields) -> list[Change]:
     """Return the deletions of all undeclared objects."""
-    return _undeclared_objects(objects(document(declared)), exported)
+    return _undeclared_objects(names(declared), exported)
 
 
 def undeclared(declared_names: Names, exported: Fields) -> list[str]:
     """Return descriptions of objects that are not in ``declared_names``, which is from ``names``."""
-    wanted = {kind: {tuple(one) for one in declared_names.get(kind, ())} for kind in ORDER}
-    return [str(change) for change in _undeclared_objects(wanted, exported)]
+    return [str(change) for change in _undeclared_objects(declared_names, exported)]
 
 
-def _undeclared_objects(wanted: Mapping[str, Collection[Identity]], exported: Fields) -> list[Change]:
+def _undeclared_objects(declared_names: Names, exported: Fields) -> list[Change]:
+    wanted = {kind: {tuple(one) for one in declared_names.get(kind, ())} for kind in (*ORDER, OF_CLIENTS)}
     actual = objects(exported)
     undeclared_by_kind = {kind: {one for one in actual[kind] if one not in wanted[kind]} for kind in actual}
     undeclared_by_kind["users"].discard(("guest",))
     # `compare` deletes them, after those that replace them were declared.
     undeclared_by_kind["bindings"] -= countdown_keys.replaced(wanted["bindings"])
+    # A binding's arguments, the last part of its identity, are not compared.
+    of_clients = {one[:-1] for one in wanted[OF_CLIENTS]}
+    undeclared_by_kind["bindings"] -= {one for one in actual["bindings"] if one[:-1] in of_clients}
+    undeclared_by_kind["exchanges"] -= {one[:2] for one in of_clients}
     return [
         Change(kind, one, shown(kind, actual[kind][one]), None)
         for kind in ORDER

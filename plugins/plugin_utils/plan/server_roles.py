@@ -44,6 +44,7 @@ class Rabbitmq:
     exchanges: Sequence[Entry]
     queues: Sequence[Entry]
     bindings: Sequence[Entry]
+    client_bindings: Sequence[Entry]
     policies: Sequence[Entry]
     operator_policies: Sequence[Entry]
     parameters: Sequence[Entry]
@@ -86,6 +87,7 @@ def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbi
         exchanges=topology["exchanges"] + placed(decisions.stack_exchanges),
         queues=topology["queues"] + extra_queues,
         bindings=topology["bindings"] + placed(decisions.stack_bindings),
+        client_bindings=applications.apps_client_bindings(apps),
         policies=topology["policies"] + placed(decisions.stack_policies),
         operator_policies=placed(decisions.stack_operator_policies),
         parameters=placed(decisions.stack_parameters),

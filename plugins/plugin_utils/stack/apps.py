@@ -10,7 +10,7 @@ from ...module_utils.health.limits import KEPT_DEAD_LETTERS
 from . import rabbitmq_entries
 from .application_report import Report, client_of
 from .brokers import LAST_DATABASE
-from .celery_topology import celery_topology
+from .celery_topology import celery_topology, client_bindings
 from .celery_workers import without_heartbeat
 from .changes import changes
 from .fitting import Surroundings, fitted, vhost_type
@@ -288,6 +288,17 @@ def apps_topology(applications: Iterable[Mapping[str, Any]], dead_letters: int =
         for app in applications
     ]
     return {kind: [one for part in parts for one in part[kind]] for kind in parts[0]}
+
+
+def apps_client_bindings(applications: Iterable[Mapping[str, Any]]) -> list[App]:
+    """Return the bindings that the applications make themselves, all together."""
+    return [
+        binding
+        for app in applications
+        for binding in client_bindings(
+            app["own_bindings"], app["vhost"], app["queue_type"], app["exact_keys"]
+        )
+    ]
 
 
 def apps_consumer_timeout(applications: Iterable[Mapping[str, Any]]) -> int:

@@ -82,6 +82,22 @@ def celery_topology(
     return topology.parts
 
 
+def client_bindings(
+    own: Sequence[Mapping[str, str]], vhost: str, queue_type: str, exact: Sequence[str]
+) -> list[Definition]:
+    """The bindings that workers make for `own`, each {queue, exchange, type, key}, and for countdowns."""
+    topology = _Topology(vhost, queue_type)
+    for one in own:
+        queue, exchange, key = one["queue"], one["exchange"], one["key"]
+        topology.bind(exchange, queue, key)
+        if queue_type == "quorum" and one["type"] != "direct":
+            delayed = key if key.startswith("#") else f"#.{key}"
+            for pattern in (delayed, *(countdown_keys.exact(key) if key in exact else ())):
+                topology.bind(DELIVERY_EXCHANGE, exchange, pattern, to="exchange")
+                topology.bind(exchange, queue, pattern)
+    return topology.parts["bindings"]
+
+
 def exact_keys(keys: Sequence[str]) -> list[str]:
     """Those of an application's routing keys that kombu's bindings would confuse with another one."""
     return countdown_keys.ambiguous([*keys, TICK_QUEUE])

@@ -11,7 +11,7 @@ from dataclasses import asdict, dataclass
 from typing import Any
 
 from .application_facts import limits_dead_letters
-from .application_report import Queue, Report
+from .application_report import Binding, Queue, Report
 from .brokers import RABBITMQ
 from .celery_settings import celery_timeouts
 from .celery_topology import exact_keys
@@ -96,7 +96,7 @@ def fitted(app: Values, facts: Values, around: Surroundings) -> App:
     result |= asdict(_timeouts(result, report, facts.get("limit_before", 0)))
     if app["queues"] is None or app["workers"] is None:
         # The value was invalid, which preflight reports.
-        return {**result, "declared": {}, "exact_keys": [], "also_declared": []}
+        return {**result, "declared": {}, "exact_keys": [], "also_declared": [], "own_bindings": []}
     known = {name: Queue.of(queue) for name, queue in (facts.get("queues") or {}).items()}
     result |= _queues(result, known, report, around.broker)
     return {**result, "workers": [_worker(one, defaults, report, around) for one in result["workers"]]}
@@ -138,8 +138,8 @@ def _timeouts(app: Values, report: Report, limit_before: int) -> Timeouts:
 
 def _queues(app: Values, known: Mapping[str, Queue], report: Report, broker: str) -> App:
     """`queues`, and `workers` with theirs; `declared`, the properties that the code gives to queues;
-    `also_declared`, those that are consumed only for senders outside of the release; and `exact_keys`, the
-    routing keys that must be bound exactly.
+    `also_declared`, those that are consumed only for senders outside of the release; `exact_keys`, the
+    routing keys that must be bound exactly; and `own_bindings`, which workers and senders make themselves.
 
     A worker's `also` are the queues that it consumes beside its `queues`: no probe is sent to them.
     """
@@ -176,8 +176,12 @@ def _queues(app: Values, known: Mapping[str, Queue], report: Report, broker: str
         for name in plain:
             declared.setdefault(name, Queue(arguments={"x-queue-type": "quorum"} if is_quorum else {}))
     keys: Sequence[Any] = [*queues, *plain, *(key for queue in known.values() for key in queue.keys)]
+    # Celery binds a queue that the code does not declare to an exchange of the same name.
+    bound = {name: [Binding(name, "direct", name)] for name in (*queues, *plain)}
+    bound |= {name: list(queue.bindings) for name, queue in known.items()}
     return {
         "queues": queues,
+        "own_bindings": [{"queue": name, **asdict(one)} for name in bound for one in bound[name]],
         "also_declared": plain,
         "exact_keys": exact_keys([key for key in keys if isinstance(key, str)]),
         "declared": {

@@ -260,6 +260,11 @@ argument_specs:
         elements: dict
         default: []
         description: Bindings, with the keys of RabbitMQ's definitions.
+      rabbitmq_client_bindings:
+        type: list
+        elements: dict
+        default: []
+        description: Bindings that clients make themselves, with the same keys; they and their source exchanges are neither reported nor deleted.
       rabbitmq_policies:
         type: list
         elements: dict

@@ -121,6 +121,7 @@ __rabbitmq_definitions:
   exchanges: "{{ rabbitmq_exchanges }}"
   queues: "{{ rabbitmq_queues }}"
   bindings: "{{ rabbitmq_bindings }}"
+  client_bindings: "{{ rabbitmq_client_bindings }}"
   policies: "{{ rabbitmq_policies }}"
   operator_policies: "{{ rabbitmq_operator_policies }}"
   parameters: "{{ rabbitmq_parameters }}"

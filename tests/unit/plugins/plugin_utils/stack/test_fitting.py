@@ -5,9 +5,11 @@ from __future__ import annotations
 import json
 import shutil
 import sys
+from dataclasses import asdict
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import definitions, objects
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import installed
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import import_check
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import environment_file
@@ -88,6 +90,35 @@ def test_a_silent_application_on_a_new_stack_is_as_under_celery(tmp_path):
         {"exchange": "celery", "type": "direct", "key": "celery"}
     ]
     assert fit.plan.rabbitmq.consumer_timeout == fit.changes["consumer_timeout"]["ours"] > 365 * 24 * 3600
+
+
+@pytest.mark.parametrize("groups", [ALONE, CLUSTER], ids=["classic", "quorum"])
+def test_what_workers_bind_themselves_is_not_undeclared(tmp_path, groups):
+    queues = """app.conf.task_queues = [
+    Queue("feeds", Exchange("tasks", "topic"), "feed.*"),
+    Queue("pdf", Exchange("files", "headers"), "pdf", binding_arguments={"kind": "pdf"}),
+]
+app.conf.task_default_queue = "feeds"
+"""
+    declared = asdict(Fit(tmp_path, queues, groups=groups).plan.rabbitmq)
+    exported = objects.document(declared)
+    exported["exchanges"] += [{"vhost": "app", "name": name} for name in ("files", "by_hand")]
+    made = [("tasks", "queue", "feeds", key) for key in ("feed.*", "by.hand")]
+    if groups is CLUSTER:
+        made += [
+            ("tasks", "queue", "feeds", "#.feed.*"),
+            ("celery_delayed_delivery", "exchange", "files", "#.pdf"),
+        ]
+    exported["bindings"] += [
+        dict(zip(objects.IDENTITY["bindings"], one, strict=True))
+        for one in (
+            ("app", "files", "queue", "pdf", "pdf", {"kind": "pdf"}),
+            *(("app", *one, {}) for one in made),
+        )
+    ]
+    by_hand = ["binding `tasks` -> `feeds` by `by.hand` on vhost `app`", "exchange `by_hand` on vhost `app`"]
+    assert [str(one) for one in definitions.surplus(declared, exported)] == by_hand
+    assert definitions.undeclared(json.loads(json.dumps(definitions.names(declared))), exported) == by_hand
 
 
 def test_an_application_of_an_earlier_release_keeps_what_it_has_and_is_told(tmp_path):
