@@ -15,6 +15,7 @@ from ..model import App
 from .broker_objects import BrokerObjects, Policy, Queue, named
 
 EXCHANGE, LIMIT = "dead-letter-exchange", "delivery-limit"
+DROPPED = "RabbitMQ 4 drops a dead letter that was looked at 20 times"
 # RabbitMQ passes over a policy with one of these keys, by the queue's type.
 STREAMS = ("max-age", "stream-", "initial-cluster-size")
 UNSUPPORTED = {
@@ -106,7 +107,7 @@ def _displaced(app: App, theirs: Policy, ours: Policy, queues: Sequence[Queue]) 
         else "may win over"
     )
     if queues[0].name == app.dead_letters:
-        harm = f"has no `{LIMIT}`: RabbitMQ 4 drops a dead letter that was looked at 20 times"
+        harm = f"has no `{LIMIT}`: {DROPPED}"
     elif EXCHANGE in theirs.definition:
         harm = f"sends dead letters to `{theirs.definition[EXCHANGE]}`, to which no queue is bound"
     else:
@@ -120,10 +121,10 @@ def _displaced(app: App, theirs: Policy, ours: Policy, queues: Sequence[Queue]) 
 def _missing(app: App, queues: Sequence[Queue], objects: BrokerObjects) -> str:
     others = sorted({one.name for queue in queues for one in _winners(queue, objects.policies)})
     applied = f" (RabbitMQ applies `{others[0]}`)" if others else ""
-    return (
-        f"no policy keeps dead letters for {named([one.name for one in queues])} on vhost `{app.vhost}`"
-        f"{applied}: tasks that are refused for good are lost"
-    )
+    where = f"{named([one.name for one in queues])} on vhost `{app.vhost}`{applied}"
+    if queues[0].name == app.dead_letters:
+        return f"no policy sets a `{LIMIT}` for {where}: {DROPPED}"
+    return f"no policy keeps dead letters for {where}: tasks that are refused for good are lost"
 
 
 def _merged(app: App, theirs: Policy, ours: Policy, queues: Sequence[Queue]) -> dict[str, Any]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
@@ -74,8 +75,11 @@ def test_check_tells_what_the_release_changes_and_changes_nothing(upgraded: Upgr
 
 
 def test_commands_look_at_the_stack_that_the_first_release_set_up(upgraded: Upgraded) -> None:
-    assert "no problem found" in upgraded.tool("doctor").text
-    upgraded.tool("status")
+    # That release had no policy for the dead letters.
+    (finding,) = json.loads(upgraded.tool("doctor", "--json", check=False).out)["findings"]
+    assert finding["wrong"].startswith("no policy sets a `delivery-limit`"), finding
+    status = upgraded.tool("status", check=False)
+    assert "stack-worker-default" in status.out and "error:" not in status.err, status
 
 
 def test_up_keeps_what_the_servers_hold(upgraded: Upgraded) -> None:
@@ -86,6 +90,7 @@ def test_up_keeps_what_the_servers_hold(upgraded: Upgraded) -> None:
 
 def test_the_stack_works_and_a_second_up_changes_nothing(upgraded: Upgraded) -> None:
     assert "checks passed" in upgraded.tool("smoke").text
+    assert "no problem found" in upgraded.tool("doctor").text
     upgraded.tool("up", "--full", seconds=UP)
     assert upgraded.tool.changed() == 0
 

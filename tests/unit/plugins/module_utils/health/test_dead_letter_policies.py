@@ -55,6 +55,13 @@ def test_harmless_policies(policy):
     assert faults(lists) == []
 
 
+def test_a_missing_policy_of_the_dead_letters_is_named_with_its_own_harm():
+    lists = Lists(["default"])
+    lists.policies = [one for one in lists.policies if one["name"] != "tasks.dead"]
+    (fault,) = faults(lists)
+    assert "`delivery-limit` for the queue `tasks.dead`" in fault.message and "20 times" in fault.message
+
+
 def test_an_exchange_without_a_queue_keeps_nothing():
     lists = Lists(["default"])
     lists.policy("typo", "^default$", 1, {"dead-letter-exchange": "tasks.daed"})
