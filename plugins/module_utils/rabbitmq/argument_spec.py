@@ -26,6 +26,7 @@ DECLARED: dict[str, Any] = {
     "vhosts": {"type": "list", "elements": "dict", "options": VHOST, "default": []},
     "users": {"type": "list", "elements": "dict", "options": USER, "default": []},
     **dict.fromkeys(("exchanges", "queues", "bindings", "policies", "operator_policies", "parameters"), RAW),
+    "client_bindings": RAW,
 }
 # The arguments of modules that compare the broker with its declared definitions.
 COMPARED: dict[str, Any] = {
