@@ -15,7 +15,7 @@ from ..packages.request import Request
 from ..placement import selinux
 from ..placement.permissions import Trees
 from ..placement.place import Placement
-from . import data_dir, readiness, resting, started_with, supervisor
+from . import data_dir, epmd, order, readiness, resting, started_with, supervisor
 from .control import Control, State
 from .description import LAUNCH, LOGS, RUN, Service
 from .readiness import Fault
@@ -161,6 +161,8 @@ class Converge:
         self.outcome.started += [s.name for s in due if not before[s.name].pid]
         self.outcome.restarted += [s.name for s in due if before[s.name].pid]
         if due and not self.check:
+            for service in (one for one in due if one.name == order.EPMD and not before[one.name].pid):
+                epmd.end_unused(service.ready.tcp)
             self.before_start.update(readiness.before_start(self.control, due, before))
             self.control.start(due)
 

@@ -1,0 +1,31 @@
+"""Frees the port of epmd, Erlang's port mapper, for the stack's own service.
+
+While no epmd runs, `rabbitmqctl` and any other Erlang program may start one, which outlives them.
+"""
+
+from __future__ import annotations
+
+import socket
+from contextlib import suppress
+
+# Requests of Erlang's distribution protocol, each after its length.
+NAMES, KILL = b"\x00\x01n", b"\x00\x01k"
+# The answer to NAMES begins with epmd's port; a line for each node follows.
+PORT_BYTES = 4
+SECONDS = 2
+
+
+def end_unused(address: str) -> None:
+    """Ask the epmd at `host:port` to end, unless a node is registered there."""
+    # If nothing listens there is nothing to do. Any other holder of the port fails the service's start.
+    with suppress(OSError):
+        if len(_ask(address, NAMES)) == PORT_BYTES:
+            _ask(address, KILL)
+
+
+def _ask(address: str, request: bytes) -> bytes:
+    host, _, port = address.rpartition(":")
+    with socket.create_connection((host, int(port)), timeout=SECONDS) as connection:
+        connection.sendall(request)
+        with connection.makefile("rb") as answer:
+            return answer.read()
