@@ -6,7 +6,6 @@ import json
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
-from functools import cached_property
 from typing import ClassVar
 
 import pytest
@@ -35,9 +34,8 @@ class Flow:
     host: Host
     checkout: Checkout
 
-    @cached_property
-    def before(self) -> Snapshot:
-        return self.now()
+    def __post_init__(self) -> None:
+        self.before = self.now()
 
     def now(self) -> Snapshot:
         return Snapshot.of(self.host, CLONE, ORIGIN)
