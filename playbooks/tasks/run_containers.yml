@@ -2,14 +2,7 @@
 - name: Write the files for containers
   ansible.builtin.include_tasks: container_files.yml
 
-# A running broker gets new accounts and queues before services that need them start.
-- name: Start broker and backend
-  rabbitry.stack.containers:
-    file: "{{ rabbitry_plan.containers.compose_file }}"
-    env_file: "{{ rabbitry_plan.containers.directory }}/.env"
-    project: "{{ wiring_project }}"
-    names: "{{ rabbitry_plan.containers.brokers + ['redis-server'] }}"
-
+# Before the broker starts, which declares the queues of its files: their type follows from the import.
 - name: Import the applications
   rabbitry.stack.container_commands:
     file: "{{ rabbitry_plan.containers.compose_file }}"
@@ -27,6 +20,14 @@
 - name: Write the files for containers again
   ansible.builtin.include_tasks: container_files.yml
   when: rabbitry_refit.roles | default(false)
+
+# A running broker gets new accounts and queues before services that need them start.
+- name: Start broker and backend
+  rabbitry.stack.containers:
+    file: "{{ rabbitry_plan.containers.compose_file }}"
+    env_file: "{{ rabbitry_plan.containers.directory }}/.env"
+    project: "{{ wiring_project }}"
+    names: "{{ rabbitry_plan.containers.brokers + ['redis-server'] }}"
 
 - name: Accounts and queues of the broker
   ansible.builtin.include_role:
