@@ -165,8 +165,8 @@ class Steps:
         assert flow.before.changes_to(flow.now(), "ports", "processes") == []
 
     def test_up_after_down_finds_the_data_again(self, flow: Flow) -> None:
-        # What any Erlang program leaves behind while the stack is down.
-        flow.host.run(["epmd", "-daemon"], user="nobody", cwd="/")
+        # That of Debian 12 leaves an epmd behind.
+        flow.host.run(["rabbitmqctl", "status"], check=False)
         flow.checkout.inv("up", seconds=UP)
         assert keepsake.find(flow.host) == keepsake.ALL_THERE
         flow.checkout.inv("smoke", seconds=SMOKE)

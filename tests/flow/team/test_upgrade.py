@@ -97,7 +97,7 @@ def test_the_stack_works_and_a_second_up_changes_nothing(upgraded: Upgraded) -> 
 
 def test_a_backup_of_the_first_release_is_restored(upgraded: Upgraded) -> None:
     upgraded.data.spoil()
-    upgraded.tool("restore", "--yes")
+    upgraded.tool("restore", "--yes", "--overwrite")
     assert upgraded.data.look() == upgraded.held
 
 
