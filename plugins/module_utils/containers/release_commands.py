@@ -13,7 +13,8 @@ from typing import Any
 from .. import files, programs
 from ..in_application import trial
 from ..packing import pack
-from ..releases import commands, image, import_check
+from ..releases import commands, import_check
+from ..releases.error import raise_refusal
 from .compose_project import Compose
 from .docker_cli import building, run
 
@@ -90,7 +91,7 @@ def _imported(compose: Compose, release: Release) -> import_check.Imported:
     # Compose builds the image first if it is missing.
     result = programs.run(words, **container.options())
     if result.returncode:
-        image.raise_refusal(result.stdout + result.stderr)
+        raise_refusal(result.stdout + result.stderr)
         # Its build could not import the application either; the next one has the corrected variables.
         run(["docker", "image", "rm", release["image"]], failing=True)
     return import_check.judged(

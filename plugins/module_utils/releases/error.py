@@ -2,8 +2,27 @@
 
 from __future__ import annotations
 
+import base64
+import json
+import re
+
 from ..errors import HintedError
+
+# A builder may put anything before a line of a build's output.
+REFUSAL = re.compile(r"rabbitry-refusal:([A-Za-z0-9+/=]+)")
 
 
 class DeploymentError(HintedError):
     """A step failed: one sentence, a command or setting that helps, and the last lines of its output."""
+
+
+def refusal(error: DeploymentError) -> str:
+    """The line by which a build hands its error to `raise_refusal`."""
+    text = json.dumps([error.message, error.hint, error.log])
+    return f"rabbitry-refusal:{base64.b64encode(text.encode()).decode()}"
+
+
+def raise_refusal(output: str) -> None:
+    """Raise the DeploymentError of a build, if its output has one."""
+    if found := REFUSAL.search(output):
+        raise DeploymentError(*json.loads(base64.b64decode(found[1])))

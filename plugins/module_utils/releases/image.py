@@ -6,9 +6,7 @@ puts what the project ships in its linked folders into the volume that all of it
 
 from __future__ import annotations
 
-import base64
 import json
-import re
 import shutil
 import sys
 from functools import partial
@@ -19,7 +17,7 @@ from .. import programs
 from .building import Build, Steps
 from .commands import Place, words_of
 from .data_folders import DataFolders
-from .error import DeploymentError
+from .error import DeploymentError, refusal
 from .import_check import account, import_check
 from .manifest import Item, Manifest
 from .missing_variables import MissingVariablesError, naming_all
@@ -27,8 +25,6 @@ from .missing_variables import MissingVariablesError, naming_all
 # The volume of the application's data, and the folder of the image with what the build has put there.
 DATA, SHIPPED = Path("/var/tmp"), "shipped"
 ITEMS = ".rabbitry.json"
-# A builder may put anything before a line of a build's output.
-REFUSAL = re.compile(r"rabbitry-refusal:([A-Za-z0-9+/=]+)")
 
 
 def build(recipe: dict[str, Any]) -> None:
@@ -71,18 +67,6 @@ def share(home: Path) -> None:
             folders.fill(DATA, path.name)
         elif path.name != ITEMS and not (DATA / path.name).exists():
             shutil.copy(path, DATA / path.name)
-
-
-def refusal(error: DeploymentError) -> str:
-    """The line by which a build hands its error to `raise_refusal`."""
-    text = json.dumps([error.message, error.hint, error.log])
-    return f"rabbitry-refusal:{base64.b64encode(text.encode()).decode()}"
-
-
-def raise_refusal(output: str) -> None:
-    """Raise the DeploymentError of a build, if its output has one."""
-    if found := REFUSAL.search(output):
-        raise DeploymentError(*json.loads(base64.b64decode(found[1])))
 
 
 def main(verb: str, path: str) -> None:
