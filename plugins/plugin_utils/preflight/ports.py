@@ -46,8 +46,9 @@ def judge_ports(
 
 
 def _gives_way(holder: Mapping[str, Any]) -> bool:
-    """Whether the distribution's unit of this program, or its socket, holds the port; ours stops these."""
-    return bool(holder["program"] == "systemd" or holder["unit"] == f"{holder['program']}.service")
+    """Whether our service ends the holder: the distribution's unit or socket, or what `rabbitmqctl` left."""
+    is_unit = holder["program"] == "systemd" or holder["unit"] == f"{holder['program']}.service"
+    return bool(is_unit or holder.get("user") == "rabbitmq")
 
 
 def overlap(one: str, other: str) -> bool:
