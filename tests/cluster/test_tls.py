@@ -71,10 +71,10 @@ class TestTls:
         three.decide("stack_tls: only\nstack_cluster_tls: true\n")
         assert "1 of 1 queues carried a task" in three.inv("up", seconds=UP).text
         assert listening(three) == {*ENCRYPTED}
-        for host in three.site.targets.values():
+        for name, host in three.site.targets.items():
             assert refused(host, ENCRYPTED) == {}
-            # A node wants a certificate from everybody.
-            assert "alert" in refused(host, (BETWEEN_NODES,))[str(BETWEEN_NODES)]
+            # A node wants a certificate from everybody, and listens at its host's address only.
+            assert "alert" in refused(host, (BETWEEN_NODES,), at=name)[str(BETWEEN_NODES)]
         said = three.inv("smoke").text
         assert "Enough Sentinels name the same master" in said and "checks passed" in said, said
         assert "no problem found" in three.inv("doctor").text

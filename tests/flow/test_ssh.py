@@ -87,7 +87,8 @@ class TestOneHostBySudoWithAPassword:
         }
         for message, hint in expected.items():
             found = re.search(rf"error: {re.escape(message)}.*\n\nhint: (.*)", said.err)
-            assert found and hint in found[1], (message, said.err)
+            # A hint has the options of ansible.cfg too.
+            assert found and hint in re.sub(r" -o ServerAlive\S+", "", found[1]), (message, said.err)
         assert ssh.differences(before, ssh.pictures(site)) == []
 
     def test_a_wrong_password_changes_nothing(self, site: ssh.Site, before: dict[str, Snapshot]) -> None:

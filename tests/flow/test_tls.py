@@ -37,9 +37,9 @@ STREAM = 20
 HANDSHAKE = """\
 import json, socket, ssl, sys
 context, refused = ssl.create_default_context(cafile=sys.argv[1] or None), {}
-for port in map(int, sys.argv[2:]):
+for port in map(int, sys.argv[3:]):
     try:
-        with socket.create_connection(("127.0.0.1", port)) as plain:
+        with socket.create_connection((sys.argv[2], port)) as plain:
             context.wrap_socket(plain, server_hostname="127.0.0.1").close()
     except OSError as error:
         refused[port] = getattr(error, "verify_message", "") or str(error)
@@ -53,9 +53,14 @@ def decide(host: Host, tls: str, **more: object) -> None:
     host.write(DECISIONS, yaml.safe_dump({**there, "stack_tls": tls, **more}), mode="0600")
 
 
-def refused(host: Host, ports: tuple[int, ...], ca: str = "/etc/rabbitry/certificates/celery-ca.crt") -> Any:
+def refused(
+    host: Host,
+    ports: tuple[int, ...],
+    ca: str = "/etc/rabbitry/certificates/celery-ca.crt",
+    at: str = "127.0.0.1",
+) -> Any:
     """{port: why a client refuses the server} for a client that trusts the CAs in a file."""
-    return json.loads(host.run(["python3", "-c", HANDSHAKE, ca, *map(str, ports)]).out)
+    return json.loads(host.run(["python3", "-c", HANDSHAKE, ca, at, *map(str, ports)]).out)
 
 
 def listening(host: Host) -> set[int]:
