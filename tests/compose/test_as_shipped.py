@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import ipaddress
+import json
 import shutil
 import threading
 from collections.abc import Iterator
@@ -25,9 +27,10 @@ pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
 def mirror(images: None, tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     """A mirror on the address by which containers reach this machine."""
     folder = tmp_path_factory.mktemp("pythons")
-    address = docker(
-        "network", "inspect", "bridge", "--format", "{{(index .IPAM.Config 0).Gateway}}"
-    ).out.strip()
+    (bridge,) = json.loads(docker("network", "inspect", "bridge").out)
+    # Until its first restart Docker names no gateway.
+    network = bridge["IPAM"]["Config"][0]
+    address = network.get("Gateway") or str(ipaddress.ip_network(network["Subnet"])[1])
     with ThreadingHTTPServer((address, 0), partial(SimpleHTTPRequestHandler, directory=folder)) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield python_mirror.write(folder, f"http://{address}:{server.server_port}")
