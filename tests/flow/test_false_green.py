@@ -144,7 +144,9 @@ def test_ticks_expire_without_a_trace_and_tasks_become_dead_letters(running: Che
     services = [HostService(running.host, f"stack-{name}") for name in ("beat", "worker-default")]
     for one in services:
         one.stop()
-    running.host.run("rabbitmqctl -q -p app purge_queue rabbitry.ticks")
+    # A message expires only at the head of its queue, and a killed worker leaves tasks that never expire.
+    for queue in ("rabbitry.ticks", "default"):
+        running.host.run(f"rabbitmqctl -q -p app purge_queue {queue}")
     before = int(messages()["tasks.dead"])
     try:
         application.python(running.host, application.CLIENT + EXPIRING)
