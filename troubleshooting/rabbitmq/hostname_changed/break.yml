@@ -8,16 +8,24 @@
       ansible.builtin.systemd_service:
         name: rabbitmq-server
         state: stopped
-    - name: Let that name be a new one
+    - name: Find data that an earlier run left under the new name
+      ansible.builtin.find:
+        paths: /var/lib/rabbitmq/mnesia
+        patterns: rabbit-new@*
+        file_type: any
+      register: left
+    - name: Remove that data
       ansible.builtin.file:
-        path: /var/lib/rabbitmq/mnesia/rabbit-new@localhost
+        path: "{{ item }}"
         state: absent
+      loop: "{{ left.files | map(attribute='path') }}"
+    # The host in the name stays: a node of a cluster listens at that address alone.
     - name: Set another name
-      ansible.builtin.lineinfile:
+      ansible.builtin.replace:
         path: /etc/rabbitmq/rabbitmq-env.conf
-        regexp: ^NODENAME=
-        line: NODENAME=rabbit-new@localhost
-    - name: Let it try to start
+        regexp: ^NODENAME=rabbit@
+        replace: NODENAME=rabbit-new@
+    - name: Start the broker
       ansible.builtin.systemd_service:
         name: rabbitmq-server
         state: started
