@@ -95,3 +95,12 @@ def test_what_is_only_on_a_host_is_refused_before_anything_changes(shop: Contain
         and "`stack_app_python` is `/opt/python`" in refused.err
     )
     assert {name: one["Id"] for name, one in shop.containers().items()} == before
+
+
+def test_a_package_that_cannot_be_installed_is_named(shop: Contained, repository: Path) -> None:
+    project = PROJECT.replace("tabulate==0.9.0", "tabulate==999")
+    (repository / "pyproject.toml").write_text(project + BUILD, encoding="utf-8")
+    commit(repository, "3")
+    refused = shop.inv("up", seconds=UP, check=False)
+    assert refused.rc == 1 and "tabulate" in refused.err and "fill.py" not in refused.err, refused
+    assert sold(shop)[-1] == "2"

@@ -18,6 +18,8 @@ EPMD = {"port": 4369, "address": "127.0.0.1", "pid": 77, "program": "epmd", "use
         ({"unit": "ejabberd.service"}, False, ["sudo systemctl stop ejabberd.service"]),
         ({"unit": "epmd.service"}, False, []),
         ({"program": "systemd", "pid": 1}, False, []),
+        ({"user": "rabbitmq"}, False, []),
+        ({"user": "rabbitmq", "program": "nc"}, False, ["sudo kill 77"]),
         ({"ours": True}, False, []),
         ({}, True, []),
     ],
