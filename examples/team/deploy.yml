@@ -15,7 +15,7 @@ jobs:
       ANSIBLE_PRIVATE_KEY_FILE: /tmp/access/key
     steps:
       - uses: actions/checkout@v4
-      - run: pipx install git+https://github.com/YOUR/rabbitry@v1.0.0
+      - run: pipx install git+https://github.com/YOUR/rabbitry@v1.1.0
       - name: Write down how the hosts are entered
         env:
           KEY: ${{ secrets.SSH_KEY }}
