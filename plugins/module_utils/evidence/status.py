@@ -141,7 +141,9 @@ def servers(question: Question, memory: Memory | None = None) -> dict[str, Any]:
         ended = progress.tasks_ended(api, broker["queues"]) if api and broker else {}
         idle = memory.progress.idle(ended, time.time())
         queues = broker["queues"] if broker and speaks else ()
-        history = memory.queues.look(question, queues, api or _managed_api(question), time.time())
+        # A host that does not ask the broker may lack the password of `monitor`.
+        api = api or (_managed_api(question) if queues else None)
+        history = memory.queues.look(question, queues, api, time.time())
     elif question.runs(WATCHER):
         idle, history = progress.read(time.time()), queue_history.read(time.time())
     else:
