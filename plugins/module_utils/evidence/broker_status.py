@@ -80,11 +80,10 @@ def broker(
             {
                 "vhost": each["queue"]["vhost"],
                 "queue": each["queue"]["name"],
-                "peer": each["channel_details"].get("peer_port", 0),
+                "peer": (each.get("channel_details") or {}).get("peer_port", 0),
                 "prefetch": each.get("prefetch_count", 0),
             }
             for each in consumers
-            if isinstance(each.get("channel_details"), dict)
         ],
     }
 

@@ -34,11 +34,11 @@ class Queue:
 
 @dataclass(frozen=True)
 class Consumer:
-    """`peer` is the port that its connection comes from."""
+    """`peer` is the port that its connection comes from; 0 for a shovel, and while statistics lack it."""
 
     vhost: str
     queue: str
-    peer: int
+    peer: int = 0
 
 
 @dataclass(frozen=True)

@@ -35,7 +35,10 @@ ANSWERS: dict[str, tuple[int, Any]] = {
     ),
     "/api/consumers/a%2Fb": (
         200,
-        [{"queue": {"vhost": "a/b", "name": "math"}, "channel_details": CHANNEL, "prefetch_count": 8}],
+        [
+            {"queue": {"vhost": "a/b", "name": "math"}, "channel_details": details, "prefetch_count": 8}
+            for details in (CHANNEL, {}, [])
+        ],
     ),
     "/healthcheck": (200, "OK"),
 }
@@ -82,10 +85,12 @@ def test_the_broker_tells_alarms_queues_and_who_consumes(web: int) -> None:
             "type": "quorum",
             "ready": 2,
             "unacknowledged": 0,
-            "consumers": 1,
+            "consumers": 3,
         }
     ]
-    assert found["consumers"] == [{"vhost": "a/b", "queue": "math", "peer": 40001, "prefetch": 8}]
+    assert found["consumers"] == [
+        {"vhost": "a/b", "queue": "math", "peer": peer, "prefetch": 8} for peer in (40001, 0, 0)
+    ]
     assert found["nodes"][0]["mem_used"] == 5
 
 

@@ -115,6 +115,13 @@ def test_a_worker_hides_no_problem_of_another_one() -> None:
     ]
 
 
+@pytest.mark.parametrize("peer", [0, "undefined"], ids=["no details yet", "a shovel"])
+def test_a_consumer_without_a_port_may_be_the_worker(peer: object) -> None:
+    answer = broker(5)
+    answer["consumers"][0]["peer"] = peer
+    assert slugs(answer=answer) == []
+
+
 def test_the_command_is_what_a_user_of_this_environment_types() -> None:
     stopped = found(quick(services={WORKER: {"state": "stopped"}}))
     (one,) = settings(program="rabbitry", option=" --env shop").worded(stopped)
