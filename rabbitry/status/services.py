@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import rough
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.servers import RedisState
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
 
 from rabbitry.hosts.releases import SHORT, ReleaseHistory
 from rabbitry.stack.health import Overview
@@ -35,7 +36,8 @@ def _services(overview: Overview, now: float) -> Table:
                 overview.version(host, service.name) or "-",
                 " ".join(map(str, state.get("listens", []))) or "-",
             )
-            rows.append(Row(cells, cells[2] != "running" or _is_wrong(overview, host.name, service.name)))
+            is_down = cells[2] not in ("running", resting.STATE)
+            rows.append(Row(cells, is_down or _is_wrong(overview, host.name, service.name)))
     head = ("host", "service", "state", "for", "pid", "version", "ports")
     return Table("Services", head, rows, ("for", "pid"), ("pid", "ports", "version"))
 
