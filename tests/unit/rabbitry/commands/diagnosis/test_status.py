@@ -211,6 +211,14 @@ def test_the_tables_name_state_ports_depths_and_memory() -> None:
     assert servers.rows[1].cells == ("redis", "-", "1.0 MiB noeviction", "4 changes to save")
 
 
+@pytest.mark.parametrize(("state", "is_marked"), [("resting", False), ("stopped", True)])
+def test_a_service_that_rests_for_dev_is_not_marked(state: str, is_marked: bool) -> None:
+    pulse = _pulse()
+    pulse["services"]["stack-beat"] |= {"state": state, "running": False}
+    _, services, _ = tables(Overview(STACK, {"localhost": pulse}), now=1000.0)
+    assert [row.cells[1] for row in services.rows if row.is_wrong] == ["stack-beat"] * is_marked
+
+
 def test_the_release_in_use_is_shown_and_a_failed_one_is_not() -> None:
     use = {
         "release": "0123456789abcdef",
