@@ -14,7 +14,7 @@ def found(release: Path, file: Path | str) -> list[str]:
     """Python's path in a release, as a program gets it from the shell."""
     script = VARIABLES + 'printf "%s|%s" "$PYTHONPATH" "$COLOUR"'
     done = subprocess.run(
-        ["/bin/sh", "-c", script, "sh", str(file)], cwd=release, capture_output=True, text=True
+        ["/bin/sh", "-c", script, "sh", str(file)], cwd=release, env={}, capture_output=True, text=True
     )
     assert not done.stderr
     path, _, colour = done.stdout.partition("|")
