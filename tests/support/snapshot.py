@@ -21,7 +21,7 @@ IGNORED = {
     "/var/lib/dpkg/.*|/var/cache/debconf/.*": "compared as packages",
     "/var/log/journal/.*|/var/log/(btmp|wtmp|lastlog|faillog)": "the system's diary",
     "/var/lib/systemd/.*|/var/lib/dbus/machine-id|/var/lib/logrotate/.*": "written by systemd and timers",
-    "/var/backups/(apt|dpkg|alternatives)[.].*": "the packager's daily timers copy its records there",
+    "/var/backups/(apt|dpkg|alternatives)[.].*": "daily backups by the timers of apt and dpkg",
     "/var/tmp/systemd-private-.*": "one for each start of a sandboxed unit",
     "/root/.cache": "the downloads that test hosts share",
     ".*/__pycache__": "made and remade by whoever imports",

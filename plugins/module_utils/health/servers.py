@@ -34,7 +34,7 @@ class Queue:
 
 @dataclass(frozen=True)
 class Consumer:
-    """`peer` is the port that its connection comes from; 0 for a shovel, and while statistics lack it."""
+    """`peer` is the source port of the consumer's connection; 0 if RabbitMQ names none, as for a shovel."""
 
     vhost: str
     queue: str

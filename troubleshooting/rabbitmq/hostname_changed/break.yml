@@ -19,7 +19,7 @@
         path: "{{ item }}"
         state: absent
       loop: "{{ left.files | map(attribute='path') }}"
-    # The host in the name stays: a node of a cluster listens at that address alone.
+    # Only the part before the @ changes: a node of a cluster listens at its host's address, not at localhost.
     - name: Set another name
       ansible.builtin.replace:
         path: /etc/rabbitmq/rabbitmq-env.conf
