@@ -34,11 +34,14 @@ class Queue:
 
 @dataclass(frozen=True)
 class Consumer:
-    """`peer` is the source port of the consumer's connection; 0 if RabbitMQ names none, as for a shovel."""
+    """`peer` is the source port of the consumer's connection.
+
+    It is 0 while RabbitMQ's statistics lack the connection, and None for a shovel, which has no port.
+    """
 
     vhost: str
     queue: str
-    peer: int = 0
+    peer: int | None = None
 
 
 @dataclass(frozen=True)

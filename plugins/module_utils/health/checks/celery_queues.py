@@ -55,7 +55,7 @@ def consumed(stack: Stack, worker: Worker, evidence: Evidence) -> list[str]:
     here = {port for one in evidence.services.values() for port in one.get("from") or ()}
     is_direct = stack.broker.service in evidence.services or any(one.peer in here for one in consumers)
     if ports and broker.consumers is not None and is_direct:
-        taken = {one.queue for one in consumers if one.peer in ports or not one.peer}
+        taken = {one.queue for one in consumers if one.peer in ports or one.peer == 0}
         return [name for name in worker.queues if name in taken]
     queues = broker.queues_of(vhost)
     running = [one for one in workers(stack, evidence) if one == worker or settled(one, evidence)]

@@ -115,11 +115,17 @@ def test_a_worker_hides_no_problem_of_another_one() -> None:
     ]
 
 
-@pytest.mark.parametrize("peer", [0, "undefined"], ids=["no details yet", "a shovel"])
-def test_a_consumer_without_a_port_may_be_the_worker(peer: object) -> None:
+@pytest.mark.parametrize(
+    ("peer", "findings"),
+    [(0, []), ("undefined", ["celery/queue_not_consumed"])],
+    ids=["no details yet", "a shovel"],
+)
+def test_a_consumer_without_details_may_be_the_worker_and_a_shovel_is_not(
+    peer: object, findings: list[str]
+) -> None:
     answer = broker(5)
     answer["consumers"][0]["peer"] = peer
-    assert slugs(answer=answer) == []
+    assert slugs(answer=answer) == findings
 
 
 def test_the_command_is_what_a_user_of_this_environment_types() -> None:
