@@ -17,9 +17,10 @@ DOCUMENTATION:
     Quorum queues also get kombu's native delayed delivery, declared here because a countdown published
     before the first worker started is lost otherwise; Celery does not use it with classic queues. A name that
     ends another queue's, or is among the routing keys ``exact``, is bound so that it matches no longer one.
+    ``events`` is the application's ``event_exchange``.
     Raises ValueError for an unknown queue type, a repeated or a reserved queue name.
 
     Deprecated: no role or playbook of the collection uses this filter. It stays for those of users.
 EXAMPLES: |
   {{ queues | rabbitry.stack.celery_topology(vhost, exchange, queue_type='quorum', own=None, exact=(),
-      ticks_type='', dead_letters=0) }}
+      ticks_type='', dead_letters=0, events='celeryev') }}

@@ -25,11 +25,12 @@ SERVERS = ("rabbitmq-server", "redis-server")
 # Scenarios mostly wait, for a countdown or for a worker.
 AT_ONCE = 4 * (os.cpu_count() or 1)
 USER = "developer"
+INVENTORY = f"{CLONE}/inventory/group_vars/local.yml"
 
 
 @dataclass(frozen=True)
 class OnStack:
-    """What `up` and `topology` said, each application's changes, and {application: {sender: observed}}."""
+    """What `up` said, what `stack_prune` would do, each application's changes, and what each sender saw."""
 
     up: Result
     topology: Result
@@ -104,7 +105,7 @@ def set_up(checkout: Checkout, stack: Stack) -> Result:
         "stack_flower_enabled": False,
         "stack_apps": [_entry(app) for app in stack.applications],
     }
-    checkout.host.write(f"{CLONE}/inventory/group_vars/local.yml", yaml.safe_dump(inventory))
+    checkout.host.write(INVENTORY, yaml.safe_dump(inventory))
     return checkout.inv("up", seconds=1800, check=False)
 
 
@@ -129,6 +130,7 @@ def run_on_stack(checkout: Checkout, stack: Stack, up: Result) -> OnStack:
     host = checkout.host
     described = checkout.inv("describe", "--json", seconds=600, check=False)
     entries = json.loads(described.out)["apps"] if described.rc == 0 else []
+    host.write(INVENTORY, host.run(["cat", INVENTORY]).out + "\nstack_prune: true\n")
     topology = checkout.inv("topology", "--plan", "--json", seconds=600, check=False)
 
     def run(app: Application) -> dict[str, Observed]:

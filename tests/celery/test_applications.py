@@ -85,8 +85,9 @@ def test_up_succeeds(runs, stack):
     up, topology = runs(stack).stack.up, runs(stack).stack.topology
     assert up.rc == 0, str(up)
     if stack.broker == "rabbitmq":
-        # `stack_prune` would delete what is listed here.
-        assert [host["plan"] for host in json.loads(topology.out)] == [[]], str(topology)
+        # Only a running worker knows some queues, such as a bootstep's. Pruning must keep those too.
+        (host,) = json.loads(topology.out)
+        assert [one for one in host["plan"] if one["action"] != "keep"] == [], str(topology)
 
 
 @each_scenario

@@ -284,6 +284,7 @@ def apps_topology(applications: Iterable[Mapping[str, Any]], dead_letters: int =
             app["exact_keys"],
             ticks_type=app["imposed_type"] or "classic",
             dead_letters=dead_letter_limit(app, dead_letters),
+            events=app["event_exchange"],
         )
         for app in applications
     ]

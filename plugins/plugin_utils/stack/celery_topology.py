@@ -32,6 +32,7 @@ def celery_topology(
     exact: Sequence[str] = (),
     ticks_type: str = "",
     dead_letters: int = 0,
+    events: str = EVENTS_EXCHANGE,
 ) -> dict[str, list[Definition]]:
     """Return ``{exchanges, queues, bindings, policies}`` for the application queues ``queues`` of one vhost.
 
@@ -45,13 +46,16 @@ def celery_topology(
     Quorum queues also get kombu's native delayed delivery, declared here because a countdown published
     before the first worker started is lost otherwise; Celery does not use it with classic queues. A name that
     ends another queue's, or is among the routing keys ``exact``, is bound so that it matches no longer one.
+    ``events`` is the application's ``event_exchange``.
     Raises ValueError for an unknown queue type, a repeated or a reserved queue name.
     """
     dead = f"{exchange}.dead"
     _check(queues, queue_type, dead)
     topology = _Topology(vhost, queue_type)
-    topology.exchange(EVENTS_EXCHANGE)
-    topology.exchange(exchange)
+    for name in dict.fromkeys((EVENTS_EXCHANGE, events, exchange)):
+        # RabbitMQ declares these itself.
+        if not name.startswith("amq."):
+            topology.exchange(name)
     topology.exchange(dead, type="fanout")
     topology.queue(dead)
     topology.bind(dead, dead, "")

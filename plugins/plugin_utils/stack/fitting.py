@@ -14,7 +14,7 @@ from .application_facts import limits_dead_letters
 from .application_report import Binding, Queue, Report
 from .brokers import RABBITMQ
 from .celery_settings import celery_timeouts
-from .celery_topology import exact_keys
+from .celery_topology import EVENTS_EXCHANGE, exact_keys
 from .celery_versions import SETS
 from .celery_workers import POOLS
 from .loader_variables import CELERY, STACK
@@ -92,6 +92,7 @@ def fitted(app: Values, facts: Values, around: Surroundings) -> App:
         "imposed_type": imposed,
         "queue_type": imposed or ("quorum" if "quorum" in types else "classic"),
         "exchange": SPARE_EXCHANGE if is_taken else app["exchange"],
+        "event_exchange": report.settings.get("event_exchange") or EVENTS_EXCHANGE,
     }
     result |= asdict(_timeouts(result, report, facts.get("limit_before", 0)))
     if app["queues"] is None or app["workers"] is None:
@@ -179,6 +180,9 @@ def _queues(app: Values, known: Mapping[str, Queue], report: Report, broker: str
     # Celery binds a queue that the code does not declare to an exchange of the same name.
     bound = {name: [Binding(name, "direct", name)] for name in (*queues, *plain)}
     bound |= {name: list(queue.bindings) for name, queue in known.items()}
+    # A queue that a worker adds with `select_add` is bound to the default exchange.
+    if default_exchange := report.settings.get("task_default_exchange") or default:
+        bound = {name: [*own, Binding(default_exchange, "direct", name)] for name, own in bound.items()}
     return {
         "queues": queues,
         "own_bindings": [{"queue": name, **asdict(one)} for name in bound for one in bound[name]],

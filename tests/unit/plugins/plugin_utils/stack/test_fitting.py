@@ -99,16 +99,19 @@ def test_what_workers_bind_themselves_is_not_undeclared(tmp_path, groups):
     Queue("pdf", Exchange("files", "headers"), "pdf", binding_arguments={"kind": "pdf"}),
 ]
 app.conf.task_default_queue = "feeds"
+app.conf.event_exchange = "shop.events"
 """
     declared = asdict(Fit(tmp_path, queues, groups=groups).plan.rabbitmq)
     exported = objects.document(declared)
-    exported["exchanges"] += [{"vhost": "app", "name": name} for name in ("files", "by_hand")]
+    exported["exchanges"] += [{"vhost": "app", "name": name} for name in ("files", "shop.events", "by_hand")]
     made = [("tasks", "queue", "feeds", key) for key in ("feed.*", "by.hand")]
     if groups is CLUSTER:
         made += [
             ("tasks", "queue", "feeds", "#.feed.*"),
             ("celery_delayed_delivery", "exchange", "files", "#.pdf"),
         ]
+    else:
+        made += [("feeds", "queue", "pdf", "pdf")]
     exported["bindings"] += [
         dict(zip(objects.IDENTITY["bindings"], one, strict=True))
         for one in (
