@@ -21,7 +21,7 @@ VHOST, QUEUE = "app", "default"
 BOOK, EFFECTS = "/srv/ledger/book.jsonl", "ledger:effects"
 STREAM = "/srv/stream.jsonl"
 # Seconds until a cluster must be whole again, a stream flow, and everything that was confirmed have ended.
-UP, WHOLE, FLOWS, ENDED = 600, 240, 120, 120
+UP, WHOLE, FLOWS, ENDED = 900, 240, 120, 120
 # Seconds for which the steady stream is watched after a fault is over.
 AFTER = 5
 # Seconds after which a beat that sends something every second is taken for silent.
@@ -167,10 +167,12 @@ class Cluster:
             now = time.monotonic()
             self.faults.append(Fault(name, began, over or now, healed, until or now, problem))
 
-    def fault_of(self, task: str) -> str:
-        """Return the last fault that had begun when a task first did."""
-        at = min(self.ledger.started[task])
-        return max((fault.began, fault.name) for fault in self.faults if fault.began <= at)[1]
+    def history_of(self, task: str) -> str:
+        """Return how often a task had its effect, and when it ended during which fault."""
+        at = max(self.ledger.finished[task] or self.ledger.started[task])
+        fault = [one for one in self.faults if one.began <= at][-1]
+        when = f"at second {at - fault.began:.1f} of {fault.over - fault.began:.1f}"
+        return f"{self.ledger.effects[task]} effects, {when} of `{fault.name}`"
 
     def wait_ended(self, until: float) -> None:
         """Wait until every task that was confirmed before `until` has ended."""

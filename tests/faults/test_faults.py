@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import time
-from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -103,8 +102,7 @@ def test_every_confirmed_task_ended_and_had_its_effect_once(cluster: Cluster) ->
     # Waits until nothing is lost.
     ledger = cluster.close_books()
     assert len(ledger.effects) > MANY / 5
-    wrong = ledger.wrong_in_effect()
-    assert wrong == [], f"during {Counter(cluster.fault_of(name) for name in wrong)}"
+    assert [cluster.history_of(name) for name in ledger.wrong_in_effect()] == []
 
 
 def test_beat_sends_nothing_twice(cluster: Cluster) -> None:
