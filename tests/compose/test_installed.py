@@ -27,6 +27,8 @@ def first(images: None, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ca
     run(["sh", "-c", f"cd {team} && {program} init"], seconds=60)
     found = Called.new(team, (program,))
     try:
+        # That release names older images than those that `images` holds.
+        found.inv("images", seconds=UP)
         yield found
     finally:
         found.forget()
