@@ -57,6 +57,7 @@ def undeclared(redis: Session, app: Mapping[str, Any]) -> list[dict[str, Any]]:
     """The queues with tasks that an application does not declare, as in `answer`.
 
     Redis does not tell which queues a client waits for, so each client that is no worker of the stack counts.
+    A busy worker does not wait; it counts by the tasks of the queue that it holds.
     """
     redis.call("SELECT", str(app["broker_db"]))
     lengths: dict[str, int] = {}
@@ -67,11 +68,21 @@ def undeclared(redis: Session, app: Mapping[str, Any]) -> list[dict[str, Any]]:
             lengths[name] = lengths.get(name, 0) + int(str(redis.call("LLEN", key)))
     if not lengths:
         return []
-    clients = map(_pairs, str(redis.call("CLIENT", "LIST")).splitlines())
-    waiting = sum((one["db"], one["cmd"]) == (str(app["broker_db"]), "brpop") for one in clients)
-    counts = {"unacknowledged": 0, "consumers": max(0, waiting - len(app["workers"]))}
+    clients = _readers(app, map(_pairs, str(redis.call("CLIENT", "LIST")).splitlines()))
+    # Flower keeps idle connections without a name, whose last command read a reply to a control command.
+    waiting = [one for one in clients if one["name"] or "b" in one["flags"] or one["idle"] == "0"]
+    others = max(0, len(waiting) - len(app["workers"]))
+    held, _ = _held(redis, keys.held)
     return [
-        {"vhost": app["vhost"], "name": name, "type": "", "ready": n, **counts} for name, n in lengths.items()
+        {
+            "vhost": app["vhost"],
+            "name": name,
+            "type": "",
+            "ready": ready,
+            "unacknowledged": held.get(name, 0),
+            "consumers": others or int(name in held),
+        }
+        for name, ready in lengths.items()
     ]
 
 
@@ -87,13 +98,18 @@ def _pairs(line: str) -> dict[str, str]:
     return {name: value for name, _, value in (word.partition("=") for word in line.split())}
 
 
+def _readers(app: Mapping[str, Any], clients: Iterable[Mapping[str, str]]) -> list[Mapping[str, str]]:
+    """The clients whose last command read from a list of the application's database."""
+    return [one for one in clients if (one["db"], one["cmd"]) == (str(app["broker_db"]), "brpop")]
+
+
 def _consumers(app: Mapping[str, Any], clients: Iterable[Mapping[str, str]]) -> Iterable[dict[str, Any]]:
     """An entry for each queue that a worker waits for.
 
     A worker's connection has its name. Where Celery is too old for that, each may wait for all queues.
     """
     queues = {worker["name"]: worker["queues"] for worker in app["workers"]}
-    waiting = [one for one in clients if (one["db"], one["cmd"]) == (str(app["broker_db"]), "brpop")]
+    waiting = _readers(app, clients)
     named = [one for one in waiting if one["name"]]
     for one in named or waiting:
         own = queues.get(one["name"].partition("@")[0], ()) if named else app["queues"]

@@ -18,10 +18,10 @@ APP = {
     "workers": [{"name": "sums", "queues": ["math"]}],
 }
 CLIENTS = """\
-id=7 addr=127.0.0.1:40001 laddr=127.0.0.1:6379 fd=9 name=sums@web1 age=3 db=15 cmd=brpop user=default
-id=8 addr=127.0.0.1:40002 laddr=127.0.0.1:6379 fd=10 name=sums@web1 age=3 db=15 cmd=subscribe user=default
-id=9 addr=127.0.0.1:40003 laddr=127.0.0.1:6379 fd=11 name= age=3 db=15 cmd=brpop user=default
-id=10 addr=127.0.0.1:40004 laddr=127.0.0.1:6379 fd=12 name=sums@web1 age=3 db=14 cmd=brpop user=default
+id=7 addr=127.0.0.1:40001 fd=9 name=sums@web1 age=3 idle=1 flags=b db=15 cmd=brpop user=default
+id=8 addr=127.0.0.1:40002 fd=10 name=sums@web1 age=3 idle=1 flags=P db=15 cmd=subscribe user=default
+id=9 addr=127.0.0.1:40003 fd=11 name= age=3 idle=1 flags=b db=15 cmd=brpop user=default
+id=10 addr=127.0.0.1:40004 fd=12 name=sums@web1 age=3 idle=1 flags=b db=14 cmd=brpop user=default
 """
 
 
@@ -93,6 +93,19 @@ def test_tasks_in_an_undeclared_queue_are_counted(workers: int, consumers: int) 
     app = {**APP, "workers": [{"name": "sums"}] * workers}
     (found,) = queues.undeclared(WithOtherLists(), app)  # type: ignore[arg-type]
     assert (found["name"], found["ready"], found["consumers"]) == ("celery", 40, consumers)
+
+
+@pytest.mark.parametrize(
+    ("holds", "consumers"), [("math", 0), ("celery", 1)], ids=["Flower", "a busy worker"]
+)
+def test_an_idle_client_is_a_consumer_only_if_it_holds_tasks_of_the_queue(
+    monkeypatch: pytest.MonkeyPatch, holds: str, consumers: int
+) -> None:
+    idle = CLIENTS.replace("name= age=3 idle=1 flags=b", "name= age=155 idle=102 flags=N")
+    monkeypatch.setattr(f"{__name__}.CLIENTS", idle)
+    monkeypatch.setattr(Server, "unacked", (held(holds),))
+    (found,) = queues.undeclared(WithOtherLists(), APP)  # type: ignore[arg-type]
+    assert found["consumers"] == consumers
 
 
 def test_the_lists_are_those_of_kombu() -> None:
