@@ -14,15 +14,20 @@ from tests.support.ward import BREAK, FIX, Ward
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
-# So many are drawn that ten are left.
+# So many are drawn that at least ten are left.
 PLATFORM, PAIRS = "trixie-systemd", 13
 # Of this many, so that a failure can be had again; another number tries other pairs.
 SEED = 20261123
-DOWN = {"redis/server_down": "redis", "rabbitmq/node_down": "rabbitmq"}
+# {a service is down: how the slugs begin of the problems that only this service shows}
+DOWN = {
+    "redis/server_down": "redis/",
+    "rabbitmq/node_down": "rabbitmq/",
+    "celery/worker_down": "host/clock_drift",
+}
 
 
 def pairs() -> list[pytest.param]:  # type: ignore[valid-type]
-    """Ten random pairs of different services, neither of which hides the other or has to be alone."""
+    """Random pairs of different services, neither of which hides the other or has to be alone."""
     known = [one for one in entries().values() if PLATFORM in one.hosts and one.check and not one.alone]
     possible = [pair for pair in combinations(known, 2) if _visible(*pair) and _visible(*reversed(pair))]
     chosen = Random(SEED).sample(possible, min(PAIRS, len(possible)))
@@ -34,9 +39,9 @@ def pairs() -> list[pytest.param]:  # type: ignore[valid-type]
 
 
 def _stops(one: Entry, other: Entry) -> bool:
-    """Whether one ends the server in which the other would be seen."""
+    """Whether one ends the service in which the other would be seen."""
     ended = following(one.slug, entries()) & DOWN.keys()
-    return other.slug.partition("/")[0] in {DOWN[slug] for slug in ended}
+    return any(other.slug.startswith(DOWN[slug]) for slug in ended)
 
 
 def _order(entry: Entry) -> tuple[bool, bool]:
