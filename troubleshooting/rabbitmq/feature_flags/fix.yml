@@ -18,4 +18,5 @@
         state: absent
     - name: Start the broker
       rabbitry.stack.services:
+        names: [rabbitmq-server]
         state: started
