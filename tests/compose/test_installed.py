@@ -27,7 +27,7 @@ def first(images: None, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ca
     run(["sh", "-c", f"cd {team} && {program} init"], seconds=60)
     found = Called.new(team, (program,))
     try:
-        # That release names older images than those that `images` holds.
+        # 1.0.0 needs older images of RabbitMQ and Redis than the fixture `images` builds.
         found.inv("images", seconds=UP)
         yield found
     finally:

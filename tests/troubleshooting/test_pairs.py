@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.hosts, pytest.mark.long]
 PLATFORM, PAIRS = "trixie-systemd", 13
 # Of this many, so that a failure can be had again; another number tries other pairs.
 SEED = 20261123
-# {a service is down: how the slugs begin of the problems that only this service shows}
+# {slug of a service that is down: prefix of the slugs that need that service running}
 DOWN = {
     "redis/server_down": "redis/",
     "rabbitmq/node_down": "rabbitmq/",
@@ -39,7 +39,7 @@ def pairs() -> list[pytest.param]:  # type: ignore[valid-type]
 
 
 def _stops(one: Entry, other: Entry) -> bool:
-    """Whether one ends the service in which the other would be seen."""
+    """Whether one problem stops the service in which the other problem shows."""
     ended = following(one.slug, entries()) & DOWN.keys()
     return any(other.slug.startswith(DOWN[slug]) for slug in ended)
 

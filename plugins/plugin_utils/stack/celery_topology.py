@@ -53,7 +53,7 @@ def celery_topology(
     _check(queues, queue_type, dead)
     topology = _Topology(vhost, queue_type)
     for name in dict.fromkeys((EVENTS_EXCHANGE, events, exchange)):
-        # RabbitMQ declares these itself.
+        # RabbitMQ declares the `amq.` exchanges itself.
         if not name.startswith("amq."):
             topology.exchange(name)
     topology.exchange(dead, type="fanout")
