@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 from typing import Any
@@ -154,7 +155,33 @@ def _node(node: Mapping[str, Any]) -> dict[str, Any]:
 def broker_at(end: Mapping[str, Any], question: Question) -> dict[str, Any]:
     """What `broker` returns of the management API at an address of the stack."""
     vhosts = [app["vhost"] for app in question.stack["apps"]]
-    return broker(question.management(end, "monitor", TIMEOUT), vhosts, question.stack["apps"])
+    answer = broker(question.management(end, "monitor", TIMEOUT), vhosts, question.stack["apps"])
+    same_node = (one["amqp"] for one in question.stack["brokers"] if one["management"] == end)
+    with suppress(AmqpError, OSError):  # the monitor of a managed broker may have no right to AMQP
+        _add_new_consumers(answer, next(same_node, question.stack["endpoints"]["amqp"]), question)
+    return answer
+
+
+def _add_new_consumers(answer: dict[str, Any], end: Mapping[str, Any], question: Question) -> None:
+    """Count by AMQP the consumers of each queue for which the management API lists fewer than it has workers.
+
+    The API lists a consumer up to five seconds late, and a worker replaces its consumers while it receives
+    countdown tasks (the patch `countdown_prefetch`). The port of such a consumer is unknown.
+    """
+    for app in question.stack["apps"]:
+        vhost, workers = app["vhost"], Counter(name for one in app["workers"] for name in one["queues"])
+        own = (one for one in answer["queues"] if one["vhost"] == vhost)
+        if not (short := [one for one in own if one["consumers"] < workers[one["name"]]]):
+            continue
+        place, login = (end["host"], int(end["port"])), question.login("monitor")
+        with Connection(*place, *login, vhost, timeout=TIMEOUT, context=question.context(end)) as connection:
+            for queue in short:
+                _, counted = connection.count(queue["name"]) or (0, 0)
+                for _ in range(counted - queue["consumers"]):
+                    answer["consumers"].append(
+                        {"vhost": vhost, "queue": queue["name"], "peer": 0, "prefetch": 0}
+                    )
+                    queue["consumers"] += 1
 
 
 def managed_broker(question: Question) -> dict[str, Any]:

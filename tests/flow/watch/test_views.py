@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import START_TIME
 
 from tests.flow.watch.watched import Watched
 from tests.support import application
@@ -24,6 +25,12 @@ SLUGS = ["celery/queue_not_consumed", "celery/worker_down", "host/service_down",
 ALERTED_WITHIN, OVER_WITHIN = 240, 180
 REDIS = f"REDISCLI_AUTH=$(cat {CLONE}/.state/local/secrets/redis) redis-cli"
 SEND = 'for _ in range(41):\n    app.send_task("sample.tasks.add", (1, 1), queue="stray")\nprint("null")\n'
+# With a header, and not `countdown`, the tasks wait in the worker and not in the broker.
+SEND_FOR_LATER = """\
+for _ in range(100):
+    app.send_task("sample.tasks.add", (1, 1), queue="default", headers={"eta": "2999-01-01T00:00:00+00:00"})
+print("null")
+"""
 METRICS = """\
 import json, urllib.request
 print(json.dumps(urllib.request.urlopen("http://127.0.0.1:9672/metrics", timeout=5).read().decode()))
@@ -40,6 +47,11 @@ def alerts(site: Watched) -> list[str]:
     """The slugs of the alerts that were sent and are not over."""
     last = {(one["slug"], one["subject"]): one["state"] for one in site.told()}
     return sorted(slug for (slug, _), state in last.items() if state != "over")
+
+
+def age_of_worker(site: Watched) -> int:
+    pid = HostService(site.checkout.host, "stack-worker-default").pid()
+    return int(site.checkout.host.run(f"ps -o etimes= -p {pid}").out)
 
 
 def all_views_name(site: Watched, slugs: list[str]) -> bool:
@@ -60,6 +72,18 @@ def all_views_name(site: Watched, slugs: list[str]) -> bool:
 
 def test_a_healthy_stack_is_green_in_all(site: Watched) -> None:
     assert all_views_name(site, []) and site.told() == []
+
+
+def test_a_worker_that_replaces_its_consumer_is_not_idle(site: Watched) -> None:
+    """RabbitMQ lists a new consumer up to five seconds late, so one round alone might miss the gap."""
+    host = site.checkout.host
+    wait_until(lambda: age_of_worker(site) > START_TIME, 60, "the worker's start is over", every=2)
+    tags = set()
+    for _ in range(4):
+        application.python(host, application.CLIENT + SEND_FOR_LATER)
+        assert json.loads(site.checkout.inv("status", "--json", check=False).out)["faults"] == []
+        tags.add(host.run("rabbitmqctl -q -p app list_consumers queue_name consumer_tag | grep ^default").out)
+    assert len(tags) == 4
 
 
 def test_all_name_the_same_faults(site: Watched) -> None:
