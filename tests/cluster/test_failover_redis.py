@@ -49,6 +49,8 @@ class TestThreeHosts:
             wait_until(three.whole, 60, "all replicas follow again")
             after = time.monotonic() - began
         record_property("failover", ("process of the master killed", *figures(told, after)))
+        # After a failover it would have been a second master for a while.
+        assert three.master() == name
         assert told["lost"] == [] and told["refused"] == 0, told
 
     def test_another_one_takes_over_from_a_host_that_is_gone(

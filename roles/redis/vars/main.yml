@@ -128,6 +128,9 @@ __redis_service:
   working_dir: "{{ __redis_data }}"
   open_files: "{{ redis_open_files }}"
   umask: "0027"
+  # A master that crashed must answer again before `redis_down_after` is over. One that returns during the
+  # failover stays a second master for about eight seconds, and what clients write to it is lost.
+  restart_delay: "{{ 0.5 if __redis_replicated else none }}"
   # Long enough to write the data to disk.
   stop_timeout: 300
   ready:
