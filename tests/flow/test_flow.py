@@ -94,6 +94,10 @@ class Steps:
             owner = flow.host.run(["stat", "-c", "%U", f"/proc/{service.pid()}"]).out.strip()
             assert owner in ("rabbitmq", "redis", "celery"), f"{name} runs as {owner}"
 
+    def test_the_supervisor_runs_the_broker_with_no_shell_between(self, flow: Flow) -> None:
+        pid = flow.service("rabbitmq-server").pid()
+        assert flow.host.read(f"/proc/{pid}/comm").strip() == "beam.smp"
+
     def test_smoke_is_green(self, flow: Flow) -> None:
         flow.checkout.inv("smoke", seconds=SMOKE)
 

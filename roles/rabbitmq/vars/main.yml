@@ -177,7 +177,9 @@ __rabbitmq_services:
   - name: rabbitmq-server
     description: RabbitMQ message broker
     unit: "{{ __rabbitmq_unit }}"
-    command: ["{{ __rabbitmq_server }}"]
+    # The variable makes the script replace itself with Erlang, as in RabbitMQ's official image. An Erlang whose
+    # script was killed has lost its output, and takes more than a minute to end.
+    command: [/usr/bin/env, RUNNING_UNDER_SYSTEMD=true, "{{ __rabbitmq_server }}"]
     user: "{{ __rabbitmq_user }}"
     working_dir: "{{ __rabbitmq_home }}"
     environment:
