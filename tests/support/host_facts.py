@@ -95,13 +95,15 @@ def processes() -> Facts:
 
 def ports() -> Facts:
     """Map "tcp address:port" of the sockets that listen to the number of the user who holds them."""
+    # A client's UDP socket looks like a server's, but has a port that the kernel chose.
+    first, last = map(int, Path("/proc/sys/net/ipv4/ip_local_port_range").read_text().split())
     found = {}
     for kind, state in BOUND.items():
         table = Path(f"/proc/net/{kind}")
         for line in table.read_text().splitlines()[1:] if table.exists() else ():
             words = line.split()
             address, _, port = words[1].partition(":")
-            if words[3] == state:
+            if words[3] == state and not (kind.startswith("udp") and first <= int(port, 16) <= last):
                 found[f"{kind} {readable(address)}:{int(port, 16)}"] = f"user {words[7]}"
     return found
 
@@ -123,7 +125,6 @@ RUNNING = ("active", "failed", "activating")
 LIST_UNITS = ("list-units", "--all", "--plain", "--no-legend")
 
 if __name__ == "__main__":
-    ports_before = ports()
     seen = {
         "packages": packages(),
         "users": names("/etc/passwd"),
@@ -131,7 +132,6 @@ if __name__ == "__main__":
         "files": files(re.compile(sys.argv[1])),
         "units": units(),
         "processes": processes(),
-        # A client's UDP socket looks like a server's, but is there for a moment only.
-        "ports": {name: user for name, user in ports().items() if "udp" not in name or name in ports_before},
+        "ports": ports(),
     }
     print(json.dumps(seen))
