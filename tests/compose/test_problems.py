@@ -12,6 +12,7 @@ from rabbitry.probes.tasks import ProbeTasks
 from tests.support.contained import UP, Contained
 from tests.support.docker import docker
 from tests.support.repository import ROOT
+from tests.support.wait import wait_until
 
 EVERY = ("redis-server", "rabbitmq-server", "stack-worker-default", "stack-beat", "stack-flower")
 SQLITE = (
@@ -64,7 +65,9 @@ def test_doctor_names_what_was_stopped_and_up_fixes_it(
     status = running.inv("status", check=False)
     assert status.rc == 1 and f"{service} is stopped" in status.err
     running.inv("up", seconds=UP)
-    assert found(running) == []
+    # The sample's entry of every 30 seconds may have fallen due while the broker was down.
+    assert found(running) in ([], ["beat/entry_overdue"])
+    wait_until(lambda: not found(running), 60, "beat has sent the entry's next run")
 
 
 def test_what_was_changed_in_the_broker_is_found_and_declared_again(running: Contained) -> None:

@@ -41,7 +41,7 @@ def entry_overdue(stack: Stack, evidence: Evidence) -> list[Finding]:
     for entry in _judged(stack, schedule):
         late = schedule.overdue(entry, evidence.time)
         if entry.error or late >= stack.alerts.schedule_late_seconds:
-            how = ": beat cannot send it" if entry.error else f" by {age(late)}"
+            how = ": beat could not send it" if entry.error else f" by {age(late)}"
             wrong = f"the entry `{entry.name}` of the schedule ({entry.schedule}) is overdue{how}"
             subject = subject_of(stack, ENTRY, entry.name)
             found.append(Finding(wrong, (entry.error,), subject=subject, unless=(beat.service,)))
