@@ -85,9 +85,11 @@ def test_up_succeeds(runs, stack):
     up, topology = runs(stack).stack.up, runs(stack).stack.topology
     assert up.rc == 0, str(up)
     if stack.broker == "rabbitmq":
-        # Only a running worker knows some queues, such as a bootstep's. Pruning must keep those too.
+        # Only a running worker knows a bootstep's queue and its own direct queue. Pruning must keep those.
         (host,) = json.loads(topology.out)
         assert [one for one in host["plan"] if one["action"] != "keep"] == [], str(topology)
+        undeclared = {one["what"].partition(" on vhost `")[2].partition("`")[0] for one in host["plan"]}
+        assert undeclared <= {"steps", "workers"}, str(topology)
 
 
 @each_scenario
