@@ -76,7 +76,8 @@ def test_an_entry_is_overdue_only_while_beat_runs():
     assert not said(work=work({}, [entry(last=-70)], written=NOW))
     assert not said(work=work({}, late, written=NOW - 180))
     assert said(work=work({}, late), services={BEAT: {"state": "stopped"}}) == ["stack-beat is stopped"]
-    assert said(work=work({}, [entry(error="EncodeError")], written=NOW))[0].endswith("could not send it")
+    unsent = [entry(error="EncodeError")]
+    assert said(work=work({}, unsent, written=NOW))[0].endswith("beat could not send it")
     assert said(work=work(fault="the database is down"))[0].startswith("beat cannot read its schedule")
 
 
