@@ -96,14 +96,18 @@ def parse(line: str) -> Event | None:
         case "task":
             return Task(data["name"], data["role"])
         case "result":
-            lists = {name: tuple(map(_fault, data.get(name, ()))) for name in ("faults", "notes")}
-            data.update(lists, log=tuple(data["log"]))
-            return Result(**data)
+            return result_of(data)
         case "logins":
             return Logins(data["hosts"])
         case "stats":
             return Answers(data["answers"])
     return None
+
+
+def result_of(data: Mapping[str, Any]) -> Result:
+    """The Result with these fields, as JSON has them."""
+    lists = {name: tuple(map(_fault, data.get(name, ()))) for name in ("faults", "notes")}
+    return Result(**{**data, **lists, "log": tuple(data["log"])})
 
 
 def faults(results: Iterable[Result]) -> list[Fault]:

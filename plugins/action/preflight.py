@@ -16,6 +16,7 @@ from ..module_utils.probe.request import ProbeRequest
 from ..plugin_utils import dry_state, files_read, passwords
 from ..plugin_utils.collection import COLLECTION, resolve_inventory_path, role_options
 from ..plugin_utils.fault import Fault, refusal
+from ..plugin_utils.fingerprint import changed_parts
 from ..plugin_utils.inventory import variable_files, variables
 from ..plugin_utils.inventory.apps import applications, needs_others
 from ..plugin_utils.inventory.broker_kind import check_server
@@ -32,9 +33,11 @@ from ..plugin_utils.preflight import (
     unchanged,
 )
 from ..plugin_utils.preflight.containers import judge_contained
+from ..plugin_utils.preflight.deploy_record import deploy_record
 from ..plugin_utils.preflight.facts import Engine, host_facts
 from ..plugin_utils.preflight.host import judge
 from ..plugin_utils.preflight.probed_host import ProbedHost, unused_roles
+from ..plugin_utils.run_record import DeployRecord, HostRecord
 from ..plugin_utils.schema.option import Option
 from ..plugin_utils.schema.stack_types import StackVariables
 from ..plugin_utils.source.application import Application, sources
@@ -102,10 +105,11 @@ class ActionModule(ModuleRunner):
         """Check the inventory, then the host's facts. Raises AnsibleActionFail for wrong arguments."""
         result: Vars = super().run(tmp, task_vars)
         _, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
-        read = files_read.record_reads()
+        read = files_read.Reads()
         inventory = self.read_inventory(dict(task_vars or {}), arguments)
         given, stack, target, faults = inventory.given, inventory.stack, inventory.target, inventory.faults
-        fetched = self.fetch_sources(inventory)
+        with read.of_sources():
+            fetched = self.fetch_sources(inventory)
 
         user = str(given.get("celery_app_user", "celery"))
         asked = questions.probe_arguments(stack, target, user, fetched)
@@ -122,23 +126,20 @@ class ActionModule(ModuleRunner):
 
         host, project = read_roles(inventory, fetched, facts, engine)
         warnings = judge_host(inventory, host, project)
-        digest, deploys = host.digest(), arguments["deploys"]
-        faults += deploy.judge(facts, target.host, digest, deploys, host.apps) if deploys else []
+        declared, deploys = host.digest(), arguments["deploys"]
+        faults += deploy.judge(facts, target.host, declared, deploys, host.apps) if deploys else []
         if faults:
             return {**result, **refusal(faults), "notes": warnings}
 
-        digest = deploy.digest_after_deploy(facts, digest, deploys) if deploys else digest
+        digest = deploy.digest_after_deploy(facts, declared, deploys) if deploys else declared
         work = host.work(digest, selected=inventory.selected, full=arguments["full"])
         if not engine and not self._task.check_mode and inventory.state.is_dir():
             certificates = host.certificates()
             record = unchanged.host_record(facts, asked, host.wanted, digest, host.warnings(), certificates)
-            # With TLS a run may leave a step to the next one, so only a run without work counts.
-            is_last = not (arguments["upgrades"] or (certificates and work["stale"]))
-            # The run itself writes to these folders.
-            inputs = files_read.inputs(read, [inventory.state, C.ANSIBLE_HOME, C.DEFAULT_LOCAL_TMP])
-            taken = [application for label, application in fetched.items() if label not in inventory.kept]
-            run = C.DEFAULT_LOCAL_TMP
-            unchanged.save(inventory.state, run, target.host, record if is_last else None, taken, inputs)
+            record["deploys"] = self.deploy_records(inventory, host, changed_parts(digest, declared))
+            # With TLS an `up` may leave a step to the next one, so only one without work counts.
+            is_last = deploys or not (arguments["upgrades"] or (certificates and work["stale"]))
+            save_record(inventory, record if is_last else None, fetched, read)
         standing = [{"message": text, "hint": "./inv deploy"} for text in facts["standing"]]
         standing += unchanged.additions(facts, target.host)
         return {
@@ -211,6 +212,22 @@ class ActionModule(ModuleRunner):
             inventory.faults.extend(judge_packages(app, packages.lock, packages.origin, packages.offered))
         return fetched
 
+    def deploy_records(
+        self, inventory: Inventory, host: ProbedHost, behind: set[str]
+    ) -> dict[str, DeployRecord]:
+        """What `deploy` needs to do without Ansible, by the label of each application that allows it.
+        `behind` are the parts of the digest that this run does not bring to the host.
+        """
+        facts = {**inventory.given.get("ansible_facts", {}), **host_facts(host.facts, None, None)}
+        resolver = replace(inventory.resolver, given={**inventory.given, "ansible_facts": facts})
+        locate = partial(resolve_inventory_path, self._loader)
+        records = {
+            app["label"]: deploy_record(app, host.sources[app["label"]], values, resolver, locate)
+            for app, values in zip(host.apps, host.role_variables, strict=False)
+            if deploy.digest_key(app["label"]) not in behind
+        }
+        return {label: record for label, record in records.items() if record}
+
     def probe(self, arguments: ProbeRequest, given: Vars) -> Vars:
         """Run the module `probe` on the host, and return its result.
 
@@ -280,6 +297,17 @@ def read_roles(
         engine=engine,
     )
     return host, resolver.values(["wiring_project"], given)[0].get("wiring_project", "")
+
+
+def save_record(
+    inventory: Inventory, record: HostRecord | None, fetched: dict[str, Application], read: files_read.Reads
+) -> None:
+    """Save the host's record for later commands, with the sources and the other paths that were read."""
+    # The run itself writes to these folders.
+    written = [inventory.state, C.ANSIBLE_HOME, C.DEFAULT_LOCAL_TMP]
+    paths = (files_read.inputs(paths, written) for paths in (read.others, read.for_sources))
+    taken = [application for label, application in fetched.items() if label not in inventory.kept]
+    unchanged.save(inventory.state, C.DEFAULT_LOCAL_TMP, inventory.target.host, record, taken, *paths)
 
 
 def judge_host(inventory: Inventory, host: ProbedHost, project: str) -> list[str]:

@@ -8,7 +8,7 @@ from typing import Any
 from ..module_utils.releases import archive
 from ..plugin_utils import send_file
 from ..plugin_utils.collection import resolve_inventory_path
-from ..plugin_utils.fingerprint import checksum
+from ..plugin_utils.fingerprint import release_digest
 from ..plugin_utils.source import folder, groups
 from ..plugin_utils.stack import application_facts
 from ..plugin_utils.stack.application_facts import ImportedApp
@@ -45,12 +45,7 @@ class ActionModule(ModuleRunner):
                     "msg": f"celery_app_source: {error}",
                     "hint": f"ls -la {source}",
                 }
-            arguments["digest"] = archive.digest(entries)
-            if any(steps := [arguments.get(name) or [] for name in ("build_commands", "writable")]):
-                # Built otherwise, the same files are another release, from which a rollback leads back.
-                arguments["digest"] = checksum([arguments["digest"], *steps])[:16]
-            if public := arguments.get("public"):
-                arguments["digest"] = checksum([arguments["digest"], public])[:16]
+            arguments["digest"] = release_digest(archive.digest(entries), arguments)
 
         answer = send_file.run_module_with_files(self, "release", arguments, task_vars, lambda: entries)
         if answer.get("failed") and (packages := arguments.get("packages")):

@@ -5,11 +5,9 @@ from __future__ import annotations
 import contextlib
 import json
 import os
-import re
 import signal
 import threading
 import time
-from collections.abc import Mapping
 from typing import Any, TextIO
 
 from ansible.errors import AnsibleError
@@ -17,7 +15,7 @@ from ansible.playbook.task import Task
 from ansible.plugins.callback import CallbackBase
 from ansible.template import Templar
 
-from ..plugin_utils.schema.app_keys import DECISIONS
+from ..plugin_utils.explanation import ROLE_VARIABLE, explanation, inventory_names, reworded
 
 DOCUMENTATION = """
 name: events
@@ -37,15 +35,6 @@ requirements:
 
 # Seconds between two looks at the process that has started the playbook.
 PARENT_POLL = 0.2
-# The variables of the roles, and the expressions that plugins/plugin_utils/plan/table.yml sets them to.
-ROLE_VARIABLE = re.compile(r"\b(?:celery_(?:app|beat|worker)|flower|rabbitmq|redis|watch)_[a-z_]+\b")
-WIRED = re.compile(r"\{\{ (?:wiring_app\.(?P<key>\w+)|(?P<variable>stack_\w+)|wiring_app_roles)")
-# Variables that the plan derives from one key of an application.
-PLANNED = {
-    "celery_app_environment": "environment",
-    "celery_app_index": "index",
-    "celery_app_pools": "workers",
-}
 
 
 class CallbackModule(CallbackBase):
@@ -134,15 +123,7 @@ class CallbackModule(CallbackBase):
                 variables.get("wiring_app")
             )
             name = app["name"] if app else ""
-
-        def renamed(fault: Mapping[str, Any]) -> dict[str, Any]:
-            texts = {key: fault[key] for key in ("msg", "message", "hint") if isinstance(fault.get(key), str)}
-            return {**fault, **{key: inventory_names(text, variables, name) for key, text in texts.items()}}
-
-        return {
-            **renamed(explained),
-            **{key: [renamed(text) for text in explained[key]] for key in ("faults", "notes")},
-        }
+        return reworded(explained, lambda text: inventory_names(text, variables, name))
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
         hosts = {host: stats.summarize(host) for host in sorted(stats.processed)}
@@ -161,44 +142,3 @@ def end_with(parent: int) -> None:
         os.kill(os.getpid(), signal.SIGTERM)
 
     threading.Thread(target=watch, daemon=True).start()
-
-
-def inventory_names(text: str, variables: Mapping[str, Any], application: str) -> str:
-    """Replace the variables of roles in a text by the inventory's variables that set them.
-
-    `variables` are unresolved. `application` is the name of the application that the text is about, "" when
-    the stack has only one.
-    """
-
-    def inventory_name(match: re.Match[str]) -> str:
-        wired = WIRED.match(str(variables.get(match[0], "")))
-        key = wired and (wired["key"] or PLANNED.get(match[0]))
-        if key in DECISIONS:
-            return f"stack_apps ({application}).{key}" if application else DECISIONS[key]
-        return wired["variable"] if wired and wired["variable"] else match[0]
-
-    return ROLE_VARIABLE.sub(inventory_name, text)
-
-
-def explanation(result: Mapping[str, Any]) -> dict[str, Any]:
-    """Extract from a task's result what explains it to the user: msg, hint and log (lines), and its faults
-    and notes, each with message, hint and log.
-
-    A note is a fault that does not stop the run, and may have only a message. Each failed item of a loop
-    becomes a fault.
-    """
-    faults = list(result.get("faults") or ())
-    for item in result.get("results") or ():
-        if isinstance(item, Mapping) and (item.get("failed") or item.get("unreachable")):
-            inner = explanation(item)
-            own = {"message": inner["msg"], "hint": inner["hint"], "log": inner["log"]}
-            faults += inner["faults"] or [own]
-    notes = [note if isinstance(note, Mapping) else {"message": note} for note in result.get("notes") or ()]
-    log = result.get("log") or result.get("stderr_lines") or result.get("stdout_lines") or ()
-    return {
-        "msg": str(result.get("msg") or result.get("censored") or ""),
-        "hint": str(result.get("hint") or ""),
-        "log": [str(line) for line in ([log] if isinstance(log, str) else log)][-30:],
-        "faults": faults,
-        "notes": notes,
-    }

@@ -43,3 +43,12 @@ class HintedError(Exception):
     def faults(self) -> tuple[Fault, ...]:
         """All faults, the error's own message first."""
         return (Fault(self.message, self.hint, tuple(self.log)),)
+
+
+# The errors that end a module with a message instead of a traceback.
+REPORTED = (HintedError, OSError, KeyError, ValueError)
+
+
+def as_hinted(error: Exception) -> HintedError:
+    """One of the REPORTED errors, as one with a message, a hint and a log."""
+    return error if isinstance(error, HintedError) else HintedError(str(error))

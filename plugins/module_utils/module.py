@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.module_utils import basic
 
-from .errors import HintedError
+from .errors import REPORTED, as_hinted
 
 
 @contextmanager
@@ -28,8 +28,8 @@ def ansible_module(
     module = basic.AnsibleModule(argument_spec=arguments, supports_check_mode=True)
     try:
         yield module
-    except (HintedError, OSError, KeyError, ValueError) as caught:
-        error = caught if isinstance(caught, HintedError) else HintedError(str(caught))
+    except REPORTED as caught:
+        error = as_hinted(caught)
         place = f" on {socket.gethostname()}"
         message = error.message + place if names_host and place not in error.message else error.message
         module.fail_json(msg=message, hint=error.hint, log=error.log, **{**(so_far or {}), **error.result})

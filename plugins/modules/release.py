@@ -190,44 +190,12 @@ notes:
 
 
 from ..module_utils.module import ansible_module
+from ..module_utils.releases.arguments import RELEASE
 from ..module_utils.releases.install import converge
-
-ARGUMENTS = {
-    "owner": {"type": "str", "required": True},
-    "home": {"type": "path", "default": "/opt/rabbitry"},
-    "source": {"type": "str", "default": ""},
-    "exclude": {"type": "list", "elements": "str", "default": []},
-    "existing": {"type": "str", "default": ""},
-    "package": {"type": "str", "default": ""},
-    "venv": {"type": "str", "default": ""},
-    "module": {"type": "str", "default": ""},
-    "queues": {"type": "list", "elements": "str", "default": []},
-    "pools": {"type": "list", "elements": "str", "default": []},
-    "beat": {"type": "bool", "default": False},
-    "before_servers": {"type": "bool", "default": False},
-    "keeps_backend": {"type": "bool", "default": False},
-    "programs": {"type": "list", "elements": "raw", "default": []},
-    "user": {"type": "str", "default": ""},
-    "environment_file": {"type": "str", "default": ""},
-    "data": {"type": "str", "default": ""},
-    "writable": {"type": "list", "elements": "str", "default": []},
-    "public": {"type": "list", "elements": "str", "default": []},
-    "build_commands": {"type": "list", "elements": "raw", "default": []},
-    "collectstatic": {"type": "bool", "default": True},
-    "packages": {"type": "dict", "default": {}},
-    "commands": {"type": "list", "elements": "raw", "default": []},
-    "command_seconds": {"type": "int", "default": 1800},
-    "switch": {"type": "bool", "default": True},
-    "again": {"type": "bool", "default": False},
-    "keep": {"type": "int", "default": 3},
-    # Set only by the action plugin: the digest of the packed source, and its path on this host.
-    "digest": {"type": "str", "default": ""},
-    "archive": {"type": "path"},
-}
 
 
 def main() -> None:
-    with ansible_module(ARGUMENTS) as module:
+    with ansible_module(RELEASE) as module:
         module.exit_json(**converge(module.params, module.check_mode))
 
 

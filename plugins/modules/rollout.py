@@ -126,95 +126,14 @@ judged: {description: The runs of each task that the verdict has seen., type: di
 notes: {description: Warnings for the user., type: list, elements: dict, returned: success}
 """
 
-from pathlib import Path
-from typing import Any
-
-from ..module_utils.errors import HintedError
-from ..module_utils.model_settings import SmokeTask
 from ..module_utils.module import ansible_module
-from ..module_utils.releases.error import DeploymentError
-from ..module_utils.releases.handover import Handover
-from ..module_utils.releases.history import Release
-from ..module_utils.releases.rollout import UP, Rolling, Rollout
-from ..module_utils.releases.trial import Trial
-from ..module_utils.releases.worker_check import Application, Remote
-from ..module_utils.services import supervisor
-
-ARGUMENTS: dict[str, dict[str, Any]] = {
-    "owner": {"type": "str", "required": True},
-    "home": {"type": "path", "default": "/opt/rabbitry"},
-    "release": {"type": "str", "default": ""},
-    "venv": {"type": "str", "default": ""},
-    "part": {"type": "str", "choices": ["workers", "others", "all"], "default": "workers"},
-    "by": {"type": "str", "choices": ["deploy", "rollback", UP], "default": "deploy"},
-    "later": {"type": "list", "elements": "str", "default": []},
-    "run": {"type": "str", "default": ""},
-    "module": {"type": "str", "required": True},
-    "user": {"type": "str", "default": ""},
-    "environment_file": {"type": "str", "default": ""},
-    "deadline": {"type": "int", "default": 60},
-    "outcomes": {"type": "bool", "default": True},
-    "smoke_tasks": {"type": "list", "elements": "dict", "default": []},
-    "despite_failures": {"type": "bool", "default": False},
-    "keep_failed": {"type": "bool", "default": False},
-    "keep": {"type": "int", "default": 3},
-}
+from ..module_utils.releases.arguments import ROLLOUT
+from ..module_utils.releases.switch_services import switch_services
 
 
 def main() -> None:
-    with ansible_module(ARGUMENTS) as module:
-        params = module.params
-        application = Application(params["module"], params["user"], params["environment_file"])
-        remote = Remote(application, Path(params["home"]))
-        handover = Handover(supervisor.control(), remote)
-        try:
-            result = execute(params, application, handover, module.check_mode)
-        except DeploymentError as error:
-            remote.end()
-            fault = {"message": str(error), "hint": error.hint, "log": error.log}
-            faults = [fault, *(worker.fault() for worker in handover.killed), *not_restarted(params["later"])]
-            raise HintedError(str(error), faults=faults) from error
-        # After any other error the process goes on, so that no worker is left without its queues.
-        remote.end()
-        module.exit_json(**result)
-
-
-def not_restarted(later: list[str]) -> list[dict[str, str]]:
-    """Return a fault that names the `later` hosts, which a failed rollout did not reach; [] if there are
-    none.
-    """
-    if not later:
-        return []
-    message = f"nothing was restarted on {', '.join(later)}, whose turn was to come"
-    hint = "./inv up   # continues with them, once the host that failed is repaired"
-    return [{"message": message, "hint": hint}]
-
-
-def execute(
-    params: dict[str, Any], application: Application, handover: Handover, predict: bool
-) -> dict[str, Any]:
-    """Switch the services to the release, or with `predict` only return whether anything would change."""
-    home = Path(params["home"])
-    release = (
-        Release(params["release"], Path(params["venv"]).name) if params["release"] else Release.linked(home)
-    )
-    rolling = Rolling(handover, params["deadline"])
-    options = {name: params[name] for name in ("owner", "by", "run", "keep")}
-    smoke_tasks = [*map(SmokeTask.of, params["smoke_tasks"])]
-    trial = Trial(handover.remote, params["outcomes"], smoke_tasks, params["run"] * params["keep_failed"])
-    is_on_trial = params["by"] == "deploy" and not params["despite_failures"]
-    rollout = Rollout(home, application, rolling, trial=trial if is_on_trial else None, **options)
-    changed = rollout.predict(release, params["part"]) if predict else rollout.put(release, params["part"])
-    killed = [worker.fault() for worker in handover.killed]
-    return {
-        "changed": changed,
-        "release": release.release,
-        "venv": release.venv,
-        "replaced": rollout.replaced,
-        "notes": rolling.notes + trial.notes + (killed if params["by"] == UP else []),
-        "faults": killed,
-        "judged": trial.judged,
-    }
+    with ansible_module(ROLLOUT) as module:
+        module.exit_json(**switch_services(module.params, module.check_mode))
 
 
 if __name__ == "__main__":

@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -15,21 +16,30 @@ from typing import Any
 PASSED_OVER = (f"{sys.prefix}/lib", f"{sys.base_prefix}/lib", "/proc", "/sys")
 
 
-def record_reads() -> set[str]:
-    """Start recording which files and folders this process reads or tries to read, and return the set to
-    which their paths are added.
-    """
-    paths: set[str] = set()
+class Reads:
+    """The paths that this process reads or tries to read from now on: `for_sources`, and the `others`."""
 
-    def hear(event: str, arguments: tuple[Any, ...]) -> None:
+    def __init__(self) -> None:
+        self.for_sources: set[str] = set()
+        self.others: set[str] = set()
+        self._current = self.others
+        sys.addaudithook(self._hear)
+
+    @contextmanager
+    def of_sources(self) -> Iterator[None]:
+        """A block that reads the applications' sources."""
+        self._current = self.for_sources
+        try:
+            yield
+        finally:
+            self._current = self.others
+
+    def _hear(self, event: str, arguments: tuple[Any, ...]) -> None:
         is_read = event in ("os.scandir", "os.listdir") or (
             event == "open" and arguments[2] & (os.O_ACCMODE | os.O_DIRECTORY) == os.O_RDONLY
         )
         if is_read and isinstance(arguments[0], (str, bytes, os.PathLike)):
-            paths.add(os.fsdecode(arguments[0]))
-
-    sys.addaudithook(hear)
-    return paths
+            self._current.add(os.fsdecode(arguments[0]))
 
 
 def inputs(paths: Iterable[str], without: Iterable[str | Path]) -> list[str]:

@@ -46,6 +46,17 @@ def checksum(value: Any) -> str:
     return hashlib.sha256(text.encode()).hexdigest()[:LENGTH]
 
 
+def release_digest(of_files: str, arguments: Mapping[str, object]) -> str:
+    """The name of a release, by the digest of its files and the `arguments` of the module `release`."""
+    digest = of_files
+    if any(steps := [arguments.get(name) or [] for name in ("build_commands", "writable")]):
+        # Built otherwise, the same files are another release, from which a rollback leads back.
+        digest = checksum([digest, *steps])[:16]
+    if public := arguments.get("public"):
+        digest = checksum([digest, public])[:16]
+    return digest
+
+
 def compose(parts: Mapping[str, object]) -> str:
     """Build a host's digest: one line with a checksum for each named input of a run, "code=… inventory=…".
     Raises ValueError for a name that is not in PARTS.

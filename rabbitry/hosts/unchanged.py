@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 import hashlib
-import json
 import os
 import stat
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import chain
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import projects
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive import IGNORED_DIRECTORIES
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import SAMPLE
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.run_record import HostRecord, Inputs, RunRecord
 
 from rabbitry import report
 from rabbitry.ansible import inventory_digest, run_log
@@ -30,9 +32,7 @@ from rabbitry.stack.model import COMPOSE, Stack
 
 if TYPE_CHECKING:
     from ansible_collections.rabbitry.stack.plugins.module_utils.probe.answer import HostFacts
-    from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.unchanged import HostRecord
 
-NAME, SCHEMA = "last-up.json", 2
 TIMEOUT = 20.0
 # The parts of the release that decide how a host is set up.
 PARTS = ("inventory", "playbooks", "roles", "plugins")
@@ -50,15 +50,18 @@ MOST_FILES = 20_000
 
 
 class Part(NamedTuple):
-    """What can be tested for changes without Ansible: whole hosts (HOST) or only the broker (BROKER). It has
+    """What can be tested for changes without Ansible: whole hosts (HOST), the same without the
+    applications' sources (ALL_BUT_SOURCES), or only the broker (BROKER). It has
     a title for the progress, and a function that compares the hosts with their records of the last run.
 
-    `inputs` are the keys in NAME for the inputs of such runs. The first is that of runs of only this part.
+    A run of this part `saves` digests of its inputs under these keys of the record, and is not needed while
+    one of the digests that it `accepts` holds.
     """
 
     phase: str
     compare: Callable[[Sequence[Connection], Mapping[str, HostRecord]], list[Fault] | None]
-    inputs: tuple[str, ...]
+    saves: tuple[Inputs, ...]
+    accepts: tuple[Inputs, ...]
 
 
 def _host_notes(connections: Sequence[Connection], records: Mapping[str, HostRecord]) -> list[Fault] | None:
@@ -84,26 +87,21 @@ def _broker_notes(connections: Sequence[Connection], records: Mapping[str, HostR
     return [] if connections[0].call(call, TIMEOUT) else None
 
 
-HOST = Part("Hosts", _host_notes, ("inputs",))
-BROKER = Part("Broker", _broker_notes, ("broker_inputs", "inputs"))
+HOST = Part("Hosts", _host_notes, saves=("inputs", "deploy_inputs"), accepts=("inputs",))
+BROKER = Part("Broker", _broker_notes, saves=("broker_inputs",), accepts=("broker_inputs", "inputs"))
+ALL_BUT_SOURCES = Part("Preflight", _host_notes, saves=("deploy_inputs",), accepts=("deploy_inputs",))
 
 
 def is_unchanged(environment: Environment, progress: Progress, part: Part) -> bool:
     """Whether the hosts or the broker (`part`) are as the last successful run left them, so that no playbook
     has to run. False also when that cannot be known without Ansible.
     """
-    if not environment.stack.exists() or runs_on(environment) == COMPOSE:
-        return False
-    if (
-        absent.left_out(environment)
-        or absent.lost(environment)
-        or not are_inputs_unchanged(environment, part)
-    ):
+    if not can_compare(environment, part):
         return False
     # `up` must not say that there is nothing to do while another run is at work.
     opened = run_log.new if part is HOST else run_log.reading
     with progress.step(part.phase) as phase, opened(environment, "unchanged"):
-        notes = _notes_if_as_recorded(environment, part)
+        notes = notes_if_as_recorded(environment, part)
         # The playbook's own lines say what has changed.
         phase.is_inner = notes is None
         phase.remark = "not as the last run left them" if notes is None else ""
@@ -111,14 +109,23 @@ def is_unchanged(environment: Environment, progress: Progress, part: Part) -> bo
     return notes is not None
 
 
+def can_compare(environment: Environment, part: Part) -> bool:
+    """Whether the record of the last run still says how all hosts should be."""
+    if not environment.stack.exists() or runs_on(environment) == COMPOSE:
+        return False
+    has_all_hosts = not absent.left_out(environment) and not absent.lost(environment)
+    return has_all_hosts and are_inputs_unchanged(environment, part)
+
+
 def are_inputs_unchanged(environment: Environment, part: Part) -> bool:
     """Whether everything on this machine that the last successful run read is as it was."""
-    recorded = _recorded(environment)
-    known = {recorded.get(key) for key in part.inputs} - {None, ""}
-    return bool(known) and inputs(environment, recorded) in known
+    recorded = run_record.read(environment.state)
+    return any(
+        recorded.get(key) and recorded[key] == inputs(environment, recorded, key) for key in part.accepts
+    )
 
 
-def _notes_if_as_recorded(environment: Environment, part: Part) -> list[Fault] | None:
+def notes_if_as_recorded(environment: Environment, part: Part) -> list[Fault] | None:
     """Compare the hosts or the broker (`part`) with the records of the last successful run. Returns the
     warnings about them if they are unchanged, else None.
     """
@@ -126,7 +133,7 @@ def _notes_if_as_recorded(environment: Environment, part: Part) -> list[Fault] |
         stack = Stack.load(environment.stack)
     except StackError:
         return None
-    records = _recorded(environment)["hosts"]
+    records = run_record.read(environment.state)["hosts"]
     if records.keys() != {host.name for host in stack.hosts}:
         return None
     connections = connect.to_all(environment, stack)
@@ -145,25 +152,14 @@ def remember(environment: Environment, began: float, part: Part) -> None:
     """Save a digest of the files that a successful run has read, unless they have changed since it
     `began`.
     """
-    if recorded := _recorded(environment):
-        recorded[part.inputs[0]] = inputs(environment, recorded, began)
-        path = environment.state / NAME
-        temporary = path.with_suffix(".part")
-        with os.fdopen(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as stream:
-            json.dump(recorded, stream)
-        temporary.replace(path)
+    if recorded := run_record.read(environment.state):
+        for key in part.saves:
+            recorded[key] = inputs(environment, recorded, key, began)
+        run_record.write(environment.state, recorded)
 
 
-def _recorded(environment: Environment) -> dict[str, Any]:
-    try:
-        recorded: dict[str, Any] = json.loads((environment.state / NAME).read_text(encoding="utf-8"))
-    except (OSError, ValueError):
-        return {}
-    return recorded if recorded.get("schema") == SCHEMA else {}
-
-
-def inputs(environment: Environment, recorded: Mapping[str, Any], before: float = 0.0) -> str:
-    """A digest of everything that `up` reads on this machine; "" when that is unknown.
+def inputs(environment: Environment, recorded: RunRecord, key: Inputs, before: float = 0.0) -> str:
+    """The digest `key` of everything that `up` reads on this machine; "" when that is unknown.
 
     That is what the run has `recorded` as read, and what Ansible reads before its first task.
     With `before` it is "" too when a file was changed after that time.
@@ -178,9 +174,10 @@ def inputs(environment: Environment, recorded: Mapping[str, Any], before: float 
     known += sorted((environment.state / projects.DIRECTORY).glob("*"))
     for path in (*sorted((environment.state / "secrets").rglob("*")), *known):
         total.update(path.read_bytes() if path.is_file() else b"")
-    paths = chain(
-        _files([PRODUCT / part for part in PARTS], recorded["sources"]), map(Path, recorded.get("read", ()))
-    )
+    paths = chain(_files([PRODUCT / part for part in PARTS]), map(Path, recorded["read"]))
+    if key != "deploy_inputs":
+        sources = [*map(Path, recorded["sources"])]
+        paths = chain(paths, _files(sources), _above(sources), map(Path, recorded["read_for_sources"]))
     seen = set()
     for path in paths:
         if path in seen:
@@ -207,15 +204,18 @@ def _state_of(path: Path) -> tuple[object, float]:
     return (status.st_ino, status.st_size, status.st_ctime_ns), status.st_ctime
 
 
-def _files(release: Sequence[Path], sources: Sequence[str]) -> Iterator[Path]:
-    """Yield every file of Rabbitry's `release` folders and of the applications' `sources`, and the lock and
-    requirement files in the folders above these sources.
-    """
-    for root in (*release, *map(Path, sources)):
+def _files(roots: Sequence[Path]) -> Iterator[Path]:
+    """Yield every file below these folders. The sample counts only if it is one of them: it is a source."""
+    for root in roots:
         for folder, names, found in os.walk(root):
-            names[:] = sorted(name for name in names if name not in IGNORED_DIRECTORIES)
+            kept = (name for name in names if name not in IGNORED_DIRECTORIES)
+            names[:] = sorted(name for name in kept if not f"{folder}/{name}".endswith(SAMPLE))
             yield from (Path(folder, name) for name in sorted(found))
-    for source in map(Path, sources):
+
+
+def _above(sources: Sequence[Path]) -> Iterator[Path]:
+    """Yield the lock and requirement files in the folders above the applications' sources."""
+    for source in sources:
         for above in source.parents:
             yield from (above / name for name in ABOVE if (above / name).is_file())
             if (above / ".git").exists():

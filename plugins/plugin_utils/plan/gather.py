@@ -191,7 +191,7 @@ def role_variables(resolver: Resolver, names: list[str]) -> tuple[list[Vars], li
     faults: list[Fault] = []
     for app in found.plan["apps"]:
         parts = {PLAN: found.plan, "wiring_app": app, "wiring_app_roles": found.plan["by_app"][app["label"]]}
-        copied = _copy_resolved({name: known[name] for name in names}, found.values | parts)
+        copied = copy_resolved({name: known[name] for name in names}, found.values | parts)
         others = [name for name in names if name not in copied]
         values, unresolved = resolver.values(others, {**known, "wiring_app": app})
         by_application.append(copied | values)
@@ -199,7 +199,7 @@ def role_variables(resolver: Resolver, names: list[str]) -> tuple[list[Vars], li
     return by_application, faults
 
 
-def _copy_resolved(templates: Vars, resolved: Vars) -> Vars:
+def copy_resolved(templates: Vars, resolved: Vars) -> Vars:
     """Look up in `resolved` the value of each variable whose template is only `{{ a.name }}`, as nearly all
     lines of table.yml are. Other variables are left out.
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import asdict
 from typing import Any
 
 from ...module_utils.probe.answer import HostFacts
@@ -10,6 +11,7 @@ from .. import fingerprint
 from ..fault import Fault
 from ..schema.app_keys import DECISIONS
 from ..schema.app_types import App
+from ..source.application import Application
 from .application import existing_directory
 
 # The sources of an application's code and packages, and its release commands: as keys of an application and
@@ -48,6 +50,12 @@ def digest_inputs(
         digest_key(app["label"]): [sums, {name: value for name, value in values.items() if name in SOURCES}]
         for app, sums, values in applications
     }
+
+
+def packages_checksum(source: Application) -> str:
+    """A checksum of all that an application's source decides beside its code: packages, Python, Celery."""
+    decided = [asdict(source.packages), asdict(source.python), source.celery_set, source.package]
+    return fingerprint.checksum(decided)
 
 
 def without_sources(values: Mapping[str, Any]) -> dict[str, object]:

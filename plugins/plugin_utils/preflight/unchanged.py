@@ -6,19 +6,18 @@ nothing has changed on the controller since then.
 
 from __future__ import annotations
 
-import json
 import math
 import time
 from collections.abc import Iterable, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import asdict
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypedDict
+from typing import TYPE_CHECKING
 
-from ...module_utils import files
 from ...module_utils.probe.answer import HostFacts
 from ...module_utils.probe.request import ProbeRequest
+from .. import run_record
 from ..locked_folder import locked
+from ..run_record import HostRecord, RunRecord
 from . import between_hosts
 from .host import Wanted, judge
 from .ports import WantedPort
@@ -26,24 +25,8 @@ from .ports import WantedPort
 if TYPE_CHECKING:
     from ..source.application import Application
 
-NAME = "last-up.json"
-SCHEMA = 2
 # Facts that are empty on a host where a run has nothing to do and nothing to refuse.
 SIGNS = ("drift", "run", "standing", "managed", "databases", "peers", "clients")
-
-
-class HostRecord(TypedDict):
-    """What lets the next `up` see without Ansible that a host is unchanged: the probe's arguments, the
-    stack's needs, the host's digest, the facts that went into that, and preflight's warnings.
-    """
-
-    asked: Mapping[str, object]
-    wanted: Mapping[str, Any]
-    digest: str
-    system: list[object]
-    warnings: Sequence[str]
-    until: float
-    """The time at which a certificate of the host is to be renewed."""
 
 
 def host_record(
@@ -63,6 +46,7 @@ def host_record(
         "system": _system(seen),
         "warnings": warnings,
         "until": min(map(_renewal, certificates), default=math.inf),
+        "deploys": {},
     }
 
 
@@ -86,28 +70,27 @@ def save(
     record: HostRecord | None,
     sources: Sequence[Application],
     read: Iterable[str] = (),
+    read_for_sources: Iterable[str] = (),
 ) -> None:
     """Add a host's `record` to those of the same `run` of Ansible in `state`/last-up.json, with the
-    applications' `sources` and the paths that were `read` for its digest.
+    applications' `sources` and the paths that were read for its digest.
 
     Without a record for each host the next `up` runs Ansible. None is kept when an application comes from
     elsewhere than a directory of this machine, because only Ansible finds out whether that has changed.
     """
     is_here = all(source.tree and not source.shown.startswith("git+") for source in sources)
     with locked(state):
-        saved = {}
-        with suppress(ValueError):
-            saved = json.loads(files.read(state / NAME) or b"")
+        saved = run_record.read(state)
         before = saved if saved.get("run") == run else {}
         hosts = {**before.get("hosts", {}), host: record if is_here else None}
-        document = {
-            "schema": SCHEMA,
+        document: RunRecord = {
             "run": run,
             "hosts": {name: kept for name, kept in hosts.items() if kept},
             "sources": sorted({*before.get("sources", ()), *(str(app.tree) for app in sources if app.tree)}),
             "read": sorted({*before.get("read", ()), *read}),
+            "read_for_sources": sorted({*before.get("read_for_sources", ()), *read_for_sources}),
         }
-        files.write(state / NAME, json.dumps(document, default=str).encode(), 0o600)
+        run_record.write(state, document)
 
 
 def notes_if_unchanged(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
@@ -13,7 +14,7 @@ from rabbitry.ansible import playbooks
 from rabbitry.commands.daily.rollback import KILLED
 from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
-from rabbitry.hosts import releases, way_back
+from rabbitry.hosts import code_deploy, releases, unchanged, way_back
 from rabbitry.hosts.ask import host_states
 from rabbitry.hosts.releases import new_run
 from rabbitry.messages import trial
@@ -56,13 +57,11 @@ def deploy(
     dev_lock.refuse(environment, "deploy", stack.app.name)
     releases.enter(environment, stack)
     import_meanwhile()
-    run, judged = new_run(), dict[str, Judged]()
+    run, began, judged = new_run(), time.time(), dict[str, Judged]()
     with report.progress() as progress:
         try:
-            extra = {"rabbitry_app": stack.app.name, "rabbitry_run": run}
-            extra |= {"rabbitry_despite_failures": "yes"} if despite_failures else {}
-            played = playbooks.run("deploy", environment, extra=extra, listen=progress.hear)
-            notes, judged = played.notes, trial.judged(played.answers)
+            outcome = _put_in_use(environment, stack, run, progress, despite_failures=despite_failures)
+            judged = trial.judged(outcome.judged)
             # The release may have brought other queues or another serializer.
             stack = Stack.load(environment.stack).only(stack.app.name)
             prove(environment, stack, progress, partial(_waiting, environment, stack, judged))
@@ -77,7 +76,8 @@ def deploy(
             raise StackError.of(
                 _roll_back_after(environment, stack, run, faults, progress), error.exit_code
             ) from error
-    notes = (*notes, *trial.drop_messages(environment, stack, run))
+    unchanged.remember(environment, began, unchanged.ALL_BUT_SOURCES)
+    notes = (*outcome.notes, *trial.drop_messages(environment, stack, run))
     after = releases.histories(environment, stack)
     before = {
         host: replace(history, uses=tuple(use for use in history.uses if use.run != run))
@@ -92,6 +92,21 @@ def deploy(
     report.warnings(application_warnings.warnings(environment, Stack.load(environment.stack), stack.app.name))
     if progress.faults:
         raise StackError.of(progress.faults, KILLED)
+
+
+def _put_in_use(
+    environment: Environment, stack: Stack, run: str, progress: Progress, *, despite_failures: bool
+) -> code_deploy.Outcome:
+    """Build the release and restart the services: without Ansible if only code has changed, else by the
+    playbook.
+    """
+    outcome = code_deploy.deploy(environment, stack, run, progress, despite_failures=despite_failures)
+    if outcome.is_done:
+        return outcome
+    extra = {"rabbitry_app": stack.app.name, "rabbitry_run": run}
+    extra |= {"rabbitry_despite_failures": "yes"} if despite_failures else {}
+    played = playbooks.run("deploy", environment, extra=extra, listen=progress.hear)
+    return code_deploy.Outcome(is_done=True, notes=[*outcome.notes, *played.notes], judged=played.answers)
 
 
 def _waiting(environment: Environment, stack: Stack, judged: Mapping[str, Judged]) -> str:

@@ -1,0 +1,70 @@
+"""The steps on a host of a deployment that runs without Ansible; each returns what a module would.
+
+The functions import what they need: each call is a process of its own.
+"""
+
+from __future__ import annotations
+
+import base64
+import tempfile
+from collections.abc import Callable, Mapping
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from .. import current_run, seal
+from ..errors import REPORTED, as_hinted
+
+if TYPE_CHECKING:
+    from .arguments import RolloutArguments
+    from .shapes import ReleaseArguments
+
+ModuleResult = Mapping[str, object]
+
+
+def lock(who: Mapping[str, object]) -> bool:
+    """Mark the host as busy with the run `who`; False if another run is at work, or the host is out of
+    service.
+    """
+    from ..services import out_of_service
+
+    try:
+        out_of_service.read().refuse()
+        current_run.begin(who, whole=False)
+    except (current_run.Busy, *REPORTED):
+        return False
+    return True
+
+
+def build(params: ReleaseArguments, archive: str) -> ModuleResult:
+    """Build a release and run its commands, while the old release runs on. `archive` has its files in base64,
+    and may be "" if the host has them.
+    """
+    from .install import converge
+
+    # Also after a failure the running services are as they were.
+    with seal.resealed_afterwards(), tempfile.TemporaryDirectory(prefix="rabbitry-") as folder:
+        path = Path(folder, "release.tar.gz")
+        path.write_bytes(base64.b64decode(archive))
+        return _as_result(lambda: converge({**params, "archive": str(path)}, check=False))
+
+
+def switch(params: RolloutArguments) -> ModuleResult:
+    """Put the release in use, and restart the services one by one."""
+    from .switch_services import switch_services
+
+    return _as_result(lambda: switch_services(params))
+
+
+def finish(who: Mapping[str, object], digest: str) -> None:
+    """Record that the host has the new release, by its `digest`, and that the run `who` has ended."""
+    seal.seal(seal.last()["env"], digest)
+    current_run.done(who)
+    current_run.leave(who)
+
+
+def _as_result(step: Callable[[], ModuleResult]) -> ModuleResult:
+    try:
+        return step()
+    except REPORTED as caught:
+        error = as_hinted(caught)
+        return {"failed": True, "msg": error.message, "hint": error.hint, "log": error.log, **error.result}

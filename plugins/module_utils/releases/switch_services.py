@@ -1,0 +1,91 @@
+"""Carries out the arguments of the module `rollout`, and makes its result."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TypedDict
+
+from ..errors import HintedError
+from ..model_settings import SmokeTask
+from ..services import supervisor
+from .arguments import UP, RolloutArguments
+from .error import DeploymentError
+from .handover import Handover
+from .history import Release
+from .rollout import Rolling, Rollout
+from .trial import Judged, Trial
+from .worker_check import Application, Remote
+
+
+class Switched(TypedDict):
+    """The result of the module `rollout`, whose documentation describes it."""
+
+    changed: bool
+    release: str
+    venv: str
+    replaced: list[str]
+    notes: list[dict[str, str]]
+    faults: list[dict[str, str]]
+    judged: dict[str, Judged]
+
+
+def switch_services(params: RolloutArguments, check: bool = False) -> Switched:
+    """Switch the services to the release, or with `check` only return whether anything would change. Raises
+    HintedError with all `faults` when the release does not work.
+    """
+    application = Application(params["module"], params["user"], params["environment_file"])
+    remote = Remote(application, Path(params["home"]))
+    handover = Handover(supervisor.control(), remote)
+    try:
+        result = _switch(params, application, handover, check)
+    except DeploymentError as error:
+        remote.end()
+        fault = {"message": str(error), "hint": error.hint, "log": error.log}
+        faults = [fault, *(worker.fault() for worker in handover.killed), *_not_restarted(params["later"])]
+        raise HintedError(str(error), faults=faults) from error
+    # After any other error the process goes on, so that no worker is left without its queues.
+    remote.end()
+    return result
+
+
+def _not_restarted(later: list[str]) -> list[dict[str, str]]:
+    """Return a fault that names the `later` hosts, which a failed rollout did not reach; [] if there are
+    none.
+    """
+    if not later:
+        return []
+    message = f"nothing was restarted on {', '.join(later)}, whose turn was to come"
+    hint = "./inv up   # continues with them, once the host that failed is repaired"
+    return [{"message": message, "hint": hint}]
+
+
+def _switch(params: RolloutArguments, application: Application, handover: Handover, check: bool) -> Switched:
+    home = Path(params["home"])
+    release = (
+        Release(params["release"], Path(params["venv"]).name) if params["release"] else Release.linked(home)
+    )
+    rolling = Rolling(handover, params["deadline"])
+    smoke_tasks = [*map(SmokeTask.of, params["smoke_tasks"])]
+    trial = Trial(handover.remote, params["outcomes"], smoke_tasks, params["run"] * params["keep_failed"])
+    is_on_trial = params["by"] == "deploy" and not params["despite_failures"]
+    rollout = Rollout(
+        home,
+        application,
+        rolling,
+        keep=params["keep"],
+        owner=params["owner"],
+        by=params["by"],
+        run=params["run"],
+        trial=trial if is_on_trial else None,
+    )
+    changed = rollout.predict(release, params["part"]) if check else rollout.put(release, params["part"])
+    killed = [worker.fault() for worker in handover.killed]
+    return {
+        "changed": changed,
+        "release": release.release,
+        "venv": release.venv,
+        "replaced": rollout.replaced,
+        "notes": rolling.notes + trial.notes + (killed if params["by"] == UP else []),
+        "faults": killed,
+        "judged": trial.judged,
+    }

@@ -1,0 +1,72 @@
+"""Takes from a module's result what explains it to the user, in the inventory's words."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from .schema.app_keys import DECISIONS
+
+# The variables of the roles, and the expressions that plugins/plugin_utils/plan/table.yml sets them to.
+ROLE_VARIABLE = re.compile(r"\b(?:celery_(?:app|beat|worker)|flower|rabbitmq|redis|watch)_[a-z_]+\b")
+WIRED = re.compile(r"\{\{ (?:wiring_app\.(?P<key>\w+)|(?P<variable>stack_\w+)|wiring_app_roles)")
+# Variables that the plan derives from one key of an application.
+PLANNED = {
+    "celery_app_environment": "environment",
+    "celery_app_index": "index",
+    "celery_app_pools": "workers",
+}
+
+
+def inventory_names(text: str, variables: Mapping[str, Any], application: str) -> str:
+    """Replace the variables of roles in a text by the inventory's variables that set them.
+
+    `variables` are unresolved. `application` is the name of the application that the text is about, "" when
+    the stack has only one.
+    """
+
+    def inventory_name(match: re.Match[str]) -> str:
+        wired = WIRED.match(str(variables.get(match[0], "")))
+        key = wired and (wired["key"] or PLANNED.get(match[0]))
+        if key in DECISIONS:
+            return f"stack_apps ({application}).{key}" if application else DECISIONS[key]
+        return wired["variable"] if wired and wired["variable"] else match[0]
+
+    return ROLE_VARIABLE.sub(inventory_name, text)
+
+
+def explanation(result: Mapping[str, Any]) -> dict[str, Any]:
+    """Extract from a task's result what explains it to the user: msg, hint and log (lines), and its faults
+    and notes, each with message, hint and log.
+
+    A note is a fault that does not stop the run, and may have only a message. Each failed item of a loop
+    becomes a fault.
+    """
+    faults = list(result.get("faults") or ())
+    for item in result.get("results") or ():
+        if isinstance(item, Mapping) and (item.get("failed") or item.get("unreachable")):
+            inner = explanation(item)
+            own = {"message": inner["msg"], "hint": inner["hint"], "log": inner["log"]}
+            faults += inner["faults"] or [own]
+    notes = [note if isinstance(note, Mapping) else {"message": note} for note in result.get("notes") or ()]
+    log = result.get("log") or result.get("stderr_lines") or result.get("stdout_lines") or ()
+    return {
+        "msg": str(result.get("msg") or result.get("censored") or ""),
+        "hint": str(result.get("hint") or ""),
+        "log": [str(line) for line in ([log] if isinstance(log, str) else log)][-30:],
+        "faults": faults,
+        "notes": notes,
+    }
+
+
+def reworded(explained: Mapping[str, Any], reword: Callable[[str], str]) -> dict[str, Any]:
+    """Return an `explanation` whose messages and hints, also those of its faults and notes, have passed
+    through `reword`.
+    """
+
+    def of(fault: Mapping[str, Any]) -> dict[str, Any]:
+        keys = (key for key in ("msg", "message", "hint") if isinstance(fault.get(key), str))
+        return {**fault, **{key: reword(fault[key]) for key in keys}}
+
+    return {**of(explained), **{key: [*map(of, explained[key])] for key in ("faults", "notes")}}

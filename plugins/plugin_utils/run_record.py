@@ -1,0 +1,84 @@
+"""The file last-up.json, by which a command knows without Ansible what the last run has found and read."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Literal, TypedDict
+
+from ..module_utils import files
+
+if TYPE_CHECKING:
+    from ..module_utils.releases.arguments import RolloutArguments
+    from ..module_utils.releases.shapes import ReleaseArguments
+    from .schema.app_types import App
+
+NAME, SCHEMA = "last-up.json", 3
+
+# The keys for the digests of a successful run's inputs: of `up`, of `topology`, and of `up` or `deploy`
+# without the applications' sources.
+Inputs = Literal["inputs", "broker_inputs", "deploy_inputs"]
+
+
+class DeployRecord(TypedDict):
+    """What lets `deploy` give a host new code of an application without Ansible."""
+
+    app: App
+    """Only the keys that say how its source is read."""
+    packages: str
+    """A checksum of all that the source decides beside its code."""
+    source_variables: dict[str, object]
+    """The role's variables that go into the host's digest with the source."""
+    release: ReleaseArguments
+    rollout: RolloutArguments
+    """The arguments of these two modules as the role gives them, without those that differ in each run."""
+    inventory_names: dict[str, str]
+    """For messages: {variable of the role: the inventory's variable that sets it}."""
+
+
+class HostRecord(TypedDict):
+    """What lets the next `up` see without Ansible that a host is unchanged: the probe's arguments, the
+    stack's needs, the host's digest, the facts that went into that, and preflight's warnings.
+    """
+
+    asked: Mapping[str, object]
+    wanted: Mapping[str, Any]
+    digest: str
+    system: list[object]
+    warnings: Sequence[str]
+    until: float
+    """The time at which a certificate of the host is to be renewed."""
+    deploys: dict[str, DeployRecord]
+    """By the labels of the applications whose files are copied from a folder."""
+
+
+class RunRecord(TypedDict, total=False):
+    """The content of the file. Preflight writes it anew in each run, and the command adds Inputs."""
+
+    schema: int
+    run: str
+    hosts: dict[str, HostRecord]
+    sources: list[str]
+    """The folders of the applications."""
+    read: list[str]
+    """The paths that preflight has read for anything but the sources."""
+    read_for_sources: list[str]
+    inputs: str
+    broker_inputs: str
+    deploy_inputs: str
+
+
+def read(state: Path) -> RunRecord:
+    """The record in the state folder; {} if there is none that this version has written."""
+    with suppress(OSError, ValueError, AttributeError):
+        record: RunRecord = json.loads((state / NAME).read_bytes())
+        if record.get("schema") == SCHEMA:
+            return record
+    return {}
+
+
+def write(state: Path, record: RunRecord) -> None:
+    """Save the record, which has passwords, for its owner alone."""
+    files.write(state / NAME, json.dumps({**record, "schema": SCHEMA}, default=str).encode(), 0o600)

@@ -1,0 +1,249 @@
+"""Deploys a change of an application's code alone through the hosts' connections, without Ansible.
+
+These are the steps of playbooks/deploy.yml, by the functions of its modules and with the arguments that
+preflight has recorded. The playbook does whatever needs a new plan, a new environment or a word of preflight.
+"""
+
+from __future__ import annotations
+
+import base64
+import shlex
+import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.current_run import DEPLOY, LEASE
+from ansible_collections.rabbitry.stack.plugins.module_utils.groups import APPLICATION_GROUPS
+from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, deploy_steps
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_owner
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.explanation import (
+    ROLE_VARIABLE,
+    explanation,
+    reworded,
+)
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.fingerprint import release_digest
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import groups
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
+
+from rabbitry import events, report
+from rabbitry.ansible import host_lock, run_log
+from rabbitry.ansible.process import INTERRUPTED
+from rabbitry.connections import connect
+from rabbitry.connections.connection import Connection
+from rabbitry.errors import Fault, StackError
+from rabbitry.events import Play, Result
+from rabbitry.hosts import code_change, unchanged
+from rabbitry.hosts.ask import DEADLINE
+from rabbitry.hosts.code_change import CodeChange
+from rabbitry.hosts.unchanged import ALL_BUT_SOURCES
+from rabbitry.report import Progress
+from rabbitry.stack import absent
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
+
+ModuleResult = Mapping[str, Any]
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """Whether a release is in use (`is_done`), or no service was changed and the playbook has to deploy it.
+    `notes` are warnings in both cases; `judged` are the runs of tasks that were judged, by host.
+    """
+
+    is_done: bool
+    notes: Sequence[Fault] = ()
+    judged: Mapping[str, Mapping[str, Judged]] = field(default_factory=dict)
+
+
+def deploy(
+    environment: Environment, stack: Stack, run: str, progress: Progress, *, despite_failures: bool
+) -> Outcome:
+    """Deploy the one application of `stack` as `run`, if only its code has changed and all hosts are as the
+    last run left them. Raises StackError as the playbook does.
+    """
+    if not unchanged.can_compare(environment, ALL_BUT_SOURCES):
+        return Outcome(is_done=False)
+    with run_log.new(environment, "deploy-code") as (log, _):
+        with progress.step(ALL_BUT_SOURCES.phase) as phase:
+            change = code_change.find(environment, stack.app.name)
+            notes = unchanged.notes_if_as_recorded(environment, ALL_BUT_SOURCES) if change else None
+            phase.is_inner, phase.remark = notes is None, "all checks passed"
+        if not change or notes is None:
+            log.unlink()
+            return Outcome(is_done=False)
+        steps = _Steps(environment, stack, change, run, despite_failures, progress, log)
+        try:
+            is_done = steps.take()
+        except KeyboardInterrupt as error:
+            hint = f"less {shlex.quote(str(log))}"
+            raise StackError("the deployment was interrupted", hint, exit_code=INTERRUPTED) from error
+    return Outcome(is_done, [*notes * is_done, *events.notes(steps.results)], steps.judged)
+
+
+def turns(workers: Sequence[Connection]) -> Iterator[Sequence[Connection]]:
+    """The hosts of the workers in the playbook's turns: one, and then a tenth of all at a time."""
+    size = max(1, len(workers) // 10)
+    yield from filter(None, [workers[:1]])
+    yield from (workers[start : start + size] for start in range(1, len(workers), size))
+
+
+@dataclass
+class _Steps:
+    environment: Environment
+    stack: Stack
+    change: CodeChange
+    run: str
+    despite_failures: bool
+    progress: Progress
+    log: Path
+    results: list[Result] = field(default_factory=list)
+    judged: dict[str, Mapping[str, Judged]] = field(default_factory=dict)
+
+    def take(self) -> bool:
+        """Lock the hosts, build the release and put it in use. False if that needs the playbook."""
+        hosts, is_done = connect.to_all(self.environment, self.stack), False
+        who = {"verb": DEPLOY, **run_owner.of_this_run(), "lease": LEASE}
+        try:
+            with host_lock.renewing(lambda: self._mark(hosts, "renewed")):
+                self.progress.hear(Play("Build"))
+                lock = Call.of(deploy_steps.lock, who=who)
+                if not all(connect.at_once(hosts, lambda host: host.call(lock, DEADLINE))):
+                    return False
+                absent.begin_change(self.environment)
+                if not (built := self._build(_in_groups(hosts, *APPLICATION_GROUPS))):
+                    return False
+                self._switch(hosts, built)
+                digests = self.change.digests
+                connect.at_once(
+                    hosts,
+                    lambda host: host.call(
+                        Call.of(deploy_steps.finish, who=who, digest=digests[host.host.name]), DEADLINE
+                    ),
+                )
+                is_done = True
+        finally:
+            if not is_done:
+                self._mark(hosts, "free")
+        self.change.remember(self.environment)
+        return True
+
+    def _mark(self, hosts: Sequence[Connection], state: host_lock.State) -> None:
+        lost = {absent.host_of(fault) for fault in events.faults(self.results)}
+        names = [host.host.name for host in hosts if host.host.name not in lost]
+        with suppress(StackError):
+            host_lock.mark(self.environment, names, state, None, is_here=self.stack.is_local)
+
+    def _build(self, hosts: Sequence[Connection]) -> dict[str, ModuleResult]:
+        """Build the release on the hosts, and then run its commands. Returns the hosts' results, or {} if
+        the application says anything new of itself, such as a task or a queue, which needs a new plan.
+        """
+        source, records, label = self.change.source, self.change.records, self.stack.app.name
+        packed = base64.b64encode(archive.pack(source.entries)).decode()
+
+        def call(host: str, *, with_commands: bool) -> Call:
+            recorded = records[host]["release"]
+            params = {
+                **recorded,
+                "digest": release_digest(source.checksums[0], recorded),
+                "commands": recorded["commands"] * with_commands,
+                "switch": False,
+                "again": True,
+            }
+            return Call.of(deploy_steps.build, params=params, archive="" if with_commands else packed)
+
+        built = self._on(hosts, "Build the release", lambda host: call(host, with_commands=False))
+        state = str(self.environment.state)
+        known = application_facts.read(state).get(label, {}).get("report")
+        if any(result["report"] != known for result in built.values()):
+            return {}
+        if seconds := max(result.get("import_seconds", 0) for result in built.values()):
+            application_facts.remember(state, label, import_seconds=seconds)
+        if first := [host for host in hosts if records[host.host.name]["release"]["commands"]]:
+            self._on(first, "Run the commands of the release", lambda host: call(host, with_commands=True))
+        return built
+
+    def _switch(self, hosts: Sequence[Connection], built: Mapping[str, ModuleResult]) -> None:
+        """Restart the workers host by host, and then beat and Flower."""
+        workers = _in_groups(hosts, "workers")
+        # Beat may send tasks that only the new workers know, so it waits for those of other hosts.
+        alone = workers if len(workers) == 1 else []
+
+        def call(host: str, part: str) -> Call:
+            recorded = self.change.records[host]["rollout"]
+            # Until the last host's turn, an old worker could take a task that is to prove the release.
+            is_last = part != "others" and host == workers[-1].host.name
+            params = {
+                **recorded,
+                "release": built[host]["digest"],
+                "venv": built[host]["venv"],
+                "part": part,
+                "run": self.run,
+                "smoke_tasks": recorded["smoke_tasks"] * is_last,
+                "despite_failures": self.despite_failures or recorded["despite_failures"],
+            }
+            return Call.of(deploy_steps.switch, params=params)
+
+        for turn in turns(workers):
+            self.progress.hear(Play("Workers", in_turn=True))
+            results = self._on(
+                turn, "Restart the workers", lambda host: call(host, "all" if alone else "workers")
+            )
+            self.judged |= {host: result["judged"] for host, result in results.items() if result["judged"]}
+        if others := [host for host in _in_groups(hosts, "scheduler", "dashboard") if host not in alone]:
+            self.progress.hear(Play("Beat and Flower"))
+            self._on(others, "Restart beat and Flower", lambda host: call(host, "others"))
+
+    def _on(
+        self, hosts: Sequence[Connection], task: str, call: Callable[[str], Call]
+    ) -> dict[str, ModuleResult]:
+        """Make each host's `call` side by side, and return the results by host. StackError if one fails."""
+
+        def attempt(host: Connection) -> tuple[ModuleResult, float]:
+            began = time.monotonic()
+            try:
+                result = host.call(call(host.host.name))
+            except StackError as error:
+                result = {"failed": True, "faults": [fault.as_dict() for fault in error.faults]}
+            return result, time.monotonic() - began
+
+        self.progress.hear(events.Task(task, ""))
+        answers = dict(zip((host.host.name for host in hosts), connect.at_once(hosts, attempt), strict=True))
+        for host, (result, seconds) in answers.items():
+            self._tell(self._event(host, task, result, seconds))
+        if faults := events.faults(self.results):
+            hint = f"less {shlex.quote(str(self.log))}"
+            raise StackError.of(Fault(fault.message, fault.hint or hint, fault.log) for fault in faults)
+        return {host: result for host, (result, _) in answers.items()}
+
+    def _event(self, host: str, task: str, result: ModuleResult, seconds: float) -> Result:
+        """A host's result as the playbook would report it."""
+        explained, packages = explanation(result), self.change.source.packages
+        explained["hint"] = groups.hint_for(
+            explained["msg"], explained["hint"], packages.offered, packages.origin
+        )
+        names = self.change.records[host]["inventory_names"]
+        explained = reworded(
+            explained, lambda text: ROLE_VARIABLE.sub(lambda name: names.get(name[0], name[0]), text)
+        )
+        status = "failed" if result.get("failed") else "changed" if result["changed"] else "ok"
+        return events.result_of(
+            {"host": host, "task": task, "status": status, "seconds": seconds, **explained}
+        )
+
+    def _tell(self, result: Result) -> None:
+        self.results.append(result)
+        self.progress.hear(result)
+        faults = [*(result.explain() if result.is_bad else result.faults), *result.notes]
+        lines = [f"{result.status}: {result.host}: {result.task}"]
+        lines += [f"  {line}" for fault in faults for line in (fault.message, *fault.log, fault.hint) if line]
+        with self.log.open("a", encoding="utf-8") as stream:
+            stream.writelines(f"{line}\n" for line in lines)
+
+
+def _in_groups(hosts: Sequence[Connection], *names: str) -> list[Connection]:
+    return [host for host in hosts if set(names) & set(host.host.groups)]
