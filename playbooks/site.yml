@@ -123,9 +123,8 @@
   any_errors_fatal: *stops
   vars: {rabbitry_outcome: the services are ready}
   tasks:
-    - name: Wait for every service
-      rabbitry.stack.services:
-        state: started
+    - name: Wait for the services
+      ansible.builtin.import_tasks: tasks/wait_for_services.yml
 
 - name: Replace running programs host by host
   ansible.builtin.import_playbook: steps/replace_host_by_host.yml
@@ -137,8 +136,7 @@
   vars: {rabbitry_outcome: the services are ready}
   tasks:
     - name: Wait for the replaced services
-      rabbitry.stack.services:
-        state: started
+      ansible.builtin.import_tasks: tasks/wait_for_services.yml
 
 # This removes the former password, which no program uses any more.
 - name: Settings of Redis

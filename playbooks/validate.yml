@@ -31,8 +31,9 @@
     - name: Store the plan for this run
       ansible.builtin.import_tasks: tasks/keep_plan.yml
 
+    # One call can name several groups only as the parents of one, which is the host's own.
     - name: Group the hosts by the work that they need
       ansible.builtin.group_by:
-        key: "{{ item }}"
-      loop: "{{ ['rabbitry_guarded'] + ansible_facts.rabbitry | rabbitry.stack.work_groups(rabbitry_plan, group_names, stack_watch) }}"
+        key: "rabbitry_host_{{ groups.all.index(inventory_hostname) }}"
+        parents: "{{ ['rabbitry_guarded'] + ansible_facts.rabbitry | rabbitry.stack.work_groups(rabbitry_plan, group_names, stack_watch) }}"
       changed_when: false

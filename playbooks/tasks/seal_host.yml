@@ -1,11 +1,4 @@
 # Records on the host that it is completely set up, so that the next run only verifies it.
-# The record must include the queues that this run has found in the applications.
-- name: Check the host again
-  rabbitry.stack.preflight:
-    full: true
-    only: "{{ rabbitry_only | default('') }}"
-  when: rabbitry_refit.roles | default(false)
-
 - name: Record that the host is set up
   rabbitry.stack.seal:
     env: "{{ stack_env }}"

@@ -1,0 +1,10 @@
+# The host's record must include the queues that this run has found in the applications. Services start meanwhile.
+- name: Check the host again
+  rabbitry.stack.preflight:
+    full: true
+    only: "{{ rabbitry_only | default('') }}"
+  when: rabbitry_refit.roles | default(false)
+
+- name: Wait for every service
+  rabbitry.stack.services:
+    state: started
