@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import shutil
+import sys
 from pathlib import Path
 
 from .locked_folder import locked
@@ -16,7 +17,9 @@ def state_for_run(state: Path) -> Path:
     """Return the state folder that this run reads and writes: a temporary copy in check mode, else
     `state`.
     """
-    # Imported here, because the commands import this module too, and Ansible takes a while.
+    # The commands call this too, outside of any run, and Ansible takes a quarter of a second to import.
+    if "ansible.context" not in sys.modules:
+        return state
     from ansible import constants, context
 
     below = Path(constants.DEFAULT_LOCAL_TMP)

@@ -30,7 +30,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.fingerprint import 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import groups
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
 
-from rabbitry import events, report
+from rabbitry import events
 from rabbitry.ansible import host_lock, run_log
 from rabbitry.ansible.process import INTERRUPTED
 from rabbitry.connections import connect
@@ -42,6 +42,7 @@ from rabbitry.hosts.ask import DEADLINE
 from rabbitry.hosts.code_change import CodeChange
 from rabbitry.hosts.unchanged import ALL_BUT_SOURCES
 from rabbitry.report import Progress
+from rabbitry.servers.clients import import_meanwhile
 from rabbitry.stack import absent
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
@@ -169,6 +170,7 @@ class _Steps:
 
     def _switch(self, hosts: Sequence[Connection], built: Mapping[str, ModuleResult]) -> None:
         """Restart the workers host by host, and then beat and Flower."""
+        import_meanwhile()
         workers = _in_groups(hosts, "workers")
         # Beat may send tasks that only the new workers know, so it waits for those of other hosts.
         alone = workers if len(workers) == 1 else []

@@ -92,12 +92,16 @@ BROKER = Part("Broker", _broker_notes, saves=("broker_inputs",), accepts=("broke
 ALL_BUT_SOURCES = Part("Preflight", _host_notes, saves=("deploy_inputs",), accepts=("deploy_inputs",))
 
 
-def is_unchanged(environment: Environment, progress: Progress, part: Part) -> bool:
+def is_unchanged(
+    environment: Environment, progress: Progress, part: Part, before_asking: Callable[[], None] = lambda: None
+) -> bool:
     """Whether the hosts or the broker (`part`) are as the last successful run left them, so that no playbook
-    has to run. False also when that cannot be known without Ansible.
+    has to run. False also when that cannot be known without Ansible. `before_asking` is called if hosts are
+    asked.
     """
     if not can_compare(environment, part):
         return False
+    before_asking()
     # `up` must not say that there is nothing to do while another run is at work.
     opened = run_log.new if part is HOST else run_log.reading
     with progress.step(part.phase) as phase, opened(environment, "unchanged"):

@@ -37,7 +37,11 @@ _imports: list[Thread] = []
 
 
 def import_meanwhile() -> None:
-    """Import the clients' libraries in a thread, while this process waits for something else."""
+    """Import the clients' libraries in a thread, once. Call it when this process begins to wait for something
+    else: until then the thread would only take turns with it.
+    """
+    if _imports:
+        return
 
     def run() -> None:
         for name in ("pika", "celery.backends.redis", "kombu.transport.pyamqp"):

@@ -56,7 +56,6 @@ def deploy(
         return
     dev_lock.refuse(environment, "deploy", stack.app.name)
     releases.enter(environment, stack)
-    import_meanwhile()
     run, began, judged = new_run(), time.time(), dict[str, Judged]()
     with report.progress() as progress:
         try:
@@ -105,6 +104,7 @@ def _put_in_use(
         return outcome
     extra = {"rabbitry_app": stack.app.name, "rabbitry_run": run}
     extra |= {"rabbitry_despite_failures": "yes"} if despite_failures else {}
+    import_meanwhile()
     played = playbooks.run("deploy", environment, extra=extra, listen=progress.hear)
     return code_deploy.Outcome(is_done=True, notes=[*outcome.notes, *played.notes], judged=played.answers)
 

@@ -1,4 +1,7 @@
-"""The command `up`: sets up the stack with the playbook `site`, then proves that tasks run."""
+"""The command `up`: sets up the stack with the playbook `site`, then proves that tasks run.
+
+What only an option or a project needs is imported where it is used, since Ansible starts after the imports.
+"""
 
 from __future__ import annotations
 
@@ -9,11 +12,8 @@ from collections.abc import Callable
 from rabbitry import report
 from rabbitry.ansible import playbooks
 from rabbitry.ansible.inventory import abilities
-from rabbitry.commands.daily.dev import dev
 from rabbitry.commands.setup.addresses import show, show_package_moves
-from rabbitry.containers.watch import restart_on_change
-from rabbitry.detect import own_settings
-from rabbitry.dev import servers, without_dev
+from rabbitry.dev import servers
 from rabbitry.dev.pause_services import refuse_other_hosts
 from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
@@ -114,6 +114,9 @@ def up(
         with written(environment, logins), refusals_named(environment):
             _everything(environment, extra, verbose=verbose)
     if watch:
+        from rabbitry.commands.daily.dev import dev
+        from rabbitry.containers.watch import restart_on_change
+
         (restart_on_change if has_mounts else dev)(environment)
 
 
@@ -124,8 +127,11 @@ def _describes_no_release(environment: Environment) -> bool:
     project, stack = environment.project, membership.model(environment)
     if not project or project.inventory or not project.settings_file.exists():
         return False
-    has_release = stack and any(app.name == project.name and not app.servers_only for app in stack.apps)
-    return not has_release and not own_settings.describes_release(project.settings_file)
+    if stack and any(app.name == project.name and not app.servers_only for app in stack.apps):
+        return False
+    from rabbitry.detect import own_settings
+
+    return not own_settings.describes_release(project.settings_file)
 
 
 def _check(environment: Environment, extra: dict[str, object], *, verbose: bool) -> None:
@@ -161,6 +167,8 @@ def _choose_addresses(environment: Environment, stack: Stack, *, asks: bool) -> 
     """Find the broker of a project that runs unchanged from its own folder. Returns a hint with what the user
     has to type in the project's terminals, or "".
     """
+    from rabbitry.dev import without_dev
+
     if not membership.run_as_it_is(environment, stack.app):
         return ""
     choice = without_dev.choose_addresses(environment, stack)
@@ -172,8 +180,7 @@ def _choose_addresses(environment: Environment, stack: Stack, *, asks: bool) -> 
 
 def _everything(environment: Environment, extra: dict[str, object], *, verbose: bool) -> None:
     with last_up.recorded(environment) as begin, report.progress(verbose) as progress:
-        import_meanwhile()
-        if not extra and unchanged.is_unchanged(environment, progress, unchanged.HOST):
+        if not extra and unchanged.is_unchanged(environment, progress, unchanged.HOST, import_meanwhile):
             begin()
             stack = membership.own_part(environment)
             prove(environment, stack, progress)
@@ -183,6 +190,7 @@ def _everything(environment: Environment, extra: dict[str, object], *, verbose: 
 
         def hear(event: Event) -> None:
             begin()
+            import_meanwhile()
             progress.hear(event)
 
         run = _play(environment, {**extra, servers.SERVERS_ONLY: False}, hear)
