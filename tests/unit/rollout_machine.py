@@ -95,6 +95,9 @@ class Machine:
     def cancel(self, service: Service) -> None:
         self.hand.calls.append(f"drain {service.name}")
 
+    def wake(self, service: Service) -> None:
+        self.hand.calls.append(f"wake {service.name}")
+
     def stands_in(self, temporary: Service, service: Service) -> None:
         pass
 

@@ -87,6 +87,8 @@ class Rolling:
 
         def restart() -> None:
             starts.update(self.start([service]) | self.start(along))
+            if is_worker(service):
+                self.handover.remote.wake(service)
             self._wait_for_old_process(service, starts[service.name].pid)
 
         if is_worker(service):
