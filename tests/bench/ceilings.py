@@ -19,9 +19,11 @@ OVER_SSH = {
     "logs": Counts(starts=0, tasks=0, ssh=4),
     "tasks": Counts(starts=0, tasks=0, ssh=4),
     "one setting": Counts(starts=1, tasks=16, ssh=14 + RENEWALS),
-    "deploy": Counts(starts=1, tasks=22, ssh=24 + RENEWALS),
+    "deploy of code": Counts(starts=0, tasks=0, ssh=15 + RENEWALS),
+    "deploy of a task": Counts(starts=1, tasks=22, ssh=24 + RENEWALS),
 }
 SOURCE, SECONDS = "/srv/counted", 300
+NEW_TASK = "\n\n@shared_task\ndef counted():\n    pass\n"
 SSHD = """
 apt-get install -y -qq --no-install-recommends openssh-server && systemctl start ssh
 mkdir -p -m 700 .ssh && ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
@@ -57,4 +59,6 @@ def over_ssh(checkout: Checkout) -> dict[str, Counts]:
     decide(3)
     found["one setting"] = counts("up")
     host.write(f"{SOURCE}/sample/number.py", "NUMBER = 1\n")
-    return found | {"deploy": counts("deploy")}
+    found["deploy of code"] = counts("deploy")
+    host.run(["tee", "-a", f"{SOURCE}/sample/tasks.py"], stdin=NEW_TASK)
+    return found | {"deploy of a task": counts("deploy")}

@@ -7,6 +7,7 @@ import json
 import os
 import statistics
 import sys
+import time
 from collections.abc import Sequence
 
 from tests.support.checkout import CLONE, Checkout
@@ -15,6 +16,8 @@ from tests.support.images import SUITES, why_not_built
 
 LOCAL, PROJECT = f"{CLONE}/inventory/group_vars/local.yml", "/srv/shop"
 RATIO, DEADLINE = 2.0, 300
+# An idle worker notices a signal with its next heartbeat, so the turns are spread over the seconds between two.
+HEARTBEAT = 2.0
 TASKS = """\
 from celery import Celery
 
@@ -48,7 +51,7 @@ TITLES = {
 def main(arguments: Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="./inv bench change", description=__doc__)
     parser.add_argument("--suite", choices=SUITES, default="trixie")
-    parser.add_argument("--repeat", type=int, default=3)
+    parser.add_argument("--repeat", type=int, default=5)
     options = parser.parse_args(arguments)
     if reason := why_not_built():
         print(f"error: {reason}", file=sys.stderr)
@@ -83,10 +86,14 @@ def measure(checkout: Checkout, repeat: int) -> dict[str, list[float]]:
     checkout.inv("up", seconds=DEADLINE)
     found: dict[str, list[float]] = {name: [] for name in TITLES}
     for turn in range(1, repeat + 1):
+        pause = HEARTBEAT * turn / repeat
         set_workers(2 + turn % 2)
+        time.sleep(pause)
         found["up"].append(checkout.inv("up", seconds=DEADLINE).seconds)
         host.write(f"{PROJECT}/tasks.py", TASKS.format(version=turn))
+        time.sleep(pause)
         found["deploy"].append(checkout.inv("deploy", seconds=DEADLINE).seconds)
+        time.sleep(pause)
         found["restart"].append(restart(turn))
         print(f"turn {turn} of {repeat}: done", file=sys.stderr, flush=True)
     return found

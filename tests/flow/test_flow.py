@@ -199,7 +199,9 @@ class TestDebian13(Steps):
         found = ceilings.over_ssh(flow.checkout)
         above = {name: found[name].above(ceiling) for name, ceiling in ceilings.OVER_SSH.items()}
         assert {name: texts for name, texts in above.items() if texts} == {}, found
-        assert all(counts.ssh for counts in found.values()) and found["deploy"].tasks, "nothing was counted"
+        assert all(counts.ssh for counts in found.values()) and found["deploy of a task"].tasks, (
+            "nothing was counted"
+        )
 
 
 @pytest.mark.hosts

@@ -79,9 +79,11 @@ def test_open_mappings_do_not_grow() -> None:
 
 
 def test_tests_do_not_sleep() -> None:
-    # turns.py and saves.py are of benchmarks, which measure times.
-    excepted = ("wait.py", "turns.py", "saves.py", THIS.name)
-    paths = [path for path in python_files("tests/") if path.name not in excepted]
+    # Benchmarks measure times.
+    excepted = ("wait.py", THIS.name)
+    paths = [
+        path for path in python_files("tests/") if path.name not in excepted and path.parent.name != "bench"
+    ]
     assert [str(path) for path in paths if re.search(r"\btime\.sleep\(", text(path))] == []
 
 
