@@ -10,6 +10,8 @@ from typing import Any
 
 import yaml
 from ansible import constants as C
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible.template import trust_as_template
 
 from ..module_utils.probe.answer import HostFacts
 from ..module_utils.probe.request import ProbeRequest
@@ -33,7 +35,7 @@ from ..plugin_utils.preflight import (
     unchanged,
 )
 from ..plugin_utils.preflight.containers import judge_contained
-from ..plugin_utils.preflight.deploy_record import deploy_record
+from ..plugin_utils.preflight.deploy_record import Recorder
 from ..plugin_utils.preflight.facts import Engine, host_facts
 from ..plugin_utils.preflight.host import judge
 from ..plugin_utils.preflight.probed_host import ProbedHost, unused_roles
@@ -219,10 +221,15 @@ class ActionModule(ModuleRunner):
         `behind` are the parts of the digest that this run does not bring to the host.
         """
         facts = {**inventory.given.get("ansible_facts", {}), **host_facts(host.facts, None, None)}
-        resolver = replace(inventory.resolver, given={**inventory.given, "ansible_facts": facts})
-        locate = partial(resolve_inventory_path, self._loader)
+        recorder = Recorder(
+            resolver=replace(inventory.resolver, given={**inventory.given, "ansible_facts": facts}),
+            load=load,
+            trust=trust_as_template,
+            validate=lambda spec, given: ArgumentSpecValidator(spec).validate(given).validated_parameters,
+            locate=partial(resolve_inventory_path, self._loader),
+        )
         records = {
-            app["label"]: deploy_record(app, host.sources[app["label"]], values, resolver, locate)
+            app["label"]: recorder.record(app, host.sources[app["label"]], values)
             for app, values in zip(host.apps, host.role_variables, strict=False)
             if deploy.digest_key(app["label"]) not in behind
         }

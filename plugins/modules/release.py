@@ -190,7 +190,7 @@ notes:
 
 
 from ..module_utils.module import ansible_module
-from ..module_utils.releases.arguments import RELEASE
+from ..module_utils.releases.calls.arguments import RELEASE
 from ..module_utils.releases.install import converge
 
 

@@ -127,8 +127,8 @@ notes: {description: Warnings for the user., type: list, elements: dict, returne
 """
 
 from ..module_utils.module import ansible_module
-from ..module_utils.releases.arguments import ROLLOUT
-from ..module_utils.releases.switch_services import switch_services
+from ..module_utils.releases.calls.arguments import ROLLOUT
+from ..module_utils.releases.calls.switch_services import switch_services
 
 
 def main() -> None:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Literal, TypedDict
 from ..module_utils import files
 
 if TYPE_CHECKING:
-    from ..module_utils.releases.arguments import RolloutArguments
+    from ..module_utils.releases.calls.arguments import RolloutArguments
     from ..module_utils.releases.shapes import ReleaseArguments
     from .schema.app_types import App
 

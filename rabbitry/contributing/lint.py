@@ -32,7 +32,7 @@ def lint(all: bool = False) -> int:
         if not argv:
             report.line(f"{report.paint('=', 'dim')} {name:<13} no changed file")
             continue
-        if name == "actionlint" and not _has_actionlint():
+        if name == "actionlint" and not _find_or_install_actionlint():
             report.line(f"{report.paint('-', 'dim')} {name:<13} left out: install actionlint, or micromamba")
             continue
         began = time.monotonic()
@@ -84,7 +84,7 @@ def commands(root: Path, names: Sequence[str]) -> dict[str, list[str]]:
     }
 
 
-def _has_actionlint() -> bool:
+def _find_or_install_actionlint() -> bool:
     """Whether actionlint can be started. Its makers have no package on PyPI, so where it is missing,
     micromamba installs conda-forge's build into .venv; StackError if that fails.
     """

@@ -13,12 +13,13 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.current_run import DEPLOY, LEASE
 from ansible_collections.rabbitry.stack.plugins.module_utils.groups import APPLICATION_GROUPS
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, deploy_steps
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls import deploy_steps
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls.deploy_steps import StepResult
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_owner
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.explanation import (
@@ -46,8 +47,6 @@ from rabbitry.servers.clients import import_meanwhile
 from rabbitry.stack import absent
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-
-ModuleResult = Mapping[str, Any]
 
 
 @dataclass(frozen=True)
@@ -139,7 +138,7 @@ class _Steps:
         with suppress(StackError):
             host_lock.mark(self.environment, names, state, None, is_here=self.stack.is_local)
 
-    def _build(self, hosts: Sequence[Connection]) -> dict[str, ModuleResult]:
+    def _build(self, hosts: Sequence[Connection]) -> dict[str, StepResult]:
         """Build the release on the hosts, and then run its commands. Returns the hosts' results, or {} if
         the application says anything new of itself, such as a task or a queue, which needs a new plan.
         """
@@ -168,7 +167,7 @@ class _Steps:
             self._on(first, "Run the commands of the release", lambda host: call(host, with_commands=True))
         return built
 
-    def _switch(self, hosts: Sequence[Connection], built: Mapping[str, ModuleResult]) -> None:
+    def _switch(self, hosts: Sequence[Connection], built: Mapping[str, StepResult]) -> None:
         """Restart the workers host by host, and then beat and Flower."""
         import_meanwhile()
         workers = _in_groups(hosts, "workers")
@@ -202,13 +201,13 @@ class _Steps:
 
     def _on(
         self, hosts: Sequence[Connection], task: str, call: Callable[[str], Call]
-    ) -> dict[str, ModuleResult]:
+    ) -> dict[str, StepResult]:
         """Make each host's `call` side by side, and return the results by host. StackError if one fails."""
 
-        def attempt(host: Connection) -> tuple[ModuleResult, float]:
+        def attempt(host: Connection) -> tuple[StepResult, float]:
             began = time.monotonic()
             try:
-                result = host.call(call(host.host.name))
+                result: StepResult = host.call(call(host.host.name))
             except StackError as error:
                 result = {"failed": True, "faults": [fault.as_dict() for fault in error.faults]}
             return result, time.monotonic() - began
@@ -222,7 +221,7 @@ class _Steps:
             raise StackError.of(Fault(fault.message, fault.hint or hint, fault.log) for fault in faults)
         return {host: result for host, (result, _) in answers.items()}
 
-    def _event(self, host: str, task: str, result: ModuleResult, seconds: float) -> Result:
+    def _event(self, host: str, task: str, result: StepResult, seconds: float) -> Result:
         """A host's result as the playbook would report it."""
         explained, packages = explanation(result), self.change.source.packages
         explained["hint"] = groups.hint_for(

@@ -16,7 +16,7 @@ from tests.support.images import SUITES, why_not_built
 
 LOCAL, PROJECT = f"{CLONE}/inventory/group_vars/local.yml", "/srv/shop"
 RATIO, DEADLINE = 2.0, 300
-# An idle worker notices a signal with its next heartbeat, so the turns are spread over the seconds between two.
+# An idle worker notices a signal with its next heartbeat, so the turns are spread over these seconds.
 HEARTBEAT = 2.0
 TASKS = """\
 from celery import Celery

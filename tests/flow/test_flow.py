@@ -202,6 +202,8 @@ class TestDebian13(Steps):
         assert all(counts.ssh for counts in found.values()) and found["deploy of a task"].tasks, (
             "nothing was counted"
         )
+        uses = json.loads(flow.checkout.inv("deploy", "--json", "--env", "far").out)["uses"]
+        assert [use["by"] for use in uses if not use["failed"]][:3] == ["deploy", "deploy", "up"]
 
 
 @pytest.mark.hosts

@@ -21,7 +21,6 @@ from ..services.description import Service
 from ..services.readiness import BeforeStart, ServiceFault
 from ..waiting import wait_while
 from . import history
-from .arguments import UP
 from .error import DeploymentError
 from .handover import Handover, temporary_of
 from .history import History, Release
@@ -182,6 +181,8 @@ class Rolling:
 
 
 WORKERS, OTHERS, ALL = "workers", "others", "all"
+# `up` does not roll back: a release that fails stays in use, and the next `up` continues with it.
+UP = "up"
 
 
 @dataclass

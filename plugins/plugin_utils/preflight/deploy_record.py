@@ -6,14 +6,11 @@ They are read from the role's tasks, which stay the one place that says how vari
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from functools import cache
+from dataclasses import dataclass
+from functools import cached_property
 from typing import Any, cast
 
-import yaml
-from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible.template import trust_as_template
-
-from ...module_utils.releases.arguments import RELEASE, ROLLOUT
+from ...module_utils.releases.calls.arguments import RELEASE, ROLLOUT
 from ..collection import COLLECTION
 from ..explanation import inventory_names
 from ..inventory.resolve import Resolver, Vars
@@ -23,54 +20,68 @@ from ..schema.app_types import App
 from ..source.application import KEYS, ROLE, Application
 from . import deploy
 
-# What a task takes from the tasks before it, or from the run.
+# The arguments that a task takes from the tasks before it, or from the run.
 OF_RELEASE_RUN = {"source", "package", "existing", "venv", "packages", "facts", "before_servers", "again"}
 OF_ROLLOUT_RUN = {"release", "venv", "part", "by", "run", "later"}
+COMMANDS = {"commands": "{{ celery_app_release_commands if celery_app_release_first else [] }}"}
 # Many templates use them, so they are resolved first.
 COMMON = ["__celery_app_layout", "__celery_app_suffix"]
 
 
-def deploy_record(
-    app: App, source: Application, values: Vars, resolver: Resolver, locate: Callable[[str], str]
-) -> DeployRecord | None:
-    """The record for an application whose role has the resolved variables `values`. None unless its release
-    is a copy of a folder's files that runs in an environment which Rabbitry builds.
+@dataclass(frozen=True, kw_only=True)
+class Recorder:
+    """Makes the records of one host, whose variables and facts `resolver` has.
+
+    The functions are Ansible's: `load` parses YAML, `trust` lets a text be a template, `validate` returns
+    a module's arguments as its specification converts and completes them, and `locate` resolves a path.
     """
-    of_source = {key: value for key, value in app.items() if key in (*KEYS.values(), "own_set", "index")}
-    is_as_fetched = all(values.get(ROLE[name]) == of_source[key] for name, key in KEYS.items())
-    if not source.root or app["venv"] or not is_as_fetched:
-        return None
-    variables = {**_role_variables("defaults"), **resolver.given, **_role_variables("vars"), **values}
-    variables |= resolver.values(COMMON, variables)[0] | {"__celery_app_has_last_workers": True}
 
-    def arguments(templates: Vars, left_out: set[str], specification: Mapping[str, object]) -> Any:
-        wanted = {name: trust_as_template(text) for name, text in templates.items() if name not in left_out}
-        copied = copy_resolved(wanted, values)
-        template = resolver.templates(variables)
-        given = {name: copied[name] if name in copied else template(text) for name, text in wanted.items()}
-        return ArgumentSpecValidator(specification).validate(given).validated_parameters
+    resolver: Resolver
+    load: Callable[[str], Any]
+    trust: Callable[[str], str]
+    validate: Callable[[Mapping[str, object], Vars], Any]
+    locate: Callable[[str], str]
 
-    release = _role_file("tasks/use_release")[0]["module_defaults"]["rabbitry.stack.release"]
-    release |= {"commands": "{{ celery_app_release_commands if celery_app_release_first else [] }}"}
-    rollout = _role_file("tasks/replace_programs")[0]["rabbitry.stack.rollout"]
-    paths = {"source": str(source.root), "requirements": app["requirements"] and locate(app["requirements"])}
-    names = (name for name in values if name.startswith("celery_app_"))
-    return {
-        "app": cast(App, {**of_source, **paths, "name": app["name"], "label": app["label"]}),
-        "packages": deploy.packages_checksum(source),
-        "source_variables": {name: value for name, value in values.items() if name in deploy.SOURCES},
-        "release": arguments(release, OF_RELEASE_RUN, RELEASE),
-        "rollout": arguments(rollout, OF_ROLLOUT_RUN, ROLLOUT),
-        "inventory_names": {name: inventory_names(name, resolver.given, app["name"]) for name in names},
-    }
+    def record(self, app: App, source: Application, values: Vars) -> DeployRecord | None:
+        """The record of an application whose role has the resolved variables `values`. None unless its
+        release is a copy of a folder's files, and runs in an environment that Rabbitry builds.
+        """
+        of_source = {key: value for key, value in app.items() if key in (*KEYS.values(), "own_set", "index")}
+        is_as_fetched = all(values.get(ROLE[name]) == of_source[key] for name, key in KEYS.items())
+        if not source.root or app["venv"] or not is_as_fetched:
+            return None
+        variables = {**self._variables, **values, "__celery_app_has_last_workers": True}
+        template = self.resolver.templates(variables | self.resolver.values(COMMON, variables)[0])
 
+        def arguments(texts: Mapping[str, str], left_out: set[str]) -> Vars:
+            wanted = {name: text for name, text in texts.items() if name not in left_out}
+            copied = copy_resolved(wanted, values)
+            return copied | {name: template(self.trust(wanted[name])) for name in wanted.keys() - copied}
 
-def _role_file(name: str) -> Any:
-    text = (COLLECTION / f"roles/celery_app/{name}.yml").read_text(encoding="utf-8")
-    return yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+        release = self._file("tasks/use_release")[0]["module_defaults"]["rabbitry.stack.release"] | COMMANDS
+        rollout = self._file("tasks/replace_programs")[0]["rabbitry.stack.rollout"]
+        requirements = app["requirements"] and self.locate(app["requirements"])
+        own = {"source": str(source.root), "requirements": requirements}
+        names = (name for name in values if name.startswith("celery_app_"))
+        return {
+            "app": cast(App, {**of_source, **own, "name": app["name"], "label": app["label"]}),
+            "packages": deploy.packages_checksum(source),
+            "source_variables": {name: value for name, value in values.items() if name in deploy.SOURCES},
+            "release": self.validate(RELEASE, arguments(release, OF_RELEASE_RUN)),
+            "rollout": self.validate(ROLLOUT, arguments(rollout, OF_ROLLOUT_RUN)),
+            "inventory_names": {
+                name: inventory_names(name, self.resolver.given, app["name"]) for name in names
+            },
+        }
 
+    @cached_property
+    def _variables(self) -> Vars:
+        """The variables that the role's tasks see, in Ansible's order of precedence."""
+        defaults, own = (
+            {name: self.trust(value) if isinstance(value, str) else value for name, value in found.items()}
+            for found in (self._file("defaults/main"), self._file("vars/main"))
+        )
+        return {**defaults, **self.resolver.given, **own}
 
-@cache
-def _role_variables(folder: str) -> Vars:
-    variables = _role_file(f"{folder}/main").items()
-    return {name: trust_as_template(value) if isinstance(value, str) else value for name, value in variables}
+    def _file(self, name: str) -> Any:
+        return self.load((COLLECTION / f"roles/celery_app/{name}.yml").read_text(encoding="utf-8"))

@@ -11,18 +11,20 @@ from pathlib import Path
 PROGRAM = """
 import json, os, pathlib
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import files_read
-paths = files_read.record_reads()
+reads = files_read.Reads()
 import csv
 open("key").close()
 os.close(os.open(b"constraints.txt", os.O_RDONLY))
-list(pathlib.Path("wheels").iterdir())
+with reads.of_sources():
+    list(pathlib.Path("wheels").iterdir())
+    open("key").close()
 pathlib.Path("state/secret").read_text()
 pathlib.Path("written").write_text("")
 try:
     open("missing")
 except OSError:
     pass
-print(json.dumps(files_read.inputs(paths, ["state"])))
+print(json.dumps([files_read.inputs(paths, ["state"]) for paths in (reads.others, reads.for_sources)]))
 """
 
 
@@ -34,7 +36,8 @@ def test_files_and_folders_that_were_read_or_looked_for_are_inputs(tmp_path: Pat
     output = subprocess.check_output(
         [sys.executable, "-c", PROGRAM], cwd=tmp_path, env=environment, timeout=30
     )
-    paths = [Path(path) for path in json.loads(output)]
+    paths, for_sources = ([*map(Path, texts)] for texts in json.loads(output))
+    assert [path.name for path in for_sources] == ["key", "wheels"]
     below = [path.name for path in paths if tmp_path in path.parents]
-    assert below == ["constraints.txt", "key", "missing", "wheels"]
+    assert below == ["constraints.txt", "key", "missing"]
     assert not any(path.name.startswith("csv") for path in paths)

@@ -11,6 +11,7 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import unchanged as preflight_unchanged
 
 from rabbitry import report
@@ -18,7 +19,7 @@ from rabbitry.connections.connection import Connection
 from rabbitry.controller import sudo
 from rabbitry.errors import StackError
 from rabbitry.hosts import unchanged
-from rabbitry.hosts.unchanged import BROKER, HOST
+from rabbitry.hosts.unchanged import ALL_BUT_SOURCES, BROKER, HOST
 from rabbitry.stack.environment import Environment
 from tests.unit.stack_document import document
 
@@ -31,6 +32,7 @@ def environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Environment:
     release, team = tmp_path / "release", tmp_path / "team"
     for path, text in (
         (release / "roles/redis/tasks/main.yml", "[]"),
+        (release / "roles/celery_app/files/sample/tasks.py", "app"),
         (team / "inventory/local.yml", "all: {}"),
         (team / "inventory/group_vars/local.yml", "stack_vhost: \"{{ lookup('env', 'SHOP_VHOST') }}\""),
         (team / "projects/shop/tasks.py", "app"),
@@ -50,14 +52,14 @@ def environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Environment:
     monkeypatch.setenv("ANSIBLE_TIMEOUT", "10")
     found = Environment("local", team / "inventory/local.yml", team)
     (team / "key").symlink_to("keys/first")
-    read = [str(team / name) for name in ("key", "wheels", "looked-for.txt")]
     recorded = {
-        "schema": unchanged.SCHEMA,
+        "schema": run_record.SCHEMA,
         "hosts": {host["name"]: {"asked": {}} for host in document()["hosts"]},
         "sources": [str(team / "projects/shop")],
-        "read": read,
+        "read": [str(team / name) for name in ("key", "looked-for.txt", "projects/shop/.env")],
+        "read_for_sources": [str(team / "wheels")],
     }
-    (found.state / unchanged.NAME).write_text(json.dumps(recorded))
+    (found.state / run_record.NAME).write_text(json.dumps(recorded))
     assert not unchanged.are_inputs_unchanged(found, HOST)
     unchanged.remember(found, time.time() + SOON, HOST)
     return found
@@ -65,7 +67,7 @@ def environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Environment:
 
 def test_nothing_has_changed(environment: Environment) -> None:
     assert unchanged.are_inputs_unchanged(environment, HOST)
-    assert (environment.state / unchanged.NAME).stat().st_mode & 0o777 == 0o600
+    assert (environment.state / run_record.NAME).stat().st_mode & 0o777 == 0o600
 
 
 @pytest.mark.parametrize(
@@ -89,7 +91,7 @@ def test_nothing_has_changed(environment: Environment) -> None:
         lambda team: (team / ".gitignore").write_text("*.csv"),
         lambda team: os.environ.update(SHOP_VHOST="other"),
         lambda team: os.environ.update(ANSIBLE_TIMEOUT="7"),
-        lambda team: (team / ".state/local" / unchanged.NAME).write_text("{}"),
+        lambda team: (team / ".state/local" / run_record.NAME).write_text("{}"),
     ],
 )
 def test_each_input_counts(environment: Environment, change: Callable[[Path], object]) -> None:
@@ -193,3 +195,28 @@ def test_what_no_release_has_does_not_count(environment: Environment, name: str)
     path.parent.mkdir(parents=True)
     path.touch()
     assert unchanged.are_inputs_unchanged(environment, HOST)
+
+
+@pytest.mark.parametrize(
+    ("edited", "is_source"),
+    [
+        ("projects/shop/tasks.py", True),
+        ("projects/uv.lock", True),
+        ("wheels/b-1-py3-none-any.whl", True),
+        ("../release/roles/celery_app/files/sample/tasks.py", True),
+        # In the source's folder, and read for the plan.
+        ("projects/shop/.env", False),
+        ("inventory/group_vars/local.yml", False),
+        ("../release/roles/redis/tasks/main.yml", False),
+        (".state/local/applications.json", False),
+    ],
+)
+def test_deploy_relies_on_all_but_the_sources(environment: Environment, edited: str, is_source: bool) -> None:
+    (environment.root / edited).write_text("x: edited")
+    assert unchanged.are_inputs_unchanged(environment, ALL_BUT_SOURCES) is is_source
+
+
+def test_up_does_not_rely_on_a_deployment(environment: Environment) -> None:
+    (environment.root / "projects/shop/tasks.py").write_text("deployed")
+    unchanged.remember(environment, time.time() + SOON, ALL_BUT_SOURCES)
+    assert not unchanged.are_inputs_unchanged(environment, HOST)

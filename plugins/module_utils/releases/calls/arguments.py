@@ -4,9 +4,6 @@ from __future__ import annotations
 
 from typing import Any, TypedDict
 
-# `up` does not roll back: a release that fails stays in use, and the next `up` continues with it.
-UP = "up"
-
 RELEASE: dict[str, dict[str, Any]] = {
     "owner": {"type": "str", "required": True},
     "home": {"type": "path", "default": "/opt/rabbitry"},
@@ -45,7 +42,7 @@ ROLLOUT: dict[str, dict[str, Any]] = {
     "release": {"type": "str", "default": ""},
     "venv": {"type": "str", "default": ""},
     "part": {"type": "str", "choices": ["workers", "others", "all"], "default": "workers"},
-    "by": {"type": "str", "choices": ["deploy", "rollback", UP], "default": "deploy"},
+    "by": {"type": "str", "choices": ["deploy", "rollback", "up"], "default": "deploy"},
     "later": {"type": "list", "elements": "str", "default": []},
     "run": {"type": "str", "default": ""},
     "module": {"type": "str", "required": True},

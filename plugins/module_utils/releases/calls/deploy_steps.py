@@ -7,25 +7,44 @@ from __future__ import annotations
 
 import base64
 import tempfile
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TypedDict, cast
 
-from .. import current_run, seal
-from ..errors import REPORTED, as_hinted
+from ... import current_run, seal
+from ...errors import REPORTED, as_hinted
 
 if TYPE_CHECKING:
+    from ..shapes import ReleaseArguments
+    from ..trial import Judged
     from .arguments import RolloutArguments
-    from .shapes import ReleaseArguments
 
-ModuleResult = Mapping[str, object]
+
+class StepResult(TypedDict, total=False):
+    """The keys that `deploy` reads of the results of the modules `release` and `rollout`."""
+
+    changed: bool
+    notes: Sequence[Mapping[str, object]]
+    faults: Sequence[Mapping[str, object]]
+    # Of a failure.
+    failed: bool
+    msg: str
+    hint: str
+    log: list[str]
+    # Of `build`.
+    digest: str
+    venv: str
+    report: Mapping[str, object]
+    import_seconds: float
+    # Of `switch`.
+    judged: dict[str, Judged]
 
 
 def lock(who: Mapping[str, object]) -> bool:
     """Mark the host as busy with the run `who`; False if another run is at work, or the host is out of
     service.
     """
-    from ..services import out_of_service
+    from ...services import out_of_service
 
     try:
         out_of_service.read().refuse()
@@ -35,11 +54,11 @@ def lock(who: Mapping[str, object]) -> bool:
     return True
 
 
-def build(params: ReleaseArguments, archive: str) -> ModuleResult:
+def build(params: ReleaseArguments, archive: str) -> StepResult:
     """Build a release and run its commands, while the old release runs on. `archive` has its files in base64,
     and may be "" if the host has them.
     """
-    from .install import converge
+    from ..install import converge
 
     # Also after a failure the running services are as they were.
     with seal.resealed_afterwards(), tempfile.TemporaryDirectory(prefix="rabbitry-") as folder:
@@ -48,7 +67,7 @@ def build(params: ReleaseArguments, archive: str) -> ModuleResult:
         return _as_result(lambda: converge({**params, "archive": str(path)}, check=False))
 
 
-def switch(params: RolloutArguments) -> ModuleResult:
+def switch(params: RolloutArguments) -> StepResult:
     """Put the release in use, and restart the services one by one."""
     from .switch_services import switch_services
 
@@ -62,9 +81,10 @@ def finish(who: Mapping[str, object], digest: str) -> None:
     current_run.leave(who)
 
 
-def _as_result(step: Callable[[], ModuleResult]) -> ModuleResult:
+def _as_result(step: Callable[[], Mapping[str, object]]) -> StepResult:
     try:
-        return step()
+        return cast(StepResult, step())
     except REPORTED as caught:
         error = as_hinted(caught)
-        return {"failed": True, "msg": error.message, "hint": error.hint, "log": error.log, **error.result}
+        faults = error.result.get("faults", [])
+        return {"failed": True, "msg": error.message, "hint": error.hint, "log": error.log, "faults": faults}

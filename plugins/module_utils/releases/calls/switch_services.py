@@ -5,16 +5,16 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TypedDict
 
-from ..errors import HintedError
-from ..model_settings import SmokeTask
-from ..services import supervisor
-from .arguments import UP, RolloutArguments
-from .error import DeploymentError
-from .handover import Handover
-from .history import Release
-from .rollout import Rolling, Rollout
-from .trial import Judged, Trial
-from .worker_check import Application, Remote
+from ...errors import HintedError
+from ...model_settings import SmokeTask
+from ...services import supervisor
+from ..error import DeploymentError
+from ..handover import Handover
+from ..history import Release
+from ..rollout import UP, Rolling, Rollout
+from ..trial import Judged, Trial
+from ..worker_check import Application, Remote
+from .arguments import RolloutArguments
 
 
 class Switched(TypedDict):

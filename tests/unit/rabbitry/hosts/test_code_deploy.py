@@ -1,0 +1,216 @@
+"""A deployment of code alone takes the playbook's steps through the connections, or leaves it the work."""
+
+from __future__ import annotations
+
+import json
+import time
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible.utils.helpers import pct_to_int
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import fingerprint, run_record
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import COLLECTION
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import deploy as preflight
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application import sources
+
+from rabbitry import report
+from rabbitry.ansible import host_lock
+from rabbitry.connections.connection import Connection
+from rabbitry.errors import Fault, StackError
+from rabbitry.hosts import code_deploy, unchanged
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
+from tests.unit.stack_document import document
+
+GROUPS = {"mq": ["brokers"], "web1": ["workers", "scheduler"], "web2": ["workers"]}
+REPORT = {"tasks": {"tasks.add": {}}}
+SMOKE = [{"name": "tasks.add"}]
+NOTE = Fault("the disk is almost full")
+
+
+class Site:
+    """Hosts after an `up` of the folder `source`. `answers` replace those of (function, host)."""
+
+    def __init__(self, root: Path, groups: dict[str, list[str]], commands: list[str]) -> None:
+        self.source, self.calls, self.answers = root / "shop", [], {}
+        self.notes = [NOTE]
+        self.source.mkdir()
+        (self.source / "tasks.py").write_text("app = 1")
+        self.environment = Environment("local", root / "inventory/local.yml", root)
+        self.environment.inventory.parent.mkdir()
+        self.environment.inventory.write_text("all:\n")
+        self.environment.prepare()
+        state, data = self.environment.state, document()
+        data["hosts"] = [{**data["hosts"][0], "name": name, "groups": own} for name, own in groups.items()]
+        self.environment.stack.write_text(json.dumps(data))
+        (state / "applications.json").write_text(json.dumps({"app": {"report": REPORT}}))
+        app = {"name": "", "label": "app", "source": str(self.source), "module": "tasks"}
+        packages = preflight.packages_checksum(sources(app, {"stack_state_dir": str(state)}, str, COLLECTION))
+
+        def host(name: str) -> dict:
+            record = {
+                "app": app,
+                "packages": packages,
+                "source_variables": {},
+                "release": {"commands": commands * (name == "web1")},
+                "rollout": {"smoke_tasks": SMOKE, "despite_failures": False},
+                "inventory_names": {"celery_app_environment": "stack_app_environment"},
+            }
+            return {"digest": f"application:app=old variables={name}", "deploys": {"app": record}}
+
+        hosts = {name: host(name) for name in groups}
+        run_record.write(state, {"hosts": hosts, "sources": [], "read": [], "read_for_sources": []})
+        unchanged.remember(self.environment, time.time() + 10, unchanged.HOST)
+        (self.source / "tasks.py").write_text("app = 2")
+
+    def call(self, connection: Connection, call) -> object:
+        self.calls.append((call.function, connection.host.name, call.arguments))
+        usual = {
+            "lock": True,
+            "build": {"changed": True, "digest": "new", "venv": "same", "report": REPORT},
+            "switch": {"changed": True, "judged": {"tasks.add": {"ended": 1}}},
+        }
+        answer = self.answers.get((call.function, connection.host.name), usual.get(call.function))
+        if isinstance(answer, BaseException):
+            raise answer
+        return answer
+
+    def deploy(self) -> code_deploy.Outcome:
+        stack = Stack.load(self.environment.stack)
+        return code_deploy.deploy(self.environment, stack, "run-1", report.Progress(), despite_failures=False)
+
+    def given(self, function: str) -> list[tuple[str, dict]]:
+        return [(host, given.get("params", given)) for name, host, given in self.calls if name == function]
+
+    def steps(self) -> list[str]:
+        return list(dict.fromkeys(name for name, _, _ in self.calls))
+
+
+@pytest.fixture
+def make(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
+    def made(groups: dict[str, list[str]] = GROUPS, commands: tuple[str, ...] = ()) -> Site:
+        site = Site(tmp_path, groups, list(commands))
+        monkeypatch.setattr(Connection, "call", lambda connection, call, _=None: site.call(connection, call))
+        monkeypatch.setattr(unchanged, "notes_if_as_recorded", lambda *_: site.notes)
+        monkeypatch.setattr(
+            host_lock,
+            "mark",
+            lambda _, hosts, state, *__, **___: site.calls.append((state, "", {"hosts": hosts})),
+        )
+        return site
+
+    return made
+
+
+def test_workers_come_host_by_host_then_beat_and_the_last_has_the_smoke_tasks(make) -> None:
+    site = make()
+    outcome = site.deploy()
+    assert outcome.is_done and outcome.notes == [NOTE] and outcome.judged.keys() == {"web1", "web2"}
+    assert site.steps() == ["lock", "build", "switch", "finish"]
+    assert {host for host, _ in site.given("lock")} == {*GROUPS}
+    assert {host for host, _ in site.given("build")} == {"web1", "web2"}
+    assert [(host, given["part"], given["smoke_tasks"]) for host, given in site.given("switch")] == [
+        ("web1", "workers", []),
+        ("web2", "workers", SMOKE),
+        ("web1", "others", []),
+    ]
+
+
+def test_a_host_with_all_workers_restarts_its_beat_in_the_same_call(make) -> None:
+    site = make({"web1": ["brokers", "workers", "scheduler"]})
+    site.deploy()
+    assert [(given["part"], given["smoke_tasks"]) for _, given in site.given("switch")] == [("all", SMOKE)]
+
+
+def test_hosts_and_record_get_the_digest_that_preflight_would_compute(make) -> None:
+    site = make()
+    site.deploy()
+    files = archive.digest(archive.read(site.source, lambda *_: False))
+    application = fingerprint.compose({"application:app": [[files], {}]})
+    digests = {host: f"{application} variables={host}" for host in GROUPS}
+    assert {host: given["digest"] for host, given in site.given("finish")} == digests
+    recorded = run_record.read(site.environment.state)["hosts"]
+    assert {host: record["digest"] for host, record in recorded.items()} == digests
+    assert {given["digest"] for _, given in site.given("build")} == {files}
+
+
+def test_commands_run_once_and_after_every_build(make) -> None:
+    site = make(commands=("migrate",))
+    site.deploy()
+    builds = [(host, given["commands"]) for host, given in site.given("build")]
+    assert sorted(builds[:2]) == [("web1", []), ("web2", [])] and builds[2:] == [("web1", ["migrate"])]
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        lambda site: (site.source / "requirements.txt").write_text("requests"),
+        lambda site: (site.source / ".python-version").write_text("3.12"),
+        lambda site: (site.source / "tasks.py").unlink(),
+        lambda site: site.environment.inventory.write_text("all: {vars: {stack_prefetch: 2}}"),
+        lambda site: setattr(site, "notes", None),
+    ],
+    ids=["packages", "Python", "a fault of the source", "inventory", "host"],
+)
+def test_more_than_code_is_left_to_the_playbook_before_a_host_is_locked(make, change) -> None:
+    site = make()
+    change(site)
+    assert site.deploy() == code_deploy.Outcome(is_done=False) and not site.calls
+
+
+def test_a_busy_host_is_left_to_the_playbook_before_any_build(make) -> None:
+    site = make()
+    site.answers["lock", "mq"] = False
+    assert not site.deploy().is_done and site.steps() == ["lock", "free"]
+
+
+def test_a_new_task_is_left_to_the_playbook_before_the_commands_and_keeps_its_warnings(make) -> None:
+    site = make(commands=("migrate",))
+    site.answers["build", "web2"] = {"changed": True, "report": {"tasks": {}}, "notes": ["no worker has it"]}
+    outcome = site.deploy()
+    assert (outcome.is_done, outcome.notes) == (False, [Fault("no worker has it")])
+    assert site.steps() == ["lock", "build", "free"] and len(site.given("build")) == 2
+
+
+def test_a_failed_build_restarts_nothing_and_names_the_inventory_s_variable(make) -> None:
+    site = make()
+    site.answers["build", "web2"] = {
+        "failed": True,
+        "msg": "no KEY",
+        "hint": "celery_app_environment: {KEY: …}",
+    }
+    with pytest.raises(StackError, match="no KEY") as raised:
+        site.deploy()
+    assert raised.value.hint == "stack_app_environment: {KEY: …}"
+    assert site.steps() == ["lock", "build", "free"]
+    assert "no KEY" in next(site.environment.log.glob("*deploy*")).read_text()
+
+
+def test_after_a_lost_host_no_other_has_its_turn_and_the_others_are_freed(make) -> None:
+    site = make()
+    site.answers["switch", "web1"] = StackError("host web1 cannot be reached: no route", "ssh web1 true")
+    with pytest.raises(StackError, match="web1 cannot be reached"):
+        site.deploy()
+    assert [host for host, _ in site.given("switch")] == ["web1"]
+    assert site.given("free") == [("", {"hosts": ["mq", "web2"]})] and not site.given("finish")
+
+
+def test_an_interruption_frees_the_hosts(make) -> None:
+    site = make()
+    site.answers["switch", "web2"] = KeyboardInterrupt()
+    with pytest.raises(StackError) as raised:
+        site.deploy()
+    assert raised.value.exit_code == 130 and site.steps()[-1] == "free"
+
+
+@pytest.mark.parametrize("count", [0, 1, 2, 19, 20, 45])
+def test_the_turns_are_those_of_the_playbook(count: int) -> None:
+    plays = yaml.safe_load((COLLECTION / "playbooks/deploy.yml").read_text())
+    first, later = next(play["serial"] for play in plays if play["name"] == "Workers")
+    hosts = list(range(count))
+    turns = list(code_deploy.turns(hosts))
+    assert [host for turn in turns for host in turn] == hosts
+    assert all(len(turn) == first for turn in turns[:1])
+    assert all(len(turn) == pct_to_int(later, count) for turn in turns[1:-1])
