@@ -1,6 +1,6 @@
 namespace: rabbitry
 name: stack
-version: 1.2.0
+version: 1.2.1
 readme: README.md
 authors:
   - The Rabbitry authors

@@ -13,7 +13,7 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
-      - run: pipx install git+https://github.com/YOUR/rabbitry@v1.2.0
+      - run: pipx install git+https://github.com/YOUR/rabbitry@v1.2.1
       - name: Write the ssh key
         env:
           KEY: ${{ secrets.SSH_KEY }}

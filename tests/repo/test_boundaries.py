@@ -78,7 +78,7 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     # It asks the schema which variables are an application's.
     "rabbitry/stack/variable_files.py": ("rabbitry", *PURE),
     "rabbitry/stack/pins.py": ("rabbitry", *PURE),
-    # They judge a login and an unchanged host as the playbooks do.
+    # They judge a login and an unchanged host, and deploy code, as the playbooks do.
     "rabbitry/ansible/": ("rabbitry", *PURE, "ansible.parsing.vault", "ansible.errors", "yaml"),
     "rabbitry/connections/": ("rabbitry", *PURE),
     "rabbitry/hosts/": ("rabbitry", *PURE),
