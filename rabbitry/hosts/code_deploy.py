@@ -1,7 +1,8 @@
 """Deploys a change of an application's code alone through the hosts' connections, without Ansible.
 
 These are the steps of playbooks/deploy.yml, by the functions of its modules and with the arguments that
-preflight has recorded. The playbook does whatever needs a new plan, a new environment or a word of preflight.
+preflight has recorded. A deployment that needs a new plan or new packages, or that preflight may refuse, is
+left to the playbook.
 """
 
 from __future__ import annotations
@@ -82,7 +83,8 @@ def deploy(
         except KeyboardInterrupt as error:
             hint = f"less {shlex.quote(str(log))}"
             raise StackError("the deployment was interrupted", hint, exit_code=INTERRUPTED) from error
-    return Outcome(is_done, [*notes * is_done, *events.notes(steps.results)], steps.judged)
+    # The playbook's preflight would repeat the warnings about the hosts.
+    return Outcome(is_done, [*(notes if is_done else ()), *events.notes(steps.results)], steps.judged)
 
 
 def turns(workers: Sequence[Connection]) -> Iterator[Sequence[Connection]]:
@@ -94,6 +96,8 @@ def turns(workers: Sequence[Connection]) -> Iterator[Sequence[Connection]]:
 
 @dataclass
 class _Steps:
+    """The steps of one deployment; `results` and `judged` grow with them."""
+
     environment: Environment
     stack: Stack
     change: CodeChange
@@ -108,6 +112,11 @@ class _Steps:
         """Lock the hosts, build the release and put it in use. False if that needs the playbook."""
         hosts, is_done = connect.to_all(self.environment, self.stack), False
         who = {"verb": DEPLOY, **run_owner.of_this_run(), "lease": LEASE}
+
+        def finish(host: Connection) -> None:
+            digest = self.change.digests[host.host.name]
+            host.call(Call.of(deploy_steps.finish, who=who, digest=digest), DEADLINE)
+
         try:
             with host_lock.renewing(lambda: self._mark(hosts, "renewed")):
                 self.progress.hear(Play("Build"))
@@ -118,13 +127,7 @@ class _Steps:
                 if not (built := self._build(_in_groups(hosts, *APPLICATION_GROUPS))):
                     return False
                 self._switch(hosts, built)
-                digests = self.change.digests
-                connect.at_once(
-                    hosts,
-                    lambda host: host.call(
-                        Call.of(deploy_steps.finish, who=who, digest=digests[host.host.name]), DEADLINE
-                    ),
-                )
+                connect.at_once(hosts, finish)
                 is_done = True
         finally:
             if not is_done:
@@ -140,7 +143,7 @@ class _Steps:
 
     def _build(self, hosts: Sequence[Connection]) -> dict[str, StepResult]:
         """Build the release on the hosts, and then run its commands. Returns the hosts' results, or {} if
-        the application says anything new of itself, such as a task or a queue, which needs a new plan.
+        the trial import finds a new task, queue or setting, which needs a new plan.
         """
         source, records, label = self.change.source, self.change.records, self.stack.app.name
         packed = base64.b64encode(archive.pack(source.entries)).decode()
@@ -150,7 +153,7 @@ class _Steps:
             params = {
                 **recorded,
                 "digest": release_digest(source.checksums[0], recorded),
-                "commands": recorded["commands"] * with_commands,
+                "commands": recorded["commands"] if with_commands else [],
                 "switch": False,
                 "again": True,
             }
@@ -184,7 +187,7 @@ class _Steps:
                 "venv": built[host]["venv"],
                 "part": part,
                 "run": self.run,
-                "smoke_tasks": recorded["smoke_tasks"] * is_last,
+                "smoke_tasks": recorded["smoke_tasks"] if is_last else [],
                 "despite_failures": self.despite_failures or recorded["despite_failures"],
             }
             return Call.of(deploy_steps.switch, params=params)
