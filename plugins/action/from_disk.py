@@ -91,7 +91,7 @@ class ModuleRunner(ActionBase):
 
     def run_from_copy(self, name: str, request: bytes, given: Vars) -> Mapping[str, Any] | None:
         """Run a module from the host's copy of the code, which is sent if the host lacks it. None if the
-        module was not run, because the host cannot keep a copy.
+        module was not run, because the host has no stack yet or cannot keep a copy.
         """
         if not (python := self.named_python(given) or self.found_python(given)):
             return None
@@ -102,7 +102,7 @@ class ModuleRunner(ActionBase):
         if last_line(ended) == host_code.LACKS_CODE:
             self._low_level_execute_command(host_code.unpacking(python, path), in_data=code.archive())
             ended = self._low_level_execute_command(line, in_data=request)
-        return None if last_line(ended) == host_code.LACKS_CODE else ended
+        return None if last_line(ended) in (host_code.LACKS_CODE, host_code.LACKS_STACK) else ended
 
     def named_python(self, given: Vars) -> str:
         """The Python that the inventory or Ansible's configuration names for the host; "" for none."""

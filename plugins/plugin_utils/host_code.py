@@ -19,7 +19,7 @@ LEDGER = f"{LINUX.state}/ledger"
 PLUGINS = Path(__file__).parents[1]
 PACKAGE = "ansible_collections/rabbitry/stack/plugins"
 # The last line that a host prints instead of a module's result.
-LACKS_CODE = "rabbitry: no code"
+LACKS_CODE, LACKS_STACK = "rabbitry: no code", "rabbitry: no stack"
 # Unpacks standard input as a new copy, and deletes those that no run has used for a day.
 UNPACK = """
 import io, os, shutil, sys, tempfile, time, zipfile
@@ -81,12 +81,11 @@ class HostCode:
 
 
 def with_copy(path: str, command: str) -> str:
-    """Return a shell line that runs `command` if the host has the copy `path`, or says LACKS_CODE.
-    A host that has no stack after the command keeps no copy.
-    """
+    """Return a shell line that runs `command` if the host has the copy `path`, or says what it lacks."""
     return (
         f"if touch -c {path} && [ -d {path} ]; then {command}; status=$?; "
-        f"[ -d {LEDGER} ] || rm -rf {FOLDER}; exit $status; fi; cat >/dev/null; echo {LACKS_CODE}"
+        f"[ -d {LEDGER} ] || rm -rf {FOLDER}; exit $status; fi; cat >/dev/null; "
+        f"if [ -d {LEDGER} ]; then echo {LACKS_CODE}; else echo {LACKS_STACK}; fi"
     )
 
 

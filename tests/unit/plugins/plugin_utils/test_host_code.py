@@ -45,6 +45,7 @@ def test_the_life_of_a_copy(code: host_code.HostCode, tmp_path: Path) -> None:
     line = host_code.with_copy(path, shlex.join(words))
     arguments = {"owner": "test", "files": [{"path": f"{tmp_path}/a", "content": "a", "mode": "0600"}]}
     request = json.dumps({"ANSIBLE_MODULE_ARGS": arguments | {"_ansible_check_mode": True}}).encode()
+    assert shell(line, request) == host_code.LACKS_STACK
     (tmp_path / "ledger").mkdir()
     assert shell(line, request) == host_code.LACKS_CODE
     old.mkdir(parents=True)
