@@ -312,7 +312,7 @@ def save_record(
     """Save the host's record for later commands, with the sources and the other paths that were read."""
     # The run itself writes to these folders.
     written = [inventory.state, C.ANSIBLE_HOME, C.DEFAULT_LOCAL_TMP]
-    paths = (files_read.inputs(paths, written) for paths in (read.others, read.for_sources))
+    paths = (files_read.inputs(found, written) for found in (read.others, read.for_sources))
     taken = [application for label, application in fetched.items() if label not in inventory.kept]
     unchanged.save(inventory.state, C.DEFAULT_LOCAL_TMP, inventory.target.host, record, taken, *paths)
 

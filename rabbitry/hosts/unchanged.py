@@ -50,9 +50,9 @@ MOST_FILES = 20_000
 
 
 class Part(NamedTuple):
-    """What can be tested for changes without Ansible: whole hosts (HOST), the same without the
-    applications' sources (ALL_BUT_SOURCES), or only the broker (BROKER). It has
-    a title for the progress, and a function that compares the hosts with their records of the last run.
+    """What can be tested for changes without Ansible: whole hosts (HOST), the same without the applications'
+    sources (ALL_BUT_SOURCES), or only the broker (BROKER). It has a title for the progress, and a function
+    that compares the hosts with their records of the last run.
 
     A run of this part `saves` digests of its inputs under these keys of the record, and is not needed while
     one of the digests that it `accepts` holds.

@@ -1,4 +1,4 @@
-"""The steps on a host of a deployment that runs without Ansible; each returns what a module would.
+"""The steps on a host of a deployment that runs without Ansible.
 
 The functions import what they need: each call is a process of its own.
 """
