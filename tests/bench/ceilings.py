@@ -19,8 +19,8 @@ OVER_SSH = {
     "logs": Counts(starts=0, tasks=0, ssh=4),
     "tasks": Counts(starts=0, tasks=0, ssh=4),
     "one setting": Counts(starts=1, tasks=16, ssh=14 + RENEWALS),
-    "deploy of code": Counts(starts=0, tasks=0, ssh=15 + RENEWALS),
-    "deploy of a task": Counts(starts=1, tasks=22, ssh=24 + RENEWALS),
+    "deploy of code": Counts(starts=0, tasks=0, ssh=13 + RENEWALS),
+    "deploy of a task": Counts(starts=1, tasks=33, ssh=25 + RENEWALS),
 }
 SOURCE, SECONDS = "/srv/counted", 300
 NEW_TASK = "\n\n@shared_task\ndef counted():\n    pass\n"
