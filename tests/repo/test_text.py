@@ -79,11 +79,9 @@ def test_open_mappings_do_not_grow() -> None:
 
 
 def test_tests_do_not_sleep() -> None:
-    # Benchmarks measure times.
-    excepted = ("wait.py", THIS.name)
-    paths = [
-        path for path in python_files("tests/") if path.name not in excepted and path.parent.name != "bench"
-    ]
+    # turns.py, saves.py and change.py are of benchmarks, which measure times.
+    excepted = ("wait.py", "turns.py", "saves.py", "change.py", THIS.name)
+    paths = [path for path in python_files("tests/") if path.name not in excepted]
     assert [str(path) for path in paths if re.search(r"\btime\.sleep\(", text(path))] == []
 
 
