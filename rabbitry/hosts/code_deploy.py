@@ -12,7 +12,7 @@ import shlex
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.current_run import DEPLOY, LEASE
@@ -79,7 +79,7 @@ def deploy(
             return Outcome(is_done=False)
         steps = _Steps(environment, stack, change, run, despite_failures, progress, log)
         try:
-            is_done = steps.take()
+            is_done = steps.lock_build_and_switch()
         except KeyboardInterrupt as error:
             hint = f"less {shlex.quote(str(log))}"
             raise StackError("the deployment was interrupted", hint, exit_code=INTERRUPTED) from error
@@ -108,7 +108,7 @@ class _Steps:
     results: list[Result] = field(default_factory=list)
     judged: dict[str, Mapping[str, Judged]] = field(default_factory=dict)
 
-    def take(self) -> bool:
+    def lock_build_and_switch(self) -> bool:
         """Lock the hosts, build the release and put it in use. False if that needs the playbook."""
         hosts, is_done = connect.to_all(self.environment, self.stack), False
         who = {"verb": DEPLOY, **run_owner.of_this_run(), "lease": LEASE}
@@ -159,7 +159,7 @@ class _Steps:
             }
             return Call.of(deploy_steps.build, params=params, archive="" if with_commands else packed)
 
-        built = self._on(hosts, "Build the release", lambda host: call(host, with_commands=False))
+        built = self._call_each(hosts, "Build the release", lambda host: call(host, with_commands=False))
         state = str(self.environment.state)
         known = application_facts.read(state).get(label, {}).get("report")
         if any(result["report"] != known for result in built.values()):
@@ -167,7 +167,9 @@ class _Steps:
         if seconds := max(result.get("import_seconds", 0) for result in built.values()):
             application_facts.remember(state, label, import_seconds=seconds)
         if first := [host for host in hosts if records[host.host.name]["release"]["commands"]]:
-            self._on(first, "Run the commands of the release", lambda host: call(host, with_commands=True))
+            self._call_each(
+                first, "Run the commands of the release", lambda host: call(host, with_commands=True)
+            )
         return built
 
     def _switch(self, hosts: Sequence[Connection], built: Mapping[str, StepResult]) -> None:
@@ -194,15 +196,15 @@ class _Steps:
 
         for turn in turns(workers):
             self.progress.hear(Play("Workers", in_turn=True))
-            results = self._on(
+            results = self._call_each(
                 turn, "Restart the workers", lambda host: call(host, "all" if alone else "workers")
             )
             self.judged |= {host: result["judged"] for host, result in results.items() if result["judged"]}
         if others := [host for host in _in_groups(hosts, "scheduler", "dashboard") if host not in alone]:
             self.progress.hear(Play("Beat and Flower"))
-            self._on(others, "Restart beat and Flower", lambda host: call(host, "others"))
+            self._call_each(others, "Restart beat and Flower", lambda host: call(host, "others"))
 
-    def _on(
+    def _call_each(
         self, hosts: Sequence[Connection], task: str, call: Callable[[str], Call]
     ) -> dict[str, StepResult]:
         """Make each host's `call` side by side, and return the results by host. StackError if one fails."""
@@ -218,10 +220,10 @@ class _Steps:
         self.progress.hear(events.Task(task, ""))
         answers = dict(zip((host.host.name for host in hosts), connect.at_once(hosts, attempt), strict=True))
         for host, (result, seconds) in answers.items():
-            self._tell(self._event(host, task, result, seconds))
+            self._show_and_log(self._event(host, task, result, seconds))
         if faults := events.faults(self.results):
             hint = f"less {shlex.quote(str(self.log))}"
-            raise StackError.of(Fault(fault.message, fault.hint or hint, fault.log) for fault in faults)
+            raise StackError.of(replace(fault, hint=fault.hint or hint) for fault in faults)
         return {host: result for host, (result, _) in answers.items()}
 
     def _event(self, host: str, task: str, result: StepResult, seconds: float) -> Result:
@@ -239,7 +241,7 @@ class _Steps:
             {"host": host, "task": task, "status": status, "seconds": seconds, **explained}
         )
 
-    def _tell(self, result: Result) -> None:
+    def _show_and_log(self, result: Result) -> None:
         self.results.append(result)
         self.progress.hear(result)
         faults = [*(result.explain() if result.is_bad else result.faults), *result.notes]
