@@ -8,6 +8,7 @@ from typing import Any
 
 from ansible import context
 
+from ..module_utils.arguments.guard import ARGUMENTS
 from ..module_utils.layout import LINUX
 from ..plugin_utils import guard, passwords
 from ..plugin_utils.fault import Fault, refusal
@@ -15,12 +16,6 @@ from ..plugin_utils.stack import application_facts
 from ..plugin_utils.stack.apps import ONLY
 from .from_disk import ModuleRunner
 
-ARGUMENTS = {
-    **{name: {"default": ""} for name in ("env", "project", "part")},
-    **{name: {"type": "bool", "default": False} for name in ("any_environment", "tags_only")},
-    "directory": {"type": "path", "default": ""},
-    "labels": {"type": "list", "elements": "str"},
-}
 Vars = dict[str, Any]
 
 

@@ -6,6 +6,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ..module_utils.arguments.model import ARGUMENTS
 from ..plugin_utils.fault import refusal
 from ..plugin_utils.plan.gather import planned, resolver_of
 
@@ -20,6 +21,6 @@ class ActionModule(ActionBase):
         certificates that the plan needs.
         """
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, arguments = self.validate_argument_spec({"makes_keys": {"type": "bool", "default": False}})
+        _, arguments = self.validate_argument_spec(ARGUMENTS)
         found = planned(resolver_of(self._templar, task_vars or {}), makes_keys=arguments["makes_keys"])
         return {**result, **refusal(found.problems)} if found.problems else {**result, "changed": False}

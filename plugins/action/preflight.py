@@ -13,6 +13,7 @@ from ansible import constants as C
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.template import trust_as_template
 
+from ..module_utils.arguments.preflight import ARGUMENTS
 from ..module_utils.probe.answer import HostFacts
 from ..module_utils.probe.request import ProbeRequest
 from ..plugin_utils import dry_state, files_read, passwords
@@ -52,12 +53,6 @@ from ..plugin_utils.stack.application_facts import remember
 from ..plugin_utils.stack.celery_versions import fitting_set
 from ..plugin_utils.stack.description import stack_hosts
 from .from_disk import ModuleRunner
-
-FLAG = {"type": "bool", "default": False}
-ARGUMENTS = {
-    **{name: {"default": ""} for name in ("env", "deploys", "only")},
-    **dict.fromkeys(("full", "rebuilds", "upgrades", "alone"), FLAG),
-}
 
 load = partial(yaml.load, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
 

@@ -10,6 +10,7 @@ from typing import Any
 from ansible import constants as C
 from ansible.plugins.action import ActionBase
 
+from ..module_utils.arguments.source import ARGUMENTS
 from ..plugin_utils.collection import resolve_inventory_path
 from ..plugin_utils.fault import refusal
 from ..plugin_utils.source import application
@@ -20,21 +21,6 @@ from ..plugin_utils.stack import celery_versions
 # Ansible makes this directory for one run, and all hosts of the run share it.
 RUN = C.DEFAULT_LOCAL_TMP
 LOCKS = Path(__file__).resolve().parents[2] / "roles/celery_app/files/locks"
-ARGUMENTS = {
-    "source": {"type": "str", "default": ""},
-    "sample": {"type": "str", "required": True},
-    "module": {"type": "str", "default": ""},
-    "requirements": {"type": "str", "default": ""},
-    "install": {"type": "str", "default": "auto", "choices": ["auto", "copy", "wheel"]},
-    "venv": {"type": "str", "default": ""},
-    "exclude": {"type": "list", "elements": "str", "default": []},
-    "groups": {"type": "list", "elements": "str", "default": []},
-    "extras": {"type": "list", "elements": "str", "default": []},
-    "fetch": {"type": "bool", "default": True},
-    "set": {"type": "str", "required": True},
-    "cache": {"type": "path", "required": True},
-    "index": {"type": "str", "default": "", "no_log": True},
-}
 
 
 class ActionModule(ActionBase):

@@ -6,6 +6,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ..module_utils.arguments.together import ARGUMENTS
 from ..plugin_utils.fault import refusal
 from ..plugin_utils.preflight import between_hosts
 
@@ -21,12 +22,7 @@ class ActionModule(ActionBase):
         """Compare the hosts' clocks and the brokers' releases by the facts that `preflight` has collected."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         given = task_vars or {}
-        _, arguments = self.validate_argument_spec(
-            argument_spec={
-                "hosts": {"type": "list", "elements": "str", "required": True},
-                "rebuilds": {"type": "bool", "default": False},
-            }
-        )
+        _, arguments = self.validate_argument_spec(ARGUMENTS)
         facts = {name: given["hostvars"][name]["ansible_facts"]["rabbitry"] for name in arguments["hosts"]}
         # An interrupted upgrade leaves different releases, so compare those that the brokers will have.
         planned = {name: host_facts["hop"].rpartition(" -> ")[2] for name, host_facts in facts.items()}

@@ -19,10 +19,12 @@ options:
     description: The answer of the filter C(rabbitry.stack.controller_files).
     type: str
     required: true
+    no_log: true
   recipient:
     description: The answer of the filter C(rabbitry.stack.backup_recipient).
     type: str
     required: true
+    no_log: true
 """
 
 EXAMPLES = r"""
@@ -42,17 +44,15 @@ hint:
 
 from pathlib import Path
 
+from ..module_utils.arguments.backup_inventory import ARGUMENTS
 from ..module_utils.backup import age, controller_copy
 from ..module_utils.errors import HintedError
 from ..module_utils.module import ansible_module
 
-SECRET = {"type": "str", "required": True, "no_log": True}
-ARGUMENTS = {"directory": {"type": "path", "required": True}, "content": SECRET, "recipient": SECRET}
-
 
 def main() -> None:
     with ansible_module(ARGUMENTS, names_host=True) as module:
-        folder, content, recipient = (module.params[name] for name in ARGUMENTS)
+        folder, content, recipient = (module.params[name] for name in ("directory", "content", "recipient"))
         try:
             changed = controller_copy.keep(Path(folder), content, recipient, check=module.check_mode)
         except age.CannotEncrypt as error:

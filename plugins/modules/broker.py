@@ -8,11 +8,12 @@ import socket
 from pathlib import Path
 from typing import Any
 
+from ..module_utils.arguments.broker import ARGUMENTS
 from ..module_utils.errors import HintedError
-from ..module_utils.ledger import ROOT, Ledger
+from ..module_utils.ledger import Ledger
 from ..module_utils.module import ansible_module
 from ..module_utils.rabbitmq import definitions, feature_flags, restore, safe_to_stop
-from ..module_utils.rabbitmq.argument_spec import COMPARED
+from ..module_utils.rabbitmq.argument_spec import with_definitions
 from ..module_utils.rabbitmq.broker import Broker, BrokerError, LoginRefused
 from ..module_utils.rabbitmq.management_api import ApiError
 from ..module_utils.rabbitmq.prune import Pruning
@@ -49,7 +50,10 @@ options:
     description: Directory of the ledgers; a broker in a container has another one than the host.
     type: path
     default: /var/lib/rabbitry/ledger
-  export: {description: For V(restored) the definitions of the earlier broker as JSON., type: str}
+  export:
+    description: For V(restored) the definitions of the earlier broker as JSON.
+    type: str
+    no_log: true
   timeout: {description: For V(restored) seconds until the API must answer., type: int, default: 60}
   quorum:
     description: Whether V(safe_to_stop) fails for queues that would lose their quorum without this node.
@@ -181,21 +185,10 @@ STATES = {
     "features_enabled": enable_features,
     "safe_to_stop": refuse_unsafe_stop,
 }
-ARGUMENTS = {
-    "state": {"type": "str", "choices": [*STATES], "required": True},
-    **COMPARED,
-    "ledgers": {"type": "path", "default": str(ROOT)},
-    # A string, since Ansible would mask each single value of a dictionary in all of its output.
-    "export": {"type": "str", "no_log": True},
-    "timeout": {"type": "int", "default": 60},
-    "quorum": {"type": "bool", "default": True},
-    "patience": {"type": "int", "default": 0},
-    "drain": {"type": "int", "default": -1},
-}
 
 
 def main() -> None:
-    with ansible_module(ARGUMENTS, names_host=True) as module:
+    with ansible_module(with_definitions(ARGUMENTS), names_host=True) as module:
         broker = Broker.of(module.params, module.run_command)
         module.exit_json(**STATES[module.params["state"]](broker, module.params, module.check_mode))
 

@@ -78,19 +78,10 @@ reports: {description: The report of each trial import., type: dict, returned: w
 
 from pathlib import Path
 
+from ..module_utils.arguments.container_commands import ARGUMENTS
 from ..module_utils.containers import release_commands
 from ..module_utils.containers.compose_project import Compose
 from ..module_utils.module import ansible_module
-
-ARGUMENTS = {
-    "file": {"type": "path", "required": True},
-    "env_file": {"type": "path", "required": True},
-    "project": {"type": "str", "required": True},
-    "releases": {"type": "list", "elements": "dict", "required": True},
-    "record": {"type": "path", "required": True},
-    "before_servers": {"type": "bool", "default": False},
-    "only_import": {"type": "bool", "default": False},
-}
 
 
 def main() -> None:

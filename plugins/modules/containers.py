@@ -90,20 +90,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.arguments.containers import ARGUMENTS
 from ..module_utils.containers import remove
 from ..module_utils.containers.compose_project import Compose
 from ..module_utils.module import ansible_module
-
-ARGUMENTS = {
-    "file": {"type": "path", "default": ""},
-    "env_file": {"type": "path", "default": ""},
-    "project": {"type": "str", "required": True},
-    "names": {"type": "list", "elements": "str", "default": []},
-    "state": {"type": "str", "choices": ["started", "stopped", "absent"], "default": "started"},
-    "paths": {"type": "list", "elements": "path", "default": []},
-    "keep_data_in": {"type": "path", "default": ""},
-    "timeout": {"type": "int", "default": 180},
-}
 
 
 def run(module: AnsibleModule) -> dict[str, Any]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import socket
 
+from ..module_utils.arguments.cookie import ARGUMENTS
 from ..module_utils.errors import HintedError
 from ..module_utils.module import ansible_module
 from ..module_utils.rabbitmq import erlang_cookie
@@ -20,6 +21,7 @@ options:
     description: The Erlang cookie of the cluster that the inventory declares.
     type: str
     required: true
+    no_log: true
 author: [Rabbitry (@rabbitry)]
 """
 
@@ -39,7 +41,7 @@ members:
 
 
 def main() -> None:
-    with ansible_module({"value": {"type": "str", "required": True, "no_log": True}}) as module:
+    with ansible_module(ARGUMENTS) as module:
         present = erlang_cookie.cookie_facts()
         if refusal := erlang_cookie.refusal(present, module.params["value"], socket.gethostname()):
             raise HintedError(*refusal)

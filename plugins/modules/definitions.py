@@ -8,10 +8,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.ledger import ROOT, Ledger
+from ..module_utils.arguments.definitions import ARGUMENTS
+from ..module_utils.ledger import Ledger
 from ..module_utils.module import ansible_module
 from ..module_utils.rabbitmq import definitions
-from ..module_utils.rabbitmq.argument_spec import COMPARED
+from ..module_utils.rabbitmq.argument_spec import with_definitions
 from ..module_utils.rabbitmq.broker import Broker, BrokerError, LoginRefused
 from ..module_utils.rabbitmq.definitions import surplus, undeclared
 from ..module_utils.rabbitmq.objects import Fields, document
@@ -93,15 +94,6 @@ digest: {description: Checksum of the declared objects as the broker has them., 
 
 # Seconds to wait for the management API before its plugin is assumed to be disabled.
 PATIENCE = 20
-ARGUMENTS = {
-    "owner": {"type": "str", "required": True},
-    **COMPARED,
-    "document": {"type": "path"},
-    "plugins": {"type": "list", "elements": "str", "default": []},
-    "enabled_plugins": {"type": "path", "default": "/etc/rabbitmq/enabled_plugins"},
-    "ledgers": {"type": "path", "default": str(ROOT)},
-    "timeout": {"type": "int", "default": 60},
-}
 
 
 def run(module: AnsibleModule) -> dict[str, Any]:
@@ -225,7 +217,7 @@ def record(ledger: Ledger, url: str, declared: Fields, exported: Fields) -> str:
 
 
 def main() -> None:
-    with ansible_module(ARGUMENTS) as module:
+    with ansible_module(with_definitions(ARGUMENTS)) as module:
         result = run(module)
         for user in (name for name in result["undeclared"] if name.startswith("user ")):
             module.warn(f"the {user} is not declared and can log in to RabbitMQ; it was not deleted")

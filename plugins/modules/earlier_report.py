@@ -38,14 +38,9 @@ RETURN = """
 report: {description: The report. The action leaves it out of its result., type: dict, returned: success}
 """
 
+from ..module_utils.arguments.earlier_report import ARGUMENTS
 from ..module_utils.module import ansible_module
 from ..module_utils.releases.history import report_of
-
-ARGUMENTS = {
-    "home": {"type": "path", "required": True},
-    "release": {"type": "str", "required": True},
-    "facts": {"type": "dict", "required": True},
-}
 
 
 def main() -> None:

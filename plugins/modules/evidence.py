@@ -32,6 +32,7 @@ options:
     description: Passwords by the names that O(stack) has for them.
     type: dict
     required: true
+    no_log: true
   host:
     description: Name of this host in O(stack).
     type: str
@@ -66,6 +67,7 @@ evidence:
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ..module_utils.arguments.evidence import ARGUMENTS
 from ..module_utils.errors import HintedError
 from ..module_utils.evidence import collect, status
 from ..module_utils.evidence.question import Question
@@ -79,14 +81,6 @@ COLLECTORS: dict[str, Callable[[Mapping[str, Any]], object]] = {
     "evidence.status": lambda params: status.take(_question(params)),
     "watch.report": lambda params: report.report(),
     "watch.trial": lambda params: report.try_targets(),
-}
-
-
-ARGUMENTS = {
-    "collector": {"type": "str", "choices": [*COLLECTORS], "default": "evidence.collect"},
-    "stack": {"type": "dict", "required": True},
-    "secrets": {"type": "dict", "required": True, "no_log": True},
-    "host": {"type": "str", "required": True},
 }
 
 

@@ -39,15 +39,10 @@ applications:
   returned: when the host was asked
 """
 
+from ..module_utils.arguments.installed_applications import ARGUMENTS
 from ..module_utils.containers import installed as in_containers
 from ..module_utils.module import ansible_module
 from ..module_utils.releases.installed import applications
-
-ARGUMENTS = {
-    "directory": {"type": "str", "required": True},
-    "labels": {"type": "list", "elements": "str", "default": []},
-    "project": {"type": "str", "default": ""},
-}
 
 
 def main() -> None:

@@ -8,6 +8,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.arguments.managed_objects import ARGUMENTS
 from ..module_utils.errors import HintedError
 from ..module_utils.module import ansible_module
 from ..module_utils.rabbitmq import managed
@@ -36,11 +37,19 @@ options:
     type: list
     elements: dict
     required: true
-  passwords: {description: Those of O(logins); the action adds them., type: list, elements: str, default: []}
+  passwords:
+    description: Those of O(logins); the action adds them.
+    type: list
+    elements: str
+    default: []
+    no_log: true
   api: {description: URL of the management API., type: str, default: ""}
   api_username: {description: User of the management API., type: str, default: ""}
-  api_password: {description: Password of O(api_username)., type: str, default: ""}
-  definitions: {description: The objects, as for M(rabbitry.stack.definitions)., type: dict, required: true}
+  api_password: {description: Password of O(api_username)., type: str, default: "", no_log: true}
+  definitions:
+    description: The objects, as for M(rabbitry.stack.definitions).
+    type: dict
+    required: true
 author: [Rabbitry (@rabbitry)]
 """
 
@@ -75,20 +84,6 @@ for_administrator:
 
 # Seconds for one answer: a busy broker takes its time to make a replicated queue.
 TIMEOUT = 60.0
-SECRET = {"type": "str", "default": "", "no_log": True}
-ARGUMENTS: dict[str, Any] = {
-    "hosts": {"type": "list", "elements": "str", "required": True},
-    "port": {"type": "int", "required": True},
-    "tls": {"type": "bool", "default": False},
-    "ca": {"type": "str", "default": ""},
-    "logins": {"type": "list", "elements": "dict", "required": True},
-    # Ansible masks each value of such an option in all later messages: a virtual host `/` must not be one.
-    "passwords": {"type": "list", "elements": "str", "default": [], "no_log": True},
-    "api": {"type": "str", "default": ""},
-    "api_username": {"type": "str", "default": ""},
-    "api_password": SECRET,
-    "definitions": {"type": "dict", "required": True},
-}
 
 
 def connect(params: dict[str, Any], login: dict[str, str]) -> Connection:

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ..module_utils.arguments.member import ARGUMENTS
 from ..module_utils.module import ansible_module
 from ..module_utils.rabbitmq import cluster, drained
 from ..module_utils.rabbitmq.broker import Broker
@@ -41,7 +42,7 @@ options:
   group_size: {description: Number of members of a quorum queue., type: int, required: true}
   url: {description: URL of the management API on this host., type: str, required: true}
   username: {description: A user with the tag administrator., type: str, required: true}
-  password: {description: The password of O(username)., type: str, required: true}
+  password: {description: The password of O(username)., type: str, required: true, no_log: true}
   rebalance:
     description: Whether to spread the queues' leaders even if nothing else has changed.
     type: bool
@@ -68,20 +69,6 @@ EXAMPLES = r"""
 RETURN = r"""
 changes: {description: The changes that were made., type: list, elements: str, returned: success}
 """
-
-STATES = ["leaving", "revived", "joined", "stopped", "forgotten", "alone"]
-ARGUMENTS = {
-    "state": {"type": "str", "choices": STATES, "required": True},
-    "node": {"type": "str", "default": ""},
-    "nodes": {"type": "list", "elements": "str", "required": True},
-    "group_size": {"type": "int", "required": True},
-    "url": {"type": "str", "required": True},
-    "username": {"type": "str", "required": True},
-    "password": {"type": "str", "required": True, "no_log": True},
-    "rebalance": {"type": "bool", "default": False},
-    "rabbitmqctl": {"type": "path", "default": "/usr/sbin/rabbitmqctl"},
-    "timeout": {"type": "int", "default": 120},
-}
 
 
 def change(broker: Broker, params: dict[str, Any]) -> list[str]:

@@ -21,6 +21,7 @@ options:
     description: Password of Redis' user C(default). Without it the module does not check where Redis writes.
     type: str
     default: ""
+    no_log: true
 attributes:
   check_mode:
     description: Returns what would be corrected.
@@ -55,13 +56,12 @@ hint:
 
 import socket
 
+from ..module_utils.arguments.ownership import ARGUMENTS
 from ..module_utils.changes import Changes
 from ..module_utils.drift.ownership import Ownership
 from ..module_utils.errors import HintedError
 from ..module_utils.ledger import load_all
 from ..module_utils.module import ansible_module
-
-ARGUMENTS = {"backend_password": {"type": "str", "default": "", "no_log": True}}
 
 
 def main() -> None:

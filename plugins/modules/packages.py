@@ -126,8 +126,9 @@ log:
 """
 
 
+from ..module_utils.arguments.packages import ARGUMENTS
 from ..module_utils.module import ansible_module
-from ..module_utils.packages.request import ARGUMENTS, Request
+from ..module_utils.packages.request import Request
 
 
 def main() -> None:

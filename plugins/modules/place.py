@@ -79,7 +79,9 @@ options:
     type: list
     elements: dict
     default: []
-    suboptions: *file
+    suboptions:
+      <<: *file
+      content: {description: The text of the file., type: raw, required: true, no_log: true}
   links:
     description: Symbolic links.
     type: list
@@ -179,9 +181,9 @@ hint:
   returned: failure
 """
 
+from ..module_utils.arguments.place import ARGUMENTS
 from ..module_utils.ledger import Ledger
 from ..module_utils.module import ansible_module
-from ..module_utils.placement.arguments import ARGUMENTS
 from ..module_utils.placement.place import Placement
 
 

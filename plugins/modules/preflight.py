@@ -18,6 +18,7 @@ options:
   env:
     description: Name of the environment; by default C(stack_env).
     type: str
+    default: ""
   full:
     description: Whether the roles must run on the host even if nothing has changed.
     type: bool
@@ -35,6 +36,14 @@ options:
   rebuilds:
     description: Whether the broker is built anew, so that its release need not be able to open the existing
       data.
+    type: bool
+    default: false
+  upgrades:
+    description: Whether packages get the newest versions in the host's repositories.
+    type: bool
+    default: false
+  alone:
+    description: Whether the other hosts may be down, so that the host is checked without them.
     type: bool
     default: false
 """

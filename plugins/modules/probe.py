@@ -51,11 +51,13 @@ options:
   password:
     description: The password of O(username).
     type: str
+    no_log: true
   redis_password:
     description: Password of Redis' user C(default); without it the module does not check where and whether
       Redis saves.
     type: str
     default: ""
+    no_log: true
   applications:
     description:
       - Applications that use something that exists on the host already. Each has a C(name) and what to check,
@@ -74,7 +76,7 @@ options:
     default: []
     suboptions:
       name: {description: The application., type: str, default: ""}
-      url: {description: The address with its login., type: str, default: ""}
+      url: {description: The address with its login., type: str, default: "", no_log: true}
   mirrors:
     description: Where uv would download the Python of an application, if this host lacks it.
     type: list
@@ -82,7 +84,7 @@ options:
     default: []
     suboptions:
       name: {description: The application., type: str, default: ""}
-      url: {description: A mirror or a list of downloads., type: str, default: ""}
+      url: {description: A mirror or a list of downloads., type: str, default: "", no_log: true}
   address:
     description: The address or name by which other hosts find this one; C(ports) tells whether it is its own.
     type: str
@@ -115,7 +117,7 @@ options:
             elements: dict
             suboptions:
               username: {description: A user., type: str}
-              password: {description: The password., type: str, default: ""}
+              password: {description: The password., type: str, default: "", no_log: true}
               vhost: {description: The virtual host., type: str}
       redis:
         description: A Redis.
@@ -125,7 +127,11 @@ options:
           port: {description: Its port., type: int, required: true}
           tls: {description: Whether that speaks TLS., type: bool, default: false}
           username: {description: A user; by default C(default)., type: str, default: ""}
-          password: {description: The password; without one there is no login., type: str, default: ""}
+          password:
+            description: The password; without one there is no login.
+            type: str
+            default: ""
+            no_log: true
           databases: {description: Databases to write to., type: list, elements: int, default: []}
           tasks_database: {description: The one of these with tasks., type: int, default: 0}
           uses: {description: Uses whose commands are tried., type: list, elements: str, default: []}
@@ -151,8 +157,8 @@ options:
       unless: {description: A kind; nothing is counted on a host that has it., type: str, default: ""}
       settle: {description: Seconds after which empty queues are counted once more., type: int, default: 0}
       username: {description: A user of RabbitMQ., type: str, default: ""}
-      password: {description: Its password., type: str, default: ""}
-      backend_password: {description: The password of Redis., type: str, default: ""}
+      password: {description: Its password., type: str, default: "", no_log: true}
+      backend_password: {description: The password of Redis., type: str, default: "", no_log: true}
       apps:
         description: Applications, each with C(vhost), C(broker_db) and C(queues).
         type: list

@@ -11,6 +11,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from ..module_utils.argument_specs import defaults
+from ..module_utils.arguments.redis_member import ARGUMENTS
 from ..module_utils.errors import HintedError
 from ..module_utils.module import ansible_module
 from ..module_utils.redis import failover
@@ -52,8 +54,16 @@ options:
   port: {description: Port of Redis., type: int, default: 6379}
   sentinel_port: {description: Port of Sentinel., type: int, default: 26379}
   tls: {description: Whether Redis and Sentinel use TLS., type: bool, default: false}
-  password: {description: Password of the user C(default) in Redis and Sentinel., type: str, required: true}
-  former_password: {description: The earlier password that O(password) replaces., type: str, default: ""}
+  password:
+    description: Password of the user C(default) in Redis and Sentinel.
+    type: str
+    required: true
+    no_log: true
+  former_password:
+    description: The earlier password that O(password) replaces.
+    type: str
+    default: ""
+    no_log: true
   quorum:
     description: Number of sentinels that must agree that the master is down.
     type: int
@@ -110,20 +120,6 @@ Result = dict[str, Any]
 # Seconds in which the servers of a group that stops may wait for each other.
 STOPPING = 20.0
 STOP = "sudo systemctl disable --now redis-sentinel redis-server   # on that host"
-ARGUMENTS = {
-    "name": {"type": "str", "required": True},
-    "nodes": {"type": "list", "elements": "str", "required": True},
-    "address": {"type": "str", "required": True},
-    "host": {"type": "str", "default": "127.0.0.1"},
-    "port": {"type": "int", "default": 6379},
-    "sentinel_port": {"type": "int", "default": 26379},
-    "tls": {"type": "bool", "default": False},
-    "password": {"type": "str", "required": True, "no_log": True},
-    "former_password": {"type": "str", "default": "", "no_log": True},
-    "quorum": {"type": "int", "required": True},
-    "timeout": {"type": "int", "default": 60},
-    "files": {"type": "dict", "default": {}},
-}
 
 
 def ask(group: Group, params: Params, check: bool) -> Result:
@@ -227,7 +223,7 @@ def move(files: Params, group: Group, here: str, *, check: bool) -> list[str]:
         if not failover.let_all_stop(group, here, STOPPING):
             failover.let_all_stop(former, here, STOPPING)
         # While they run, they may write these files at any time.
-        arguments = {name: option.get("default") for name, option in request.ARGUMENTS.items()}
+        arguments = defaults(request.ARGUMENTS)
         request.execute({**arguments, "owner": "redis", "state": "stopped"}, check=False)
         changed = texts()
         for path, text in changed.items():
@@ -246,8 +242,7 @@ def write(path: Path, text: str, owner: Params) -> None:
 
 
 def main() -> None:
-    state = {"type": "str", "choices": [*STATES], "default": "asked"}
-    with ansible_module({"state": state, **ARGUMENTS}, names_host=True) as module:
+    with ansible_module(ARGUMENTS, names_host=True) as module:
         params = module.params
         group = Group(
             name=params["name"],

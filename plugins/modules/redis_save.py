@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from ..module_utils.arguments.redis_save import ARGUMENTS
 from ..module_utils.ledger import Ledger
 from ..module_utils.module import ansible_module
 from ..module_utils.redis import persistence
@@ -16,7 +17,7 @@ description:
     does not answer.
 options:
   owner: {description: Name of the ledger that records the Redis service., type: str, required: true}
-  password: {description: Password of Redis' user C(default)., type: str, required: true}
+  password: {description: Password of Redis' user C(default)., type: str, required: true, no_log: true}
   timeout: {description: Seconds that the save may take., type: int, default: 60}
 author: [Rabbitry (@rabbitry)]
 """
@@ -35,12 +36,6 @@ saved:
   elements: str
   returned: success
 """
-
-ARGUMENTS = {
-    "owner": {"type": "str", "required": True},
-    "password": {"type": "str", "required": True, "no_log": True},
-    "timeout": {"type": "int", "default": 60},
-}
 
 
 def main() -> None:

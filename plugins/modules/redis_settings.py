@@ -4,10 +4,11 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.argument_specs import defaults, extended
+from ..module_utils.arguments.redis_settings import ARGUMENTS
 from ..module_utils.errors import HintedError
 from ..module_utils.ledger import ROOT, Ledger
 from ..module_utils.ledger_entry import Facts
@@ -33,11 +34,12 @@ options:
   service: {description: Name of the service to restart if necessary., type: str, required: true}
   host: {description: Address on which Redis listens., type: str, default: 127.0.0.1}
   port: {description: Port of Redis., type: int, default: 6379}
-  password: {description: Password of the user C(default)., type: str, required: true}
+  password: {description: Password of the user C(default)., type: str, required: true, no_log: true}
   former_password:
     description: The earlier password that O(password) replaces. With it the new one is set without a restart.
     type: str
     default: ""
+    no_log: true
   keep_former:
     description: Whether O(former_password) stays valid too, while clients change to the new one.
     type: bool
@@ -79,29 +81,13 @@ restarted: {description: Whether Redis was restarted., type: bool, returned: suc
 undeclared: {description: Undeclared users of Redis., type: list, elements: str, returned: success}
 """
 
-ARGUMENTS = {
-    "owner": {"type": "str", "required": True},
-    "service": {"type": "str", "required": True},
-    "host": {"type": "str", "default": "127.0.0.1"},
-    "port": {"type": "int", "default": 6379},
-    "password": {"type": "str", "required": True, "no_log": True},
-    "former_password": {"type": "str", "default": "", "no_log": True},
-    "keep_former": {"type": "bool", "default": False},
-    "default_login": {"type": "bool", "default": False},
-    "settings": {"type": "str", "required": True},
-    "replicates": {"type": "bool", "default": False},
-    "restart": {"type": "list", "elements": "str", "default": []},
-    "ledgers": {"type": "path", "default": str(ROOT)},
-    "timeout": {"type": "int", "default": 60},
-}
-
 
 def run(module: AnsibleModule) -> Outcome:
     """Give the running Redis its declared settings, and return what changed. Raises the exceptions of
     `Server.converge`.
     """
     params = module.params
-    arguments: dict[str, Any] = {name: option.get("default") for name, option in request.ARGUMENTS.items()}
+    arguments = defaults(request.ARGUMENTS)
     arguments |= {"names": [params["service"]], "state": "restarted"}
     declared = settings.parse(params["settings"])
 
@@ -138,7 +124,7 @@ def run(module: AnsibleModule) -> Outcome:
 
 
 def main() -> None:
-    with ansible_module(ARGUMENTS, names_host=True) as module:
+    with ansible_module(extended(ARGUMENTS, ledgers={"default": str(ROOT)}), names_host=True) as module:
         try:
             outcome = run(module)
         except (NotReady, Refused) as error:

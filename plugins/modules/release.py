@@ -147,6 +147,13 @@ options:
     description: Number of releases to keep, including the one in use.
     type: int
     default: 3
+  digest:
+    description: The digest of the packed source. Only the action plugin sets it.
+    type: str
+    default: ""
+  archive:
+    description: Path of the packed source on the host. Only the action plugin sets it.
+    type: path
 author: Rabbitry
 """
 
@@ -189,13 +196,13 @@ notes:
 """
 
 
+from ..module_utils.arguments.release import ARGUMENTS
 from ..module_utils.module import ansible_module
-from ..module_utils.releases.calls.arguments import RELEASE
 from ..module_utils.releases.install import converge
 
 
 def main() -> None:
-    with ansible_module(RELEASE) as module:
+    with ansible_module(ARGUMENTS) as module:
         module.exit_json(**converge(module.params, module.check_mode))
 
 

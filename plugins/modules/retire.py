@@ -107,6 +107,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ..module_utils import seal
+from ..module_utils.arguments.retire import ARGUMENTS
 from ..module_utils.gate.ledgers import AllLedgers
 from ..module_utils.module import ansible_module
 from ..module_utils.packages import managers
@@ -117,13 +118,6 @@ from ..module_utils.uninstall import by_ledgers
 from ..module_utils.uninstall_report import UninstallReport
 
 TIMEOUT = 900  # seconds to wait for a package transaction that still runs
-
-
-ARGUMENTS = {
-    "owners": {"type": "list", "elements": "str"},
-    "data": {"type": "list", "elements": "path"},
-    "keep_data": {"type": "bool", "default": False},
-}
 
 
 def main() -> None:

@@ -126,13 +126,13 @@ judged: {description: The runs of each task that the verdict has seen., type: di
 notes: {description: Warnings for the user., type: list, elements: dict, returned: success}
 """
 
+from ..module_utils.arguments.rollout import ARGUMENTS
 from ..module_utils.module import ansible_module
-from ..module_utils.releases.calls.arguments import ROLLOUT
 from ..module_utils.releases.calls.switch_services import switch_services
 
 
 def main() -> None:
-    with ansible_module(ROLLOUT) as module:
+    with ansible_module(ARGUMENTS) as module:
         module.exit_json(**switch_services(module.params, module.check_mode))
 
 

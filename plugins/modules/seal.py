@@ -56,6 +56,7 @@ options:
     description: Generated passwords of the stack, which the host keeps in a file for root; set by the action
       plugin.
     type: dict
+    no_log: true
   directory:
     description: The environment's state directory if the host is the controller; set by the action plugin.
     type: str
@@ -94,28 +95,13 @@ digest:
 from typing import Any
 
 from ..module_utils import current_run, passwords, seal
+from ..module_utils.arguments.seal import ARGUMENTS
 from ..module_utils.errors import HintedError
 from ..module_utils.module import ansible_module
 from ..module_utils.services import out_of_service
 
 # The commands that start no service.
 ENDING = ("down", "destroy")
-ARGUMENTS = {
-    "state": {
-        "type": "str",
-        "choices": ["present", "absent", "busy", "renewed", "free"],
-        "default": "present",
-    },
-    "env": {"type": "str", "default": ""},
-    "project": {"type": "str", "default": ""},
-    "digest": {"type": "str", "default": ""},
-    "verb": {"type": "str", "default": "up"},
-    "frees": {"type": "bool", "default": False},
-    "run": {"type": "dict", "default": {}},
-    "directory": {"type": "str", "default": ""},
-    "force": {"type": "bool", "default": False},
-    "passwords": {"type": "dict", "no_log": True},
-}
 
 
 def record(params: dict[str, Any]) -> None:

@@ -96,24 +96,11 @@ log:
   returned: failure
 """
 
+from ..module_utils.arguments.shell_path import ARGUMENTS
 from ..module_utils.errors import HintedError
 from ..module_utils.ledger import Ledger
 from ..module_utils.module import ansible_module
 from ..module_utils.shell_path.directories import ShellPath
-
-TEXTS = {"type": "list", "elements": "str", "default": []}
-ARGUMENTS = {
-    "owner": {"type": "str", "required": True},
-    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-    "directories": TEXTS,
-    "front": {"type": "bool", "default": False},
-    "file": {"type": "str", "default": ""},
-    "file_format": {"type": "str", "choices": ["script", "lines"], "default": "script"},
-    "file_user": {"type": "str", "default": "root"},
-    "file_group": {"type": "str", "default": "root"},
-    "users": TEXTS,
-    "bash_login": {"type": "str", "choices": [".profile", ".bash_profile"], "default": ".profile"},
-}
 
 
 def main() -> None:

@@ -74,6 +74,7 @@ options:
       configured.
     type: str
     default: ""
+    no_log: true
 """
 
 EXAMPLES = r"""

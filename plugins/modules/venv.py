@@ -79,6 +79,7 @@ options:
     description: Where uv downloads a Python, a mirror or a list of downloads; empty for its usual place.
     type: str
     default: ""
+    no_log: true
   uv:
     description:
       - Path of uv on the host. Without it, uv is taken from PATH, or else installed from O(uv_lock) into
@@ -98,6 +99,7 @@ options:
       configured.
     type: str
     default: ""
+    no_log: true
   switch:
     description: Whether to switch C(<home>/venv) to the environment.
     type: bool
@@ -106,6 +108,9 @@ options:
     description: Number of environments to keep, including the one in use.
     type: int
     default: 3
+  archive:
+    description: Path of the archive with the package files on the host. Only the action plugin sets it.
+    type: path
 author: Rabbitry
 """
 
@@ -143,6 +148,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+from ..module_utils.arguments.venv import ARGUMENTS
 from ..module_utils.ledger import Ledger
 from ..module_utils.module import ansible_module
 from ..module_utils.packages.libraries import hint_for
@@ -151,30 +157,6 @@ from ..module_utils.releases.error import DeploymentError
 from ..module_utils.releases.history import History
 from ..module_utils.virtualenv import build, chosen_python, pythons, rebuild, uv
 from ..module_utils.virtualenv.build import Recipe, is_built
-
-ARGUMENTS = {
-    "owner": {"type": "str", "required": True},
-    "home": {"type": "path", "default": "/opt/rabbitry"},
-    "lock": {"type": "str", "required": True},
-    "requirements": {"type": "str", "default": ""},
-    "leading": {"type": "str", "default": ""},
-    "own_lock": {"type": "str", "default": ""},
-    "package": {"type": "str", "default": ""},
-    "package_digest": {"type": "str", "default": ""},
-    "files": {"type": "dict", "default": {}},
-    "use": {"type": "str", "default": ""},
-    "python": {"type": "str", "default": ""},
-    "wish": {"type": "dict", "default": {}},
-    "mirror": {"type": "str", "default": "", "no_log": True},
-    "uv": {"type": "str", "default": ""},
-    "uv_lock": {"type": "str", "default": ""},
-    "ca_file": {"type": "str", "default": ""},
-    "index": {"type": "str", "default": "", "no_log": True},
-    # Set only by the action plugin: the archive with the package files, on this host.
-    "archive": {"type": "path"},
-    "switch": {"type": "bool", "default": True},
-    "keep": {"type": "int", "default": 3},
-}
 
 
 def main() -> None:

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any, Literal, TypedDict
 from ..module_utils import files
 
 if TYPE_CHECKING:
-    from ..module_utils.releases.calls.arguments import RolloutArguments
-    from ..module_utils.releases.shapes import ReleaseArguments
+    from ..module_utils.arguments.release import ReleaseArguments
+    from ..module_utils.arguments.rollout import RolloutArguments
     from .schema.app_types import App
 
 NAME, SCHEMA = "last-up.json", 3

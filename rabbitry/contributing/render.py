@@ -13,7 +13,7 @@ import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FOLDER, Entry, Problem
 
 from rabbitry import report
-from rabbitry.contributing import command_page, filters, inventory_variables, ports
+from rabbitry.contributing import command_page, filters, inventory_variables, module_arguments, ports
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import ROOT
@@ -70,7 +70,7 @@ def outdated(root: Path = ROOT) -> dict[Path, str]:
     if (root / inventory_variables.DEFAULTS).exists():
         wanted[root / inventory_variables.PAGE] = inventory_variables.page(root)
         wanted[root / command_page.PAGE] = command_page.page()
-        wanted |= filters.pages(root)
+        wanted |= filters.pages(root) | module_arguments.files(root)
     if (root / ports.PAGE).exists():
         wanted[root / ports.PAGE] = _with_block(root / ports.PAGE, ports.table())
     return {

@@ -1,4 +1,4 @@
-"""What `ansible-doc` says of a module's options is what the module takes."""
+"""A module takes the options of its documentation, and carries out each of their choices."""
 
 from __future__ import annotations
 
@@ -9,13 +9,12 @@ from unittest.mock import patch
 import pytest
 import yaml
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import request, supervisor
 
 from tests.support.repository import ROOT
 
 MODULES = "ansible_collections.rabbitry.stack.plugins.modules"
 NAMES = sorted(path.stem for path in (ROOT / "plugins/modules").glob("*.py"))
-# What an action gives its module, and no user writes.
-OF_ACTIONS = {"archive", "digest"}
 
 
 class Asked(Exception):
@@ -24,7 +23,7 @@ class Asked(Exception):
 
 def plain(option: dict[str, Any], below: str) -> dict[str, Any]:
     """An option without its words and without what only its type says."""
-    keys = ("type", "elements", "default", "required", "choices")
+    keys = ("type", "elements", "default", "required", "choices", "no_log")
     found = {key: option[key] for key in keys if option.get(key) not in (None, False, "str")}
     if below in option:
         found["options"] = {name: plain(one, below) for name, one in option[below].items()}
@@ -47,4 +46,21 @@ def test_options_are_those_of_the_documentation(name: str) -> None:
     for key in told.keys() & taken.keys():
         if "options" not in told[key]:
             taken[key].pop("options", None)
-    assert told == {key: one for key, one in taken.items() if key in told or key not in OF_ACTIONS}
+    assert told == taken
+
+
+@pytest.mark.parametrize(
+    ("name", "option", "table"),
+    [
+        ("broker", "state", "STATES"),
+        ("redis_member", "state", "STATES"),
+        ("evidence", "collector", "COLLECTORS"),
+    ],
+)
+def test_each_choice_has_its_function(name: str, option: str, table: str) -> None:
+    module = importlib.import_module(f"{MODULES}.{name}")
+    assert module.ARGUMENTS[option]["choices"] == list(getattr(module, table))
+
+
+def test_each_supervisor_is_a_choice() -> None:
+    assert request.ARGUMENTS["supervisor"]["choices"] == ["", *supervisor.KINDS]

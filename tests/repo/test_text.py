@@ -16,8 +16,8 @@ MOST_LINES = 400
 MOST_FILES = 30
 # `dict[str, Any]` and `Mapping[str, Any]` in the source, and the names for them.
 MOST_OPEN_MAPPINGS, MOST_OPEN_ALIASES = 465, 29
-# Playbooks call a module by its file's name, and Ansible finds it in this folder.
-NAMED_BY_USERS = Path("plugins/modules")
+# A file for each module: playbooks call a module by its file's name, which Ansible finds in the first folder.
+BY_MODULE = (Path("plugins/modules"), Path("plugins/module_utils/arguments"))
 # Each with the reason that a reader who wants one needs.
 FORBIDDEN = {
     r"\|\| true\b": "a status that nobody sees",
@@ -64,7 +64,7 @@ def test_python_files_are_short() -> None:
 
 
 def test_folders_have_few_python_files() -> None:
-    counts = Counter(path.parent for path in python_files("") if path.parent != NAMED_BY_USERS)
+    counts = Counter(path.parent for path in python_files("") if path.parent not in BY_MODULE)
     full = [f"{folder}: {count} files" for folder, count in counts.items() if count > MOST_FILES]
     assert not full, "\n".join(
         [f"more than {MOST_FILES}: sort them into folders, each of one subject", *full]

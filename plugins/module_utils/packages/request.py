@@ -20,21 +20,6 @@ from .versions import version_sort_key
 # Repositories have a ledger of their own, since several roles may need the same one.
 LEDGER = "sources"
 OWNER = Owner(user="root", group="root")
-TEXT = {"type": "str", "required": True}
-ARGUMENTS: dict[str, dict[str, Any]] = {
-    "owner": TEXT,
-    "names": {"type": "list", "elements": "str", "required": True},
-    "sources": {
-        "type": "list",
-        "elements": "dict",
-        "default": [],
-        "options": {"path": TEXT, "content": TEXT},
-    },
-    "fetch": {"type": "bool", "default": False},
-    "wait": {"type": "bool", "default": True},
-    "mask": {"type": "list", "elements": "str", "default": []},
-    "timeout": {"type": "int", "default": 900},
-}
 
 
 @dataclass(frozen=True, kw_only=True)

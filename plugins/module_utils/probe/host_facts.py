@@ -8,9 +8,11 @@ import sys
 import time
 from collections.abc import Iterable, Sequence
 from pathlib import Path
-from typing import Any, cast
+from typing import cast
 
 from ..accounts import name_of_id
+from ..argument_specs import defaults, extended
+from ..arguments.probe import ARGUMENTS as DOCUMENTED
 from ..host import machine
 from ..host.ports import Listener, clients_of, listeners
 from ..layout import HERE
@@ -25,67 +27,7 @@ LEDGERS = f"{HERE.state}/ledger"
 # The oldest Python for our modules on hosts. Only the probe also runs on older ones, so that preflight can
 # report them.
 PYTHON = (3, 11)
-
-TEXT = {"type": "str", "default": ""}
-TEXTS = {"type": "list", "elements": "str", "default": []}
-NUMBERS = {"type": "list", "elements": "int", "default": []}
-ENTRIES = {"type": "list", "elements": "dict", "default": []}
-# Only these are secret: Ansible masks a secret text in the whole answer, be it `app` or a digit of a number.
-SECRET = {**TEXT, "no_log": True}
-PLACE = {
-    "hosts": {"type": "list", "elements": "str", "required": True},
-    "port": {"type": "int", "required": True},
-    "tls": {"type": "bool", "default": False},
-}
-LOGIN = {"username": {"type": "str"}, "password": SECRET, "vhost": {"type": "str"}}
-RABBITMQ = {**PLACE, "logins": {"type": "list", "elements": "dict", "options": LOGIN}}
-REDIS = {
-    **PLACE,
-    "username": TEXT,
-    "password": SECRET,
-    "databases": NUMBERS,
-    "tasks_database": {"type": "int", "default": 0},
-    "uses": TEXTS,
-    "result_prefix": TEXT,
-    "tasks_prefix": TEXT,
-}
-ARGUMENTS: dict[str, dict[str, Any]] = {
-    "servers": {**TEXTS, "choices": ["rabbitmq", "redis"]},
-    "packages": {**TEXTS, "default": ["rabbitmq-server", "redis-server", "valkey-server", "erlang-base"]},
-    "disks": {"type": "list", "elements": "path", "default": []},
-    "node_name": {"type": "str", "default": "rabbit@localhost"},
-    "ledgers": {"type": "path", "default": LEDGERS},
-    "username": {"type": "str"},
-    "password": {"type": "str", "no_log": True},
-    "redis_password": SECRET,
-    "applications": ENTRIES,
-    "databases": {**ENTRIES, "options": {"name": TEXT, "url": SECRET}},
-    "mirrors": {**ENTRIES, "options": {"name": TEXT, "url": SECRET}},
-    "address": TEXT,
-    "peers": ENTRIES,
-    "closing": NUMBERS,
-    "managed": {
-        "type": "dict",
-        "options": {
-            "rabbitmq": {"type": "dict", "options": RABBITMQ},
-            "redis": {"type": "dict", "options": REDIS},
-            "ca": TEXT,
-        },
-    },
-    "upgrades": {"type": "bool", "default": False},
-    "brokers": {
-        "type": "dict",
-        "options": {
-            "kinds": TEXTS,
-            "unless": TEXT,
-            "settle": {"type": "int", "default": 0},
-            "username": TEXT,
-            "password": SECRET,
-            "backend_password": SECRET,
-            "apps": ENTRIES,
-        },
-    },
-}
+ARGUMENTS = extended(DOCUMENTED, ledgers={"default": LEDGERS})
 
 
 def collect(params: ProbeRequest, check: bool = False) -> HostFacts:
@@ -96,9 +38,7 @@ def collect(params: ProbeRequest, check: bool = False) -> HostFacts:
     and OSError when /proc cannot be read.
     """
     started = time.monotonic()
-    arguments = cast(
-        ProbeRequest, {name: params.get(name, option.get("default")) for name, option in ARGUMENTS.items()}
-    )
+    arguments = cast(ProbeRequest, {**defaults(ARGUMENTS), **params})
     root = Path("/")
     available = upgrades(check) if arguments["upgrades"] else {}
     packages = versions.versions(root, arguments["packages"]) | available

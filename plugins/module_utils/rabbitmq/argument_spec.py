@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
+from ..argument_specs import Spec, extended
+from ..ledger import ROOT
+
 TEXT: dict[str, Any] = {"type": "str", "required": True}
 PERMISSION = dict.fromkeys(("vhost", "configure", "write", "read"), TEXT)
 TOPIC = dict.fromkeys(("vhost", "exchange", "write", "read"), TEXT)
@@ -28,11 +31,8 @@ DECLARED: dict[str, Any] = {
     **dict.fromkeys(("exchanges", "queues", "bindings", "policies", "operator_policies", "parameters"), RAW),
     "client_bindings": RAW,
 }
-# The arguments of modules that compare the broker with its declared definitions.
-COMPARED: dict[str, Any] = {
-    "url": {"type": "str", "default": "http://127.0.0.1:15672"},
-    "username": TEXT,
-    "definitions": {"type": "dict", "required": True, "options": DECLARED},
-    "prune": {"type": "bool", "default": False},
-    "rabbitmqctl": {"type": "path", "default": "/usr/sbin/rabbitmqctl"},
-}
+
+
+def with_definitions(spec: Spec) -> Spec:
+    """Complete the arguments of a module that compares the broker with its declared `definitions`."""
+    return extended(spec, definitions={"options": DECLARED}, ledgers={"default": str(ROOT)})

@@ -43,7 +43,7 @@ class Broker:
 
     @classmethod
     def of(cls, params: dict[str, Any], run: Run) -> Broker:
-        """Build a Broker from a module's parameters (URL, administrator and definitions, see ``COMPARED``);
+        """Build a Broker from a module's parameters (URL, administrator and definitions);
         ``run`` runs its command-line tools. Raises BrokerError.
         """
         user = params["username"]

@@ -14,6 +14,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from ..arguments.release import ReleaseArguments
 from ..ledger import Ledger
 from ..masking import masked
 from ..model_settings import is_own_backend, replaced_backend
@@ -27,7 +28,7 @@ from .import_check import Imported, account, import_check, trial_words, unconsum
 from .manifest import Manifest
 from .missing_variables import import_naming_missing_variables
 from .refusals import refuse_addresses
-from .shapes import Note, ReleaseArguments
+from .shapes import Note
 from .side_by_side import VersionedDirectory, switch, target
 
 

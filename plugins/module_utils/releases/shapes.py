@@ -68,36 +68,6 @@ class Note(TypedDict, total=False):
     celery_set: str
 
 
-class ReleaseArguments(TypedDict):
-    """The arguments of the module `release`, whose documentation describes them."""
-
-    owner: str
-    home: str
-    existing: str
-    venv: str
-    module: str
-    queues: list[str]
-    pools: list[str]
-    beat: bool
-    before_servers: bool
-    keeps_backend: bool
-    programs: list[str | list[str]]
-    user: str
-    environment_file: str
-    data: str
-    writable: list[str]
-    public: list[str]
-    build_commands: list[str | list[str]]
-    collectstatic: bool
-    commands: list[str | list[str]]
-    command_seconds: int
-    switch: bool
-    again: bool
-    keep: int
-    digest: str
-    archive: str
-
-
 class ImageRecipe(TypedDict):
     """The settings with which a Docker image's build imports and builds the application's release."""
 

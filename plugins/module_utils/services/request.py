@@ -7,48 +7,30 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from .. import accounts
+from ..argument_specs import defaults, extended
+from ..arguments.packages import ARGUMENTS as PACKAGES
+from ..arguments.place import ARGUMENTS as PLACE
+from ..arguments.services import ARGUMENTS as DOCUMENTED
 from ..errors import HintedError
 from ..ledger import load_all
-from ..packages import request as packages
 from ..packages.errors import PackageError
-from ..placement import arguments as placement
 from . import order, sandbox, supervisor
 from .control import Control
 from .converge import Converge
 from .description import InvalidService, Service
 
-TEXT, PATH, NUMBER, DICT = ({"type": kind, "required": True} for kind in ("str", "path", "int", "dict"))
+TEXT, PATH, NUMBER = ({"type": kind, "required": True} for kind in ("str", "path", "int"))
 DICTS = {"type": "list", "elements": "dict", "default": []}
-DATA = {
-    "service": TEXT,
-    "path": PATH,
-    "usual": PATH,
-    "content": {"type": "list", "elements": "str", "required": True},
-    "others": {"type": "list", "elements": "str", "default": []},
-    "keep": {"type": "str", "default": ""},
-    "brought": {"type": "list", "elements": "path", "default": []},
-}
 SELINUX = {
     "ports": {**DICTS, "options": {"port": NUMBER, "type": TEXT}},
     "directories": {**DICTS, "options": {"path": PATH, "type": TEXT}},
 }
-STATES = ["started", "stopped", "restarted", "present", "absent"]
-ARGUMENTS: dict[str, dict[str, Any]] = {
-    "owner": {"type": "str", "default": ""},
-    "services": {"type": "list", "elements": "dict"},
-    "names": {"type": "list", "elements": "str", "default": []},
-    "servers": {"type": "bool", "default": True},
-    "state": {"type": "str", "choices": STATES, "default": "started"},
-    "supervisor": {"type": "str", "choices": ["", *supervisor.KINDS], "default": ""},
-    "prune": {"type": "bool", "default": True},
-    "wait": {"type": "bool", "default": True},
-    "programs": {"type": "dict", "default": {}},
-    "packages": {"type": "dict", "options": {k: packages.ARGUMENTS[k] for k in ("names", "sources", "mask")}},
-    "data": {"type": "dict", "options": DATA},
-    "place": {"type": "dict", "options": {k: v for k, v in placement.ARGUMENTS.items() if k != "owner"}},
-    "selinux": {"type": "dict", "options": SELINUX},
-    "sandbox": {"type": "dict", "options": {"service": TEXT, "options": DICT, "relaxed": DICT}},
-}
+ARGUMENTS = extended(
+    DOCUMENTED,
+    packages={"options": {name: PACKAGES[name] for name in ("names", "sources", "mask")}},
+    place={"options": {name: argument for name, argument in PLACE.items() if name != "owner"}},
+    selinux={"options": SELINUX},
+)
 
 
 class Failure(HintedError):
@@ -74,9 +56,8 @@ def by_name(names: Sequence[str], state: str) -> None:
     """Start, stop, restart or remove the named services of this host's ledgers, as `state` says. Raises
     HintedError.
     """
-    defaults = {name: option.get("default") for name, option in ARGUMENTS.items()}
     if names:
-        execute({**defaults, "names": list(names), "state": state}, check=False)
+        execute({**defaults(ARGUMENTS), "names": list(names), "state": state}, check=False)
 
 
 def _execute(arguments: Mapping[str, Any], check: bool) -> dict[str, Any]:

@@ -31,7 +31,7 @@ from ..certificates import wiring as certificates
 from ..collection import COLLECTION
 from ..fault import Fault
 from ..inventory import variable_files, variables
-from ..inventory.resolve import Resolver
+from ..inventory.resolve import Resolver, Vars
 from ..inventory.unasked import clear_unasked
 from ..schema import written
 from ..schema.app_types import AppEntry
@@ -45,8 +45,6 @@ from .inputs import Controller, Decisions, Host, Inputs, Inventory, Overrides, S
 from .make import as_variable, plan
 from .managed_entries import with_url_login
 from .servers import Servers
-
-Vars = dict[str, Any]
 
 PLAN = "rabbitry_plan"
 WAITS = "it uses the plan, which cannot be made"

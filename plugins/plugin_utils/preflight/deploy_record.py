@@ -10,7 +10,8 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, cast
 
-from ...module_utils.releases.calls.arguments import RELEASE, ROLLOUT
+from ...module_utils.arguments.release import ARGUMENTS as RELEASE
+from ...module_utils.arguments.rollout import ARGUMENTS as ROLLOUT
 from ..collection import COLLECTION
 from ..explanation import inventory_names
 from ..inventory.resolve import Resolver, Vars

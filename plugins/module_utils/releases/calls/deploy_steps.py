@@ -15,9 +15,9 @@ from ... import current_run, seal
 from ...errors import REPORTED, as_hinted
 
 if TYPE_CHECKING:
-    from ..shapes import ReleaseArguments
+    from ...arguments.release import ReleaseArguments
+    from ...arguments.rollout import RolloutArguments
     from ..trial import Judged
-    from .arguments import RolloutArguments
 
 
 class StepResult(TypedDict, total=False):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TypedDict
 
+from ...arguments.rollout import RolloutArguments
 from ...errors import HintedError
 from ...model_settings import SmokeTask
 from ...services import supervisor
@@ -14,7 +15,6 @@ from ..history import Release
 from ..rollout import UP, Rolling, Rollout
 from ..trial import Judged, Trial
 from ..worker_check import Application, Remote
-from .arguments import RolloutArguments
 
 
 class Switched(TypedDict):

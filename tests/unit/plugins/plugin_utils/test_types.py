@@ -16,6 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import
 from tests.support.repository import python_files, text
 from tests.unit.healthy import DEFAULTS, HEALTHY
 
+MANAGED = host_facts.ARGUMENTS["managed"]["options"]
 SMOKE_TASK = application.RELEASE["stack_app_smoke_tasks"].elements.options
 
 
@@ -33,8 +34,8 @@ def keys(shape: type) -> set[str]:
         (app_types.Program, application.PROGRAM, set()),
         (app_types.SmokeTaskEntry, SMOKE_TASK, set()),
         (request.ProbeRequest, host_facts.ARGUMENTS, set()),
-        (request.ManagedRabbitmq, host_facts.RABBITMQ, set()),
-        (request.ManagedRedis, host_facts.REDIS, set()),
+        (request.ManagedRabbitmq, MANAGED["rabbitmq"]["options"], set()),
+        (request.ManagedRedis, MANAGED["redis"]["options"], set()),
         (request.FormerBrokers, host_facts.ARGUMENTS["brokers"]["options"], set()),
     ],
 )

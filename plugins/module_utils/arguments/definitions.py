@@ -1,0 +1,19 @@
+"""The arguments of the module `definitions`. Written by `./inv render` from its DOCUMENTATION."""
+
+# ruff: noqa: E501, RUF100
+# fmt: off
+from ..argument_specs import Spec
+
+ARGUMENTS: Spec = {
+    'owner': {'type': 'str', 'required': True},
+    'url': {'type': 'str', 'default': 'http://127.0.0.1:15672'},
+    'username': {'type': 'str', 'required': True},
+    'definitions': {'type': 'dict', 'required': True},
+    'prune': {'type': 'bool', 'default': False},
+    'document': {'type': 'path'},
+    'rabbitmqctl': {'type': 'path', 'default': '/usr/sbin/rabbitmqctl'},
+    'plugins': {'type': 'list', 'elements': 'str', 'default': []},
+    'enabled_plugins': {'type': 'path', 'default': '/etc/rabbitmq/enabled_plugins'},
+    'ledgers': {'type': 'path', 'default': '/var/lib/rabbitry/ledger'},
+    'timeout': {'type': 'int', 'default': 60},
+}

@@ -1,0 +1,15 @@
+"""The arguments of the module `guard`. Written by `./inv render` from its DOCUMENTATION."""
+
+# ruff: noqa: E501, RUF100
+# fmt: off
+from ..argument_specs import Spec
+
+ARGUMENTS: Spec = {
+    'env': {'type': 'str', 'default': ''},
+    'directory': {'type': 'path', 'default': ''},
+    'project': {'type': 'str', 'default': ''},
+    'any_environment': {'type': 'bool', 'default': False},
+    'labels': {'type': 'list', 'elements': 'str'},
+    'part': {'type': 'str', 'default': ''},
+    'tags_only': {'type': 'bool', 'default': False},
+}

@@ -1,0 +1,11 @@
+"""The arguments of the module `installed_applications`. Written by `./inv render` from its DOCUMENTATION."""
+
+# ruff: noqa: E501, RUF100
+# fmt: off
+from ..argument_specs import Spec
+
+ARGUMENTS: Spec = {
+    'directory': {'type': 'str', 'required': True},
+    'labels': {'type': 'list', 'elements': 'str', 'default': []},
+    'project': {'type': 'str', 'default': ''},
+}

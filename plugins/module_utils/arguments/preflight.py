@@ -1,0 +1,15 @@
+"""The arguments of the module `preflight`. Written by `./inv render` from its DOCUMENTATION."""
+
+# ruff: noqa: E501, RUF100
+# fmt: off
+from ..argument_specs import Spec
+
+ARGUMENTS: Spec = {
+    'env': {'type': 'str', 'default': ''},
+    'full': {'type': 'bool', 'default': False},
+    'only': {'type': 'str', 'default': ''},
+    'deploys': {'type': 'str', 'default': ''},
+    'rebuilds': {'type': 'bool', 'default': False},
+    'upgrades': {'type': 'bool', 'default': False},
+    'alone': {'type': 'bool', 'default': False},
+}

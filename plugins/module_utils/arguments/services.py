@@ -1,0 +1,22 @@
+"""The arguments of the module `services`. Written by `./inv render` from its DOCUMENTATION."""
+
+# ruff: noqa: E501, RUF100
+# fmt: off
+from ..argument_specs import Spec
+
+ARGUMENTS: Spec = {
+    'owner': {'type': 'str', 'default': ''},
+    'services': {'type': 'list', 'elements': 'dict'},
+    'names': {'type': 'list', 'elements': 'str', 'default': []},
+    'servers': {'type': 'bool', 'default': True},
+    'state': {'type': 'str', 'default': 'started', 'choices': ['started', 'stopped', 'restarted', 'present', 'absent']},
+    'supervisor': {'type': 'str', 'default': '', 'choices': ['', 'systemd', 'supervisord', 'launchd']},
+    'prune': {'type': 'bool', 'default': True},
+    'wait': {'type': 'bool', 'default': True},
+    'programs': {'type': 'dict', 'default': {}},
+    'packages': {'type': 'dict'},
+    'data': {'type': 'dict', 'options': {'service': {'type': 'str', 'required': True}, 'path': {'type': 'path', 'required': True}, 'usual': {'type': 'path', 'required': True}, 'content': {'type': 'list', 'elements': 'str', 'required': True}, 'others': {'type': 'list', 'elements': 'str', 'default': []}, 'keep': {'type': 'str', 'default': ''}, 'brought': {'type': 'list', 'elements': 'path', 'default': []}}},
+    'place': {'type': 'dict'},
+    'selinux': {'type': 'dict'},
+    'sandbox': {'type': 'dict', 'options': {'service': {'type': 'str', 'required': True}, 'options': {'type': 'dict', 'required': True}, 'relaxed': {'type': 'dict', 'required': True}}},
+}
