@@ -24,11 +24,13 @@ class ActionModule(ModuleRunner):
         another run is in progress on the host, the result's message says whose it is.
         """
         result: dict[str, Any] = super().run(tmp, task_vars)
-        who = run_owner.of_this_run()
+        given = task_vars or {}
+        # A command has locked this folder, whatever the inventory says.
+        folder = os.environ.get("RABBITRY_STATE") or self._templar.template(given.get("stack_state_dir", "."))
+        who = run_owner.of_this_run(Path(folder))
         # A command renews the records of its playbook.
         lease = {"lease": LEASE} if os.environ.get("RABBITRY_PID") else {}
         arguments = {**self._task.args, "run": {**who, **lease}, "force": bool(os.environ.get(FORCE))}
-        given = task_vars or {}
         arguments["project"] = self._templar.template(given.get("stack_project", ""))
         if state := arguments.pop("passwords_of", None):
             arguments["passwords"] = passwords.for_host(

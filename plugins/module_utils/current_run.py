@@ -64,12 +64,12 @@ def begin(
     who: Mapping[str, Any], root: Path = ledger.ROOT, *, whole: bool = True, force: bool = False
 ) -> None:
     """Record that a command begins to change this host, or with `whole` to set all of it up. `who` describes
-    the run: {verb, user, machine, checkout}.
+    the run: {verb, user, machine, checkout, state}.
 
     With the further key `lease` it counts as at work for so many seconds after each `renew`.
 
     With `whole` the seal is broken, and the run counts as unfinished until `done`. Raises Busy while another
-    checkout's run is at work, unless `force` is given.
+    state folder's run is at work, unless `force` is given.
     """
     if not whole and not root.is_dir():
         return  # nothing of ours is here
@@ -93,16 +93,16 @@ def begin(
 
 
 def refuse_other(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:
-    """Raise Busy if a command from another checkout than that of the run `who` is changing this host."""
+    """Raise Busy if a command from another state folder than that of the run `who` is changing this host."""
     there = last(root)
-    if there.get("at_work") and _place(there) != _place(who):
+    if there.get("at_work") and not _is_own(there, who):
         raise Busy(there)
 
 
 def renew(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:
     """Extend the time for which the run `who` counts as active, unless it has ended or was taken over."""
     at_work = _read(root).get("at_work")
-    if at_work and _place(at_work) == _place(who):
+    if at_work and _is_own(at_work, who):
         with suppress(FileNotFoundError):
             os.utime(root / ledger.RUN)
 
@@ -111,7 +111,7 @@ def done(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:
     """Record that the run `who` has brought the host to what the inventory says, so no run is unfinished."""
     runs = _read(root)
     at_work = runs.get("at_work")
-    if at_work and _place(at_work) != _place(who):
+    if at_work and not _is_own(at_work, who):
         return  # it was taken over
     _write(root, _without(runs, "unfinished") if at_work and not at_work["whole"] else {})
 
@@ -122,7 +122,7 @@ def leave(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:
     Only a deployment that has come to its end says so under its own command.
     """
     left = _read(root)
-    if left.get("at_work") and _place(left["at_work"]) == _place(who):
+    if left.get("at_work") and _is_own(left["at_work"], who):
         _write(root, _without(left, "at_work", *(["deploying"] if who["verb"] == DEPLOY else [])))
 
 
@@ -130,9 +130,14 @@ def _without(runs: Mapping[str, Run], *keys: str) -> dict[str, Run]:
     return {key: run for key, run in runs.items() if key not in keys}
 
 
-def _place(run: Mapping[str, Any]) -> tuple[Any, Any]:
-    """The machine and the checkout that started a run. Runs from one checkout never overlap."""
-    return run.get("machine"), run.get("checkout")
+def _is_own(mark: Run, who: Mapping[str, Any]) -> bool:
+    """Whether a `mark` is from the state folder of the run `who`, whose lock lets no two runs overlap.
+
+    A mark of an earlier version has only the checkout.
+    """
+    return all(
+        mark.get(key) == who.get(key) for key in ("machine", "state" if "state" in mark else "checkout")
+    )
 
 
 def _age(root: Path) -> float:

@@ -31,7 +31,7 @@ def mark(
     `is_here` says that the stack is on this machine alone; `secret` is the password that the user has typed.
     """
     # No verb: the mark of a deployment that has failed stays for the next one.
-    who = {"verb": "", **run_owner.of_this_run()}
+    who = {"verb": "", **run_owner.of_this_run(environment.state)}
     call = Call.of(current_run.renew if state == "renewed" else current_run.leave, who=who)
     if is_here:
         for login in logins.known(environment).values():

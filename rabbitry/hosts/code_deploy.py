@@ -111,7 +111,7 @@ class _Steps:
     def lock_build_and_switch(self) -> bool:
         """Lock the hosts, build the release and put it in use. False if that needs the playbook."""
         hosts, is_done = connect.to_all(self.environment, self.stack), False
-        who = {"verb": DEPLOY, **run_owner.of_this_run(), "lease": LEASE}
+        who = {"verb": DEPLOY, **run_owner.of_this_run(self.environment.state), "lease": LEASE}
 
         def finish(host: Connection) -> None:
             digest = self.change.digests[host.host.name]

@@ -3,33 +3,19 @@
 from __future__ import annotations
 
 import contextlib
-import getpass
-import socket
 from collections.abc import Iterator
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.current_run import LEASE
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_owner
 
 from rabbitry.ansible.host_lock import renewing
 from rabbitry.connections import connect
-from rabbitry.installation import PRODUCT
 from rabbitry.stack import at_work
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
 SECONDS = 20.0
-
-
-def runner(command: str) -> dict[str, str]:
-    """Return who runs `command`, as the hosts record it: command, user, machine and checkout. The action
-    `seal` records a playbook's run in the same form.
-    """
-    return {
-        "verb": command,
-        "user": getpass.getuser(),
-        "machine": socket.gethostname(),
-        "checkout": str(PRODUCT.resolve()),
-    }
 
 
 @contextlib.contextmanager
@@ -38,7 +24,7 @@ def alerts_silenced(environment: Environment, stack: Stack, command: str) -> Ite
     purpose. An unreachable watcher does not stop the command.
     """
     connections = connect.to_all(environment, stack, stack.watched)
-    who = {**runner(command), "lease": LEASE}
+    who = {"verb": command, **run_owner.of_this_run(environment.state), "lease": LEASE}
 
     def tell(module: str, function: str, **more: bool) -> None:
         call = Call(module, function, {"who": who, **more})

@@ -10,13 +10,13 @@ from typing import Any
 from ansible_collections.rabbitry.stack.plugins.module_utils.health import maintenance
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.out_of_service import Absence
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_owner
 
 from rabbitry import report
 from rabbitry.ansible import run_log
 from rabbitry.connections import connect
 from rabbitry.connections.connection import Connection
 from rabbitry.errors import Fault, StackError, listed
-from rabbitry.hosts.planned_stops import runner
 from rabbitry.report import Progress
 from rabbitry.roster import marks
 from rabbitry.smoke.proof import prove
@@ -48,9 +48,8 @@ class Turn:
             dev_lock.refuse(self.environment, "maintenance", app.name)
         self.connection.enter()
         with run_log.new(self.environment, "maintenance"):
-            self.connection.call(
-                Call("maintenance.services", "refuse_other_run", {"who": runner("maintenance")})
-            )
+            who = run_owner.of_this_run(self.environment.state)
+            self.connection.call(Call("maintenance.services", "refuse_other_run", {"who": who}))
             verdict = self._ask_servers("judge", gone=sorted(gone), seconds=patience)
         if verdict["refusals"]:
             hint = f"./inv maintenance {min(gone)} --end" if gone else "./inv doctor"
