@@ -7,8 +7,10 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
+from .masking import WORDS
+
 # Somebody may have written a password into a file that holds none when it is as declared.
-SECRET_LINE = re.compile(r"^(\s*(?:user\s+\S+|\S*auth|\S*pass(?:word)?)[ \t=:]).*$", re.I | re.M)
+SECRET_LINE = re.compile(rf"^(\s*(?:user\s+\S+|\S*(?:{WORDS}))[ \t=:]).*$", re.I | re.M)
 # The services of `stack_programs`, and their command in each supervisor's file: it may hold a token.
 USERS_SERVICE = "stack-program"
 COMMAND = re.compile(r"^(ExecStart=|command ?= ?).*$|(<key>ProgramArguments</key>)(?s:.*?)</array>", re.M)

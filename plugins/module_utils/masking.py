@@ -1,4 +1,4 @@
-"""Says which names are those of secrets, and takes secrets out of each text that is stored or sent.
+"""Says which names and values may be secrets, and takes secrets out of each text that is stored or sent.
 
 Applications import this file as `rabbitry_masking`, so it imports only the standard library.
 """
@@ -24,7 +24,7 @@ NO_SECRET = re.compile(r"^(?-i:(?:OLD)?PWD)$|(?:routing|binding|unacked\w*)[-_]k
 SHORTEST = 4
 # Nor is a word that the stack prints everywhere: to hide it would hide what the evidence says.
 KNOWN = {"guest", "admin", "celery", "redis", "rabbitmq", "flower", "beat", "worker", "server", MASK}
-URL = re.compile(r"(?P<scheme>[a-z][a-z0-9+.-]*://[^\s:/@'\"]*):(?P<password>\S+)@", re.I)
+URL = re.compile(r"(?P<scheme>[a-z][a-z0-9+.-]{0,40}://[^\s:/@'\"]*):(?P<password>\S+)@", re.I)
 OPTION = re.compile(
     # Redis' -a takes a password; Celery's -A names the application.
     r"(?P<name>(?:(?<!\w)--?(?:requirepass|basic[-_]auth|pass|setcookie|(?-i:a))|requirepass|masterauth)[= ]+"
@@ -55,10 +55,52 @@ PORT = re.compile(
     r"(?P<name>Port could not be cast to integer value as |with base 10: )(?P<quote>['\"]).*(?P=quote)"
 )
 
+# A run of letters and digits as in a generated key, but no commit, digest or public key of age; and a login
+# of HTTP that is only a token.
+GENERATED = re.compile(
+    r"(?<![a-z\d@])(?<!sha256:)(?!age1)(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{16}|https?://[^\s/@:*]+@", re.I
+)
+# A name and its value within a text: `a=x`, `a: x`, `--a x`, and in prose `a is x` or `a x1`. The value is
+# looked ahead for, since it may have further names.
+PAIR = re.compile(
+    r"(?<![\w-])(?=(?P<name>[\w-]+)"
+    r"(?:['\"]? *= *|['\"]: *|: +|(?-i:(?<=[A-Z]):)| +(?:is|was) +(?=\S+$)| +(?=[a-z]+\d\w*(?:\s|$)))"
+    r"(?P<value>'[^']*'|\"[^\"]*\"|[^\s;&]+)|(?P<option>--[\w-]+) +(?P<argument>[^\s-]\S*))",
+    re.I,
+)
+# No secret under any name: nothing, a switch, or a path in a usual place.
+HARMLESS = re.compile(
+    r"|\*\*\*|~|null|none|true|false|yes|no|on|off|[01]|\[\]|\{\}"
+    r"|(?-i:~|\.\.?|/(?:etc|home|opt|root|run|srv|usr|var|Users))/[\w./-]*",
+    re.I,
+)
+
 
 def is_secret(name: str) -> bool:
     """Whether a variable, a setting or a parameter is named like a secret."""
     return bool(re.search(WORDS, name, re.I)) and not NO_SECRET.search(name)
+
+
+def may_be_secret(name: str, text: str) -> bool:
+    """Whether the value `text` of a variable or an option may be or contain a secret; in doubt it may.
+
+    `name` is "" for a text without one, such as a command line or a comment.
+    """
+    if ENDLESS.search(text) or GENERATED.search(text) or _is_named_secret(name, text):
+        return True
+    pairs = ((found[1] or found[3], (found[2] or found[4]).strip("'\"")) for found in PAIR.finditer(text))
+    return (
+        any(_is_named_secret(*pair) for pair in pairs)
+        or any(found["password"] not in ("guest", MASK) for found in URL.finditer(text))
+        or HTTP.search(text.replace(MASK, " ")) is not None
+    )
+
+
+def _is_named_secret(name: str, value: str) -> bool:
+    if not is_secret(name) or HARMLESS.fullmatch(value) or re.search(r"[-_](file|path|dir)$", name, re.I):
+        return False
+    # A small number is a setting about a secret, as TOKEN_TTL is, unless the name ends in the secret's word.
+    return not re.fullmatch(r"\d{1,5}", value) or bool(re.search(rf"(?:{WORDS})[\d_]*$", name, re.I))
 
 
 def secrets_of(variables: Mapping[str, str], shortest: int = 0) -> list[str]:

@@ -8,10 +8,12 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import takewhile
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.masking import may_be_secret
+
 from rabbitry.detect.deployment.process import Command, Process, Stage, Stated
 from rabbitry.detect.django import VARIABLE
 from rabbitry.detect.stack_values import GIVEN, GIVEN_TO_DJANGO
-from rabbitry.detect.values import Entry, is_secret
+from rabbitry.detect.values import Entry
 
 # What only steers a shell script, or prints.
 BUILTINS = {":", "echo", "env", "exec", "false", "printf", "read", "set", "sleep", "trap", "true", "wait"}
@@ -88,12 +90,14 @@ def _of_build(commands: Iterable[Command], installed: Collection[str]) -> Iterat
         for word in command.words[1:]:
             name = re.split(r"[=<>~\[]", word)[0].rpartition("/")[2].lower()
             if name not in ("", ".", "pip", "install", "add", "sync", *installed) and word[0] != "-":
-                yield Kind.PACKAGE, command.stating("***" if is_secret("", word) else word)
+                yield Kind.PACKAGE, command.stating("***" if may_be_secret("", word) else word)
 
 
 def title(command: Command) -> Stated:
     """The first words of a command, up to its first option or secret."""
-    words = takewhile(lambda word: not (re.match("-(?!m$)", word) or is_secret("", word)), command.words[1:3])
+    words = takewhile(
+        lambda word: not (re.match("-(?!m$)", word) or may_be_secret("", word)), command.words[1:3]
+    )
     return command.stating(" ".join([command.program, *words]))
 
 
@@ -105,5 +109,5 @@ def _options(command: Command, taken: Collection[str], *, with_values: bool = Tr
     yield from ((Kind.COMMAND, command.stating(name)) for name in command.wrappers if name not in BUILTINS)
     for option, value in command.pairs():
         if option not in taken:
-            is_shown = with_values and not is_secret(option, value)
+            is_shown = with_values and not may_be_secret(option, value)
             yield Kind.OPTION, command.stating(f"{option} {value * is_shown}".strip())

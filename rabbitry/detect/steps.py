@@ -7,9 +7,10 @@ import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.masking import may_be_secret
+
 from rabbitry.detect import web
 from rabbitry.detect.deployment.process import Command, Process, Stage
-from rabbitry.detect.values import is_secret
 from rabbitry.detect.web import Site
 
 DJANGO = ("python", "-m", "django")
@@ -76,7 +77,7 @@ def _declared(site: Site, process: Process) -> list[Step]:
     """The commands of a release step such as a Procfile's `release:`; one `sh -c` if it needs a shell."""
     where, is_meant = process.name.where, process.stage < Stage.DEVELOPMENT
     is_here = process.name.file.parent == site.source
-    if _has_secret(process.release.split()):
+    if may_be_secret("", process.release):
         return [Step(("sh", "-c", "its command, with the secret in a variable"), where)]
     needs_shell = not PLAIN.fullmatch(process.release) or any(
         command.file != process.name.file or command.environment or command.place.directory != "/app"
@@ -92,16 +93,12 @@ def _declared(site: Site, process: Process) -> list[Step]:
     ]
 
 
-def _has_secret(words: Sequence[str]) -> bool:
-    return any(is_secret(word if re.match(r"-|\W?\w+=", word) else "", word) for word in words)
-
-
 def _words(site: Site, command: Command) -> tuple[str, ...]:
     """A deployment's command rewritten to run in a release, as a tuple of words; () if it does not run the
     project's code, or has a secret or an unknown variable.
     """
     program, rest = command.program, command.words[1:]
-    if _has_secret(rest) or "$" in "".join(rest):
+    if may_be_secret("", " ".join(rest)) or "$" in "".join(rest):
         return ()
     if program.endswith(".py"):
         program, rest = "python", command.words

@@ -7,15 +7,13 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import masking
+from ansible_collections.rabbitry.stack.plugins.module_utils.masking import may_be_secret
 
 from rabbitry.detect import database, stack_values
 from rabbitry.detect.deployment.dotenv import EXAMPLE
 from rabbitry.detect.deployment.process import Stated
 from rabbitry.detect.environment import Variable
 
-# A URL with a login or a query, or a long run of letters and digits.
-SECRET_TEXT = re.compile(r"://[^/\s]*@|://\S*\?|(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{16}", re.I)
 DEBUG = re.compile(r"(\w+_)?DEBUG(_MODE)?")
 DOMAIN = re.compile(r"((APP|DJANGO|SITE)_)?(ALLOWED_HOSTS?|DOMAIN|DOMAIN_NAME)")
 # {setting: folder beside the code} for a variable whose default is a path in a container.
@@ -82,15 +80,10 @@ def entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[Ent
             yield Entry(name, Stated(_sample(name, stated), stated.file, stated.line), Kind.LEFT_OUT)
 
 
-def is_secret(name: str, text: str) -> bool:
-    """Whether the value of a variable or of an option may be a secret."""
-    return bool(masking.is_secret(name) or SECRET_TEXT.search(text))
-
-
 def _sample(name: str, stated: Stated | None) -> str:
     """The project's value `stated` for the variable `name`, to show in a comment; "" if it may be secret."""
     is_shown = stated and (not stated.is_private or EXAMPLE.search(stated.file.name))
-    return stated.text if stated and is_shown and not is_secret(name, stated.text) else ""
+    return stated.text if stated and is_shown and not may_be_secret(name, stated.text) else ""
 
 
 def _live(variable: Variable, witnesses: Witnesses) -> Entry | None:
@@ -129,7 +122,7 @@ def _local_names(variable: Variable, example: str) -> str:
 def _holds_on_hosts(name: str, witnesses: Witnesses) -> bool:
     """Whether a deployment's value for the variable `name` is known, no secret, and not a container's."""
     text = witnesses.deployed[name].text
-    if witnesses.deployed[name].is_private or "$" in text or is_secret(name, text):
+    if witnesses.deployed[name].is_private or "$" in text or may_be_secret(name, text):
         return False
     host = re.sub(r"^\w+://|[:/].*", "", text)
     is_container = host in witnesses.hosts and (host != text or re.search("HOST|SERVER", name))

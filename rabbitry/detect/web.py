@@ -9,11 +9,12 @@ from collections.abc import Iterator, Sequence, Set
 from dataclasses import dataclass
 from pathlib import PurePosixPath
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.masking import may_be_secret
+
 from rabbitry.detect.deployment.deployments import Deployments, Start
 from rabbitry.detect.deployment.process import Command, Stage, stage_of
 from rabbitry.detect.deployment.shell import SERVERS
 from rabbitry.detect.parsing.source_files import SourceFiles, dotted, statements
-from rabbitry.detect.values import is_secret
 
 # Options that the stack decides: the address, the account, the folders, TLS, where logs go, and reloading.
 OF_THE_STACK = re.compile(
@@ -148,7 +149,7 @@ def _stated(site: Site, start: Start) -> Web | None:
             value = pending.pop(0) if NAMING.fullmatch(option) or not _target(site, pending[0]) else ""
         if found := None if option or application else _target(site, value):
             value, application = found
-        elif OF_THE_STACK.fullmatch(option) or "$" in value or (value and is_secret(option, value)):
+        elif OF_THE_STACK.fullmatch(option) or "$" in value or may_be_secret(option, value):
             continue
         elif option in ("-c", "--config", "--log-config") and not value.startswith("python:"):
             file = command.place.file(site.files, value.removeprefix("file:"))

@@ -11,13 +11,14 @@ from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.files import digest
 from ansible_collections.rabbitry.stack.plugins.module_utils.groups import STACK_GROUPS
+from ansible_collections.rabbitry.stack.plugins.module_utils.masking import may_be_secret
 
 from rabbitry import report
 from rabbitry.detect.decisions import decisions, summary
 from rabbitry.detect.yaml_text import JINJA, Template, scalar
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.installation import IS_INSTALLED, for_this_installation, link_around
-from rabbitry.new.source import LOGIN, Source, read
+from rabbitry.new.source import Source, read
 from rabbitry.projects import membership
 from rabbitry.stack import project_folder
 from rabbitry.stack.environment import DEFAULT as LOCAL
@@ -81,7 +82,7 @@ def new(what: str = "", source: str = "", root: Path = ROOT, join: str = "") -> 
     record = (
         membership.new_project_record(shared, name, folder, variables, texts[variables]) if shared else None
     )
-    _write({**site_texts, **texts})
+    _write({**site_texts, **texts}, source)
     rows = []
     if shared and record:
         record = replace(record, inventory=str(hosts), checksum=digest(hosts.read_bytes()))
@@ -227,7 +228,7 @@ def _exists_fault(path: Path, root: Path) -> Fault:
     )
 
 
-def _write(texts: Mapping[Path, str]) -> None:
+def _write(texts: Mapping[Path, str], source: str) -> None:
     written: list[Path] = []
     try:
         for path, text in texts.items():
@@ -236,7 +237,7 @@ def _write(texts: Mapping[Path, str]) -> None:
             with path.open("x", encoding="utf-8") as stream:
                 written.append(path)
                 # A URL with a password: only the user may read the file.
-                if LOGIN.search(text):
+                if may_be_secret("", source) and "\nstack_app_source:" in text:
                     path.chmod(0o600)
                 stream.write(text)
     except OSError as error:

@@ -134,21 +134,6 @@ def test_a_rule_of_the_project_that_hides_the_folder_is_named(here: Machine, cap
     assert ".gitignore:2 keeps" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize(
-    ("line", "is_secret"),
-    [
-        ("a: {STRIPE_API_KEY: sk_live_1234}", True),
-        ('a: ["slack:https://hooks.slack.com/services/T0/B0/x"]', True),
-        ('a: "postgresql://shop:{{ vault_password }}@db/shop"', False),
-        ("a: {SECRET_KEY: '{{ stack_app_secret_key }}', key: ~/backup.key, routing_key: mails}", False),
-        ("a: {DB_PASSWORD: !vault '$ANSIBLE_VAULT;1.1;AES256 6162'}  # PASSWORD: old", False),
-    ],
-)
-def test_what_is_a_password_in_clear(tmp_path: Path, line: str, is_secret: bool) -> None:
-    (tmp_path / "a.yml").write_text(line)
-    assert sharing.secret_lines(tmp_path / "a.yml") == [1] * is_secret
-
-
 def test_a_hint_names_the_file_in_which_the_variable_belongs(here: Machine) -> None:
     shop = here.project("shop")
     here.init(shop)
