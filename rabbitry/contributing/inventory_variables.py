@@ -2,24 +2,19 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
-from pathlib import Path
 
-import yaml
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.projects import URLS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import DECISIONS
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.broker import BROKER
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.broker import OBJECTS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.forms import FORMS
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.option import Option
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import STACK
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.option import MODEL, Option
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.setting import Setting
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import CHAPTERS
 
 from rabbitry.commands.setup.init_servers import DATABASE
 
 PAGE = "docs/reference/variables.md"
-DEFAULTS = "inventory/group_vars/all/stack.yml"
-# What begins a chapter, or names a variable, in the file of defaults.
-LINE = re.compile(r"^(?:## (?P<chapter>.+)|(?P<variable>stack_\w+):)", re.M)
 TYPES = {
     "str": "text",
     "path": "path",
@@ -34,7 +29,7 @@ GENERATED = "generated"
 SHARED = "projects.md#several-projects-on-one-machine"
 HEAD = f"""# Variables
 
-<!-- Written by `./inv render` from plugins/plugin_utils/schema/ and {DEFAULTS}; edit those. -->
+<!-- Written by `./inv render` from plugins/plugin_utils/schema/; edit that. -->
 
 You configure a stack with the YAML variables on this page. After you change one, run `rabbitry up`. If a
 value is invalid, `up` stops before it changes anything. The last column of each table says which file the
@@ -51,8 +46,7 @@ If you use a [team's folder](../team.md), set all variables in `inventory/group_
 A row that begins with a dot describes an option inside the variable above it. For example, `.pool` is the
 option `pool` in an entry of `stack_workers`. Options in bold are required.
 
-The comments in [stack.yml](../../{DEFAULTS}) say more about the variables. Where a default is "computed",
-that file also shows how Rabbitry computes it.
+Where a default is "computed", [stack.yml](../../{MODEL}) shows how Rabbitry computes it.
 
 In an environment's file, you can also set the variables of Rabbitry's Ansible roles, such as
 `rabbitmq_settings` and `redis_max_memory`. [Each role's README](ansible.md#one-role-alone) lists them.
@@ -60,26 +54,25 @@ In an environment's file, you can also set the variables of Rabbitry's Ansible r
 TABLE = "| variable | meaning | type | default | file |\n| --- | --- | --- | --- | --- |\n"
 
 
-def page(root: Path) -> str:
-    """Return the text of the page, which lists the variables in the order of the file of defaults."""
-    written = (root / DEFAULTS).read_text(encoding="utf-8")
-    defaults = yaml.safe_load(written)
+def page() -> str:
+    """Return the text of the page, which lists the variables by their chapters."""
     text = HEAD
-    for found in LINE.finditer(written):
-        if found["chapter"]:
-            text += f"\n## {found['chapter']}\n\n{TABLE}"
-            continue
-        name = found["variable"]
-        default = _default(defaults[name])
-        option = STACK[name]
-        # The keys of the broker's objects are RabbitMQ's own, and need no description.
-        keys = _keys_inline(option) if name in BROKER else ""
-        about = f"{option.description}: {keys}" if keys else option.description
-        text += _row(name, about, _type(option), default, _file(name, default))
-        # An application's keys are the variables of the same names.
-        if not keys and name != "stack_apps":
-            text += "".join(_key_rows("", option))
+    for chapter in CHAPTERS:
+        text += "\n\n".join(filter(None, (f"\n## {chapter.title}", chapter.introduction, TABLE)))
+        text += "".join(_rows(name, setting) for name, setting in chapter.settings.items())
     return text
+
+
+def _rows(name: str, setting: Setting) -> str:
+    """Return the row of a variable, and those of its keys."""
+    default = _default(setting.default)
+    # The keys of the broker's objects are RabbitMQ's own, and need no description.
+    keys = _keys_inline(setting) if name in OBJECTS else ""
+    about = f"{setting.description}: {keys}" if keys else setting.description
+    more = setting.more.replace("./inv ", "rabbitry ").removesuffix(".")
+    row = _row(name, f"{about}. {more}" if more else about, _type(setting), default, _file(name, default))
+    # An application's keys are the variables of the same names.
+    return row if keys or name == "stack_apps" else row + "".join(_key_rows("", setting))
 
 
 def _row(name: str, about: str, *more: str) -> str:

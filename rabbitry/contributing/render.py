@@ -13,7 +13,14 @@ import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FOLDER, Entry, Problem
 
 from rabbitry import report
-from rabbitry.contributing import command_page, filters, inventory_variables, module_arguments, ports
+from rabbitry.contributing import (
+    command_page,
+    filters,
+    inventory_variables,
+    module_arguments,
+    ports,
+    settings,
+)
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import ROOT
@@ -67,10 +74,10 @@ def outdated(root: Path = ROOT) -> dict[Path, str]:
         wanted[root / KNOWN] = known_problems(entries(root))
     if (root / TABLE).exists():
         wanted[root / RELEASES] = releases(json.loads((root / TABLE).read_text(encoding="utf-8")))
-    if (root / inventory_variables.DEFAULTS).exists():
-        wanted[root / inventory_variables.PAGE] = inventory_variables.page(root)
+    if (root / settings.WIRING).exists():
+        wanted[root / inventory_variables.PAGE] = inventory_variables.page()
         wanted[root / command_page.PAGE] = command_page.page()
-        wanted |= filters.pages(root) | module_arguments.files(root)
+        wanted |= filters.pages(root) | module_arguments.files(root) | settings.files(root)
     if (root / ports.PAGE).exists():
         wanted[root / ports.PAGE] = _with_block(root / ports.PAGE, ports.table())
     return {

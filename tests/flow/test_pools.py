@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.application import POOLS
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.workers import POOLS
 
 from tests.flow import pools
 from tests.support import application

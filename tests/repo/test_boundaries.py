@@ -72,7 +72,8 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/dev/workers.py": ("rabbitry", *PURE),
     # The application's Python imports them.
     "rabbitry/dev/injected/": ("celery", "rabbitry_call"),
-    # The manual's tables of ports and of variables are made from the schema.
+    # The settings' files and the manual's tables of ports and of variables are made from the schema.
+    "rabbitry/contributing/settings.py": ("rabbitry", *PURE, "yaml"),
     "rabbitry/contributing/inventory_variables.py": ("rabbitry", *PURE, "yaml"),
     "rabbitry/contributing/ports.py": ("rabbitry", *PURE),
     # It notes the deleted passwords as the playbooks do.

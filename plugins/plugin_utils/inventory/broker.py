@@ -8,7 +8,8 @@ from typing import Any, cast
 from ..fault import Fault
 from ..schema.app_types import App
 from ..schema.option import MODEL
-from ..schema.stack_types import Definition, StackVariables
+from ..schema.stack_types import StackVariables
+from ..schema.value_types import Definition
 from ..stack.apps import apps_topology
 from .apps import duplicates
 

@@ -7,7 +7,7 @@ from typing import Any
 
 from ...module_utils.services import environment_file as file_format
 from ..fault import Fault
-from ..schema.app_types import Environment
+from ..schema.value_types import Environment
 from ..schema.written import spellings, written
 from .variables import VARIABLE
 

@@ -8,7 +8,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ...module_utils.virtualenv import requirements
 from ..fault import Fault
-from ..schema.app_types import App, Program
+from ..schema.app_types import App
+from ..schema.stack_types import Program
 from ..source.groups import NOUNS, Part, advice
 from ..stack.apps import of_project, variable_of
 from ..stack.celery_programs import GROUP, NAMED, SERVERS, is_here, processes, words

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ..schema.app_types import App
-from ..schema.stack_types import Definition
+from ..schema.value_types import Definition
 from ..stack import apps as applications
 from ..stack import rabbitmq_entries
 from .servers import Servers

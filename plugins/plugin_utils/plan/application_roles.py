@@ -7,7 +7,9 @@ from dataclasses import dataclass
 
 from ..inventory.environment import environment_texts
 from ..inventory.programs import app_programs, program_variables
-from ..schema.app_types import App, Command, Environment, Program
+from ..schema.app_types import App
+from ..schema.stack_types import Program
+from ..schema.value_types import Command, Environment
 from ..stack import urls
 from ..stack.application_facts import ImportedApp
 from ..stack.apps import app_environment

@@ -8,87 +8,22 @@ from pathlib import PurePath
 from typing import Any
 
 from ..schema.app_keys import only_app_settings
-from ..schema.app_types import AppEntry, AppSettings
-from ..schema.stack_types import Backup, Definition
+from ..schema.app_types import AppSettings
+from ..schema.stack_types import StackValues
 from ..stack.application_facts import AppFacts
 
 
-@dataclass(frozen=True, kw_only=True)
-class Decisions:
-    """The `stack_*` variables from which the plan derives something, checked and in their types.
+@dataclass(frozen=True, kw_only=True, repr=False)
+class Decisions(StackValues):
+    """The `stack_*` variables from which the plan is derived, checked and in their types."""
 
-    A variable that only goes to a role as it is needs no field here: the table hands it over.
-    """
-
-    stack_env: str
-    stack_state_dir: str
-    stack_runs_on: str
-    stack_home: str
-    stack_container_memory: str | int
-    stack_memory_high_watermark: str | float
-    stack_open_files: int
-
-    stack_broker: str
-    stack_broker_nodes: int
-    stack_broker_url: str
-    stack_broker_api_url: str
-    stack_backend_url: str
-    stack_broker_database: str
-    stack_managed_ca: str
-
-    stack_bind: str
-    stack_address: str
-    stack_ports: str
-    """`guarded`, `open`, or "" for what each service has."""
-    stack_amqp_port: int
-    stack_management_port: int
-    stack_redis_port: int
-    stack_sentinel_port: int
-
-    stack_tls: str | bool
-    """`off`, `both`, `only` or ""; without quotes YAML reads `off` as false."""
-    stack_amqp_tls_port: int
-    stack_management_tls_port: int
-    stack_redis_tls_port: int
-    stack_sentinel_tls_port: int
-    stack_tls_source: Mapping[str, str]
-    stack_tls_names: Sequence[str]
-    stack_cluster_tls: bool
-
-    stack_default_logins: bool
-    stack_admin_user: str
-    stack_monitor_user: str
-    stack_flower_user: str
-    stack_admin_password: str = field(repr=False)
-    stack_monitor_password: str = field(repr=False)
-    stack_redis_password: str = field(repr=False)
-    stack_flower_password: str = field(repr=False)
-    stack_erlang_cookie: str = field(repr=False)
-
-    stack_vhosts: Sequence[Definition]
-    stack_users: Sequence[Definition] = field(repr=False)
-    stack_exchanges: Sequence[Definition]
-    stack_extra_queues: Sequence[Definition]
-    stack_bindings: Sequence[Definition]
-    stack_policies: Sequence[Definition]
-    stack_operator_policies: Sequence[Definition]
-    stack_parameters: Sequence[Definition] = field(repr=False)
-
-    stack_watch: bool
-    stack_watch_port: int
-    stack_metrics: bool
-    stack_alerts: Mapping[str, int]
-    stack_dead_letter_limit: int
-    stack_backup: Backup = field(repr=False)
-
-    stack_apps: Sequence[AppEntry] = field(repr=False)
-    only_app: AppSettings = field(repr=False)
+    only_app: AppSettings
     """The variables that describe the application of a stack without `stack_apps`, as such an entry."""
 
     @classmethod
     def of(cls, stack: Mapping[str, Any]) -> Decisions:
-        """Pick the variables that the plan needs from all checked `stack_*` variables."""
-        own = {declared.name: stack[declared.name] for declared in fields(cls) if declared.name != "only_app"}
+        """Take the values of all checked `stack_*` variables."""
+        own = {declared.name: stack[declared.name] for declared in fields(StackValues)}
         return cls(**own, only_app=only_app_settings(stack))
 
 
@@ -203,6 +138,6 @@ class Inputs:
     deploys: bool = False
     """Whether the run is a deployment, which takes no queue away."""
     servers_only: bool | None = None
+    """True for `up --servers-only`, False for `up`; other runs leave each application as it is set up."""
     is_without_source: bool = False
     """Whether the run reads the source of no application, as on the way back to an earlier release."""
-    """True for `up --servers-only`, False for `up`; other runs leave each application as it is set up."""

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from ...module_utils.default_logins import GUEST, GUEST_VHOST
 from ..schema.app_types import App
-from ..schema.stack_types import Definition
+from ..schema.value_types import Definition
 from ..sizes import size
 from ..stack import apps as applications
 from ..stack import cluster_nodes

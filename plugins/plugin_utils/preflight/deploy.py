@@ -9,24 +9,23 @@ from typing import Any
 from ...module_utils.probe.answer import HostFacts
 from .. import fingerprint
 from ..fault import Fault
-from ..schema.app_keys import DECISIONS
+from ..schema.app_keys import DECISIONS, keys_that_need
 from ..schema.app_types import App
 from ..source.application import Application
 from .application import existing_directory
 
 # The sources of an application's code and packages, and its release commands: as keys of an application and
 # as variables of its role. `deploy` installs changes of these; their files have checksums of their own.
-SOURCES = {"source", "install", "requirements", "python", "release_commands"}
-SOURCES |= {"groups", "extras", "writable", "public", "build_commands", "collectstatic"}
+SOURCES = keys_that_need("source")
 SOURCES |= {f"celery_app_{name}" for name in (SOURCES - {"requirements"}) | {"requirements_file"}}
-# Options of the deployment itself, which change nothing on the host.
-DEPLOY_OPTIONS = {"keep_releases", "deploy_deadline", "smoke_tasks", "keep_failed_in_deploy"}
+# Options of the deployment itself, which change nothing on the host; the last five are only the role's.
+DEPLOY_OPTIONS = keys_that_need("deploy")
 DEPLOY_OPTIONS |= {
     f"celery_app_{name}"
     for name in (*DEPLOY_OPTIONS, "despite_failures", "release_seconds", "pair", "run", "later")
 }
 # Variables whose change does not need `up`.
-WITHOUT_UP = SOURCES | DEPLOY_OPTIONS | {"index", "python_mirror", "celery_app_python_mirror"}
+WITHOUT_UP = SOURCES | DEPLOY_OPTIONS
 STACK_WITHOUT_UP = {DECISIONS[name] for name in WITHOUT_UP & DECISIONS.keys()}
 
 

@@ -1,131 +1,24 @@
-"""The types of an application, from its entry in the inventory to what the plan makes of it.
-
-application.py and stack.py beside this file explain the keys that an inventory may write.
-"""
+"""The types of an application, from its entry in the inventory to what the plan makes of it."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any, Required, TypedDict
 
-# A text that is split into words, or the words, of which YAML may have read some as numbers.
-Command = str | list[object]
-# The user's own variables, as YAML has read them.
-Environment = Mapping[str, object]
+from .stack_types import AppKeys, WorkerKeys
+from .stack_types import Program as Program
 
 
-class Worker(TypedDict, total=False):
-    """The inventory's settings for one Celery worker: an entry of `stack_workers`."""
+class Worker(WorkerKeys, total=False):
+    """One Celery worker: an entry of `stack_workers`."""
 
-    name: Required[str]
-    queues: list[str]
-    concurrency: int
-    pool: str
-    autoscale: str
-    time_limit: int
-    soft_time_limit: int
-    max_tasks_per_child: int
-    max_memory_per_child: int
-    memory_limit: str
-    log_level: str
-    quiet: bool
     # The plan adds these: further queues, and whether the application sets `broker_heartbeat` itself.
     also: list[str]
     keeps_heartbeat: bool
 
 
-class Program(TypedDict, total=False):
-    """A process that an application runs beside its workers, such as a web server: an entry of
-    `stack_programs`.
-    """
+class AppSettings(AppKeys, total=False):
+    """The settings that the inventory can give an application."""
 
-    name: Required[str]
-    command: Required[Command]
-    port: int
-    socket: bool
-    health: str
-    domain: str
-    replicas: int
-    memory_limit: str
-    hosts: list[str]
-    environment: Environment
-
-
-class SmokeTaskEntry(TypedDict, total=False):
-    """A task of the application that is sent as a test, with its arguments: an entry of
-    `stack_app_smoke_tasks`.
-    """
-
-    name: Required[str]
-    args: list[object]
-    kwargs: dict[str, object]
-    queue: str
-    timeout: int
-
-
-class Directory(TypedDict, total=False):
-    """A directory that an application writes to, with its mode: the long form of an entry of
-    `stack_app_directories`.
-    """
-
-    path: Required[str]
-    mode: str
-
-
-class AppSettings(TypedDict, total=False):
-    """The settings that the inventory can give an application; app_keys.py has each one's variable and
-    default.
-    """
-
-    source: str
-    module: str
-    install: str
-    requirements: str
-    groups: list[str]
-    extras: list[str]
-    venv: str
-    python: str
-    python_mirror: str
-    index: str
-    environment: Environment
-    database_url: str
-    packages: list[str]
-    directories: list[str | Directory]
-    writable: list[str]
-    public: list[str]
-    exclude: list[str]
-    keep_releases: int
-    deploy_deadline: int
-    django_settings: str
-    secret_key: str
-    build_commands: list[Command]
-    collectstatic: bool
-    release_commands: list[Command]
-    results: str
-    defaults: str
-    scheduler: str
-    acknowledge: str
-    vhost: str
-    user: str
-    password: str
-    queues: list[str]
-    workers: list[Worker]
-    programs: list[Program]
-    celery_set: str
-    queue_type: str
-    exchange: str
-    prefetch: int
-    task_records: list[str]
-    task_outcomes: bool
-    keep_failed_arguments: bool
-    keep_failed_in_deploy: bool
-    smoke_tasks: list[SmokeTaskEntry]
-    longest_task: int
-    longest_countdown: int
-    beat: bool
-    flower: bool
-    flower_port: int
-    flower_url_prefix: str
     db: int
     # The stack's `stack_broker_database`.
     broker_database: str | None

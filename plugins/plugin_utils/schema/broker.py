@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from .option import Option, list_of
+from .setting import Setting
 
 # The kinds of broker.
 RABBITMQ, REDIS = "rabbitmq", "redis"
@@ -22,9 +23,8 @@ def _regex(description: str) -> Option:
     return Option(description, form="regex", required=True, empty=True, example="^jobs[.]")
 
 
-def _list(description: str, element: str, options: Options, example: str = "") -> Option:
-    inner = Option(element, type="dict", options=options)
-    return Option(description, type="list", elements=inner, empty=True, example=example)
+def _definition(description: str, options: Options) -> Option:
+    return Option(description, type="dict", options=options, shape="Definition")
 
 
 def _limits(description: str, counted: Mapping[str, str]) -> Option:
@@ -71,8 +71,10 @@ USER = {
     "name": Option("login name", form="login", required=True, example="shop"),
     "password": Option("the password; left out, a generated one", form="password", secret=True),
     "tags": list_of("management tags", Option("a tag", form="slug", example="monitoring")),
-    "permissions": _list("what the user may do", "rights in one virtual host", PERMISSION),
-    "topic_permissions": _list("the routing keys that the user may use", "rights on one exchange", TOPIC),
+    "permissions": list_of("what the user may do", _definition("rights in one virtual host", PERMISSION)),
+    "topic_permissions": list_of(
+        "the routing keys that the user may use", _definition("rights on one exchange", TOPIC)
+    ),
     "limits": _limits(
         "the user's limits", {"max-connections": "connections at once", "max-channels": "channels at once"}
     ),
@@ -107,31 +109,54 @@ PARAMETER = {
     "value": Option("what the component takes", type="raw", required=True),
 }
 
-BROKER = {
-    "stack_vhosts": _list("additional virtual hosts", "a virtual host", VIRTUAL_HOST, "[{name: reports}]"),
-    "stack_users": _list("additional RabbitMQ users", "a user", USER, "[{name: shop}]"),
-    "stack_exchanges": _list(
-        "additional exchanges", "an exchange", EXCHANGE, "[{name: events, type: topic}]"
+
+OBJECTS = {
+    "stack_vhosts": Setting(
+        "additional virtual hosts",
+        [],
+        elements=_definition("a virtual host", VIRTUAL_HOST),
+        example="[{name: reports}]",
     ),
-    "stack_extra_queues": _list(
+    "stack_users": Setting(
+        "additional RabbitMQ users",
+        [],
+        elements=_definition("a user", USER),
+        example="[{name: shop}]",
+        more="A user without `password` gets a generated one: `./inv secrets user/NAME`.",
+    ),
+    "stack_exchanges": Setting(
+        "additional exchanges",
+        [],
+        elements=_definition("an exchange", EXCHANGE),
+        example="[{name: events, type: topic}]",
+    ),
+    "stack_extra_queues": Setting(
         "additional queues, which the stack's workers do not consume",
-        "a queue",
-        QUEUE,
-        "[{name: events.disk}]",
+        [],
+        elements=_definition("a queue", QUEUE),
+        example="[{name: events.disk}]",
+        more="The application's own are `stack_queues`.",
     ),
-    "stack_bindings": _list(
-        "additional bindings", "a binding", BINDING, "[{source: events, destination: events.disk}]"
+    "stack_bindings": Setting(
+        "additional bindings",
+        [],
+        elements=_definition("a binding", BINDING),
+        example="[{source: events, destination: events.disk}]",
     ),
-    "stack_policies": _list("additional policies", "a policy", POLICY),
-    "stack_operator_policies": _list(
+    "stack_policies": Setting("additional policies", [], elements=_definition("a policy", POLICY)),
+    "stack_operator_policies": Setting(
         "operator policies, which set limits that ordinary policies cannot exceed",
-        "an operator policy",
-        POLICY,
+        [],
+        elements=_definition("an operator policy", POLICY),
     ),
-    "stack_parameters": _list(
-        "RabbitMQ parameters, such as shovels and federation upstreams", "a parameter", PARAMETER
+    "stack_parameters": Setting(
+        "RabbitMQ parameters, such as shovels and federation upstreams",
+        [],
+        elements=_definition("a parameter", PARAMETER),
     ),
-    "stack_prune": Option(
-        "whether RabbitMQ objects that are not in the inventory are deleted", type="bool", example="false"
+    "stack_prune": Setting(
+        "whether RabbitMQ objects that are not in the inventory are deleted",
+        False,
+        more="A queue with messages or consumers stays, with a warning.",
     ),
 }

@@ -51,6 +51,8 @@ class Option:
     example: str = ""
     # Roles let Ansible turn 5 into "5"; in the model an unquoted 5.10 is a mistake (it is 5.1).
     scalars: bool = False
+    # Its type in Python, where `type` does not say it. For a mapping with `options` it names their TypedDict.
+    shape: str = ""
 
     @classmethod
     def from_argument_spec(cls, spec: Mapping[str, Any]) -> Option:
@@ -75,11 +77,6 @@ class Option:
 def number(description: str, example: int, minimum: int = 1, maximum: int | None = None) -> Option:
     """Return the Option for a whole number within bounds."""
     return Option(description, type="int", minimum=minimum, maximum=maximum, example=str(example))
-
-
-def port(description: str, example: int) -> Option:
-    """Return the Option for a port number, 1 to 65535."""
-    return number(description, example, maximum=65535)
 
 
 def list_of(description: str, element: Option) -> Option:

@@ -1,8 +1,9 @@
-"""The variables that decide where alerts go, and who reads its metrics."""
+"""The settings of alerts, metrics and daily backups."""
 
 from __future__ import annotations
 
-from .option import Option, list_of, number, port
+from .option import Option, list_of, number
+from .setting import Setting, port_setting
 
 ALERTS = {
     "failure_rise_percent": number(
@@ -36,37 +37,88 @@ ALERTS = {
         Option("a name, in which `*` stands for any text", example="shop.import_*"),
     ),
 }
+BACKUP = {
+    "at": Option(
+        "the time of day at which the backup is made",
+        type="raw",
+        form="time of day",
+        shape="str",
+        example='"03:15"',
+    ),
+    "directory": Option(
+        "the host's directory for backups", form="absolute path", example="/var/backups/rabbitry"
+    ),
+    "days": number("how many daily backups to keep", 7),
+    "weeks": number("how many weekly backups to keep", 4, minimum=0),
+    "months": number("how many monthly backups to keep", 6, minimum=0),
+    "key": Option("a file on your machine with the encryption key", type="path", example="~/backup.key"),
+    "command": Option(
+        "a shell command that copies the backup directory, `$1`, off the host",
+        secret=True,
+        example="""'rsync -a "$1" nas:/backup/'""",
+    ),
+}
 
 WATCH = {
-    "stack_watch": Option(
-        "whether each host runs the watcher, which sends alerts", type="bool", example="true"
-    ),
-    "stack_watch_notify": Option(
+    "stack_watch_notify": Setting(
         "the addresses that alerts are sent to",
-        type="list",
+        [],
         elements=Option("an address", form="notification", secret=True, example="mailto:ops@example.org"),
-        empty=True,
         secret=True,
         example='["mailto:ops@example.org"]',
+        more='Each problem is sent once: `["mailto:ops@example.org", "https://example.org/hook"]`, also '
+        "with `slack:` or `apprise:` before the URL. Secret addresses belong in a vault.",
     ),
-    "stack_watch_ping": Option(
+    "stack_alerts": Setting(
+        "your own thresholds for alerts",
+        {},
+        options=ALERTS,
+        example="{wait_seconds: 900}",
+        shape="dict[str, int]",
+        more="Example: `{wait_seconds: 900, ignore: [shop.import_*]}`.",
+    ),
+    "stack_watch_ping": Setting(
         "a URL that each host requests every minute, so that an outside service notices a dead host",
+        "",
         form="web address",
-        empty=True,
         secret=True,
         example="https://hc-ping.com/UUID",
+        more="While something is wrong the host requests its /fail. Each host needs its own: "
+        '`"https://hc-ping.com/KEY/{{ inventory_hostname }}?create=1"`.',
     ),
-    "stack_alerts": Option(
-        "your own thresholds for alerts",
-        type="dict",
-        options=ALERTS,
-        empty=True,
-        example="{wait_seconds: 900}",
+    "stack_watch_restart": Setting(
+        "whether workers that no longer take tasks are restarted automatically",
+        False,
+        example="true",
+        more="That happens at most three times an hour.",
     ),
-    "stack_dead_letter_limit": number("how many dead letters RabbitMQ keeps", 100000, maximum=10**9),
-    "stack_watch_restart": Option(
-        "whether workers that no longer take tasks are restarted automatically", type="bool", example="true"
+    "stack_metrics": Setting(
+        "whether the stack serves metrics for Prometheus",
+        "{{ groups['monitoring'] | default([]) | length > 0 }}",
+        type="bool",
+        example="true",
+        more="RabbitMQ then has metrics too, and `up` writes targets, alert rules and a dashboard. The "
+        "hosts of the group `monitoring` get a Prometheus, and one such host turns this on.",
     ),
-    "stack_metrics": Option("whether the stack serves metrics for Prometheus", type="bool", example="true"),
-    "stack_watch_port": port("the port on which the alerting service serves its metrics", 9672),
+    "stack_watch": Setting(
+        "whether each host runs the watcher, which sends alerts",
+        "{{ stack_runs_on == 'hosts' and (stack_watch_notify != [] or stack_watch_ping != '' or "
+        "stack_watch_restart | bool or stack_metrics | bool) }}",
+        type="bool",
+        example="true",
+        more="By default it runs if a variable above needs it.",
+    ),
+    "stack_watch_port": port_setting("the port on which the alerting service serves its metrics", 9672),
+}
+
+BACKUPS = {
+    "stack_backup": Setting(
+        "the settings for daily backups; if empty, no daily backups are made",
+        {},
+        options=BACKUP,
+        example='{at: "03:15"}',
+        shape="Backup",
+        more='The first broker\'s host makes them, of RabbitMQ and Redis. `{at: "03:15"}` is enough: the '
+        "directory is then /var/backups/rabbitry, and 7 daily, 4 weekly and 6 monthly backups stay.",
+    ),
 }

@@ -9,9 +9,9 @@ from typing import Literal, TypeVar, cast
 
 from ...module_utils.health.limits import KEPT_DEAD_LETTERS
 from ...module_utils.probe.request import BrokerLogin
-from ..schema.app_keys import APP_KEYS, DECISIONS, entry_defaults
-from ..schema.app_types import App, AppEntry, AppSettings, DeclaredApp, Environment
-from ..schema.stack_types import Definition
+from ..schema.app_keys import DECISIONS, entry_defaults
+from ..schema.app_types import App, AppEntry, AppSettings, DeclaredApp
+from ..schema.value_types import Definition, Environment
 from . import rabbitmq_entries
 from .application_facts import AppFacts
 from .application_report import Report, client_of
@@ -24,14 +24,7 @@ from .fitting import Surroundings, fit_app, vhost_type
 # The label of the application when the stack has only one, without a name.
 ONLY = "app"
 # The keys that callers of the filters may leave out of an application, with the values that stand for them.
-OPTIONAL = {
-    name: APP_KEYS[name].default
-    for name in (
-        *("environment", "smoke_tasks", "flower_url_prefix", "defaults", "acknowledge", "prefetch"),
-        *("longest_countdown", "task_outcomes", "keep_failed_arguments", "keep_failed_in_deploy"),
-        "results",
-    )
-} | dict.fromkeys(("source", "broker_database", "limits_dead_letters"))
+OPTIONAL = {**entry_defaults({}), **dict.fromkeys(("broker_database", "limits_dead_letters"))}
 # Django warns of shorter keys.
 SECRET_KEY = "length=50 chars=ascii_letters,digits"
 # The default release command of a Django project.
@@ -43,8 +36,7 @@ Settings = TypeVar("Settings", bound=AppSettings)
 
 def with_optional_keys(app: Settings) -> Settings:
     """Return an application that was passed to a filter, with defaults for the keys that callers may omit."""
-    missing = {name: deepcopy(value) for name, value in OPTIONAL.items() if app.get(name) is None}
-    return cast(Settings, {**app, **missing})
+    return cast(Settings, {**deepcopy(OPTIONAL), **app})
 
 
 def apps(

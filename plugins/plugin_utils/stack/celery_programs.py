@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ...module_utils.services.site import OF_RELEASE
-from ..schema.app_types import Program
+from ..schema.stack_types import Program
 from .celery_settings import STOPPING
 from .celery_workers import memory_limit, watched
 

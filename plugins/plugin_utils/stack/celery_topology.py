@@ -10,7 +10,7 @@ from ...module_utils.health.limits import dead_letter_bytes
 from ...module_utils.rabbitmq import countdown_keys
 from ...module_utils.rabbitmq.objects import TICK_QUEUE
 from ..schema.app_types import DeclaredQueue, OwnBinding
-from ..schema.stack_types import Definition
+from ..schema.value_types import Definition
 
 KINDS = ("exchanges", "queues", "bindings", "policies")
 QUEUE_TYPES = ("quorum", "classic")

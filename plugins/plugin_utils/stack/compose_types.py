@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, NotRequired, TypedDict
 
-from ..schema.app_types import Command, Directory
+from ..schema.value_types import Command, Directory
 
 
 class ContainerFile(TypedDict):

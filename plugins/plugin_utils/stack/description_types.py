@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import NotRequired, TypedDict
 
-from ..schema.app_types import Program, Worker
+from ..schema.app_types import Worker
+from ..schema.stack_types import Program
 from .brokers import BrokerKind
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ...module_utils import layout
-from ..schema.app_types import Directory
+from ..schema.value_types import Directory
 
 # The default group of macOS users; Ansible's facts have only its number.
 STAFF = {"20": "staff"}

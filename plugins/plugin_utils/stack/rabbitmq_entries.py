@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 from urllib.parse import quote
 
-from ..schema.stack_types import Definition
+from ..schema.value_types import Definition
 
 GENERATED = "length=32 chars=ascii_letters,digits"
 # The plugin that a runtime parameter needs, by the parameter's component.

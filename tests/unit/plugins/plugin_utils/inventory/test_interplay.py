@@ -10,7 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.questions
     TargetHost,
     groups_for_digest,
 )
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.application import POOLS
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.workers import POOLS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_workers import faults
 
 from tests.unit.healthy import EVERYWHERE, FILE, HEALTHY, faults_of, worker

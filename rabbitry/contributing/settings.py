@@ -1,0 +1,162 @@
+"""Writes what follows from the settings' declarations: their defaults, their types and the roles' table."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import get_type_hints
+
+import yaml
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import role_options
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.application_roles import ApplicationRoles
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.make import Plan
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import APP_KEYS
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_types import App
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.option import MODEL, Option
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.setting import Setting
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import CHAPTERS, STACK
+
+TYPES = "plugins/plugin_utils/schema/stack_types.py"
+TABLE, WIRING = "plugins/plugin_utils/plan/table.yml", "plugins/plugin_utils/plan/wiring.yml"
+WIDTH = 130  # of comments; yamllint allows 160
+DEFAULTS_HEAD = """\
+# The variables of a stack with their defaults. Written by `./inv render` from plugins/plugin_utils/schema/.
+# Set your own values in group_vars/ENV.yml, or for a group or a host; `./inv describe` prints the result.
+"""
+TYPES_HEAD = '''"""The types of the settings. Written by `./inv render` from their declarations."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, NotRequired, Required, TypedDict
+
+from .value_types import Command, Definition, Directory, Environment
+
+if TYPE_CHECKING:
+    from .app_types import AppEntry, Worker
+'''
+TABLE_HEAD = """\
+# Hands the settings and the plan to the roles; an inventory may override any of these variables.
+# Written by `./inv render` from wiring.yml, and from the names that the roles' variables share with the plan.
+"""
+PYTHON_TYPES = {"path": "str", "raw": "object", "list": "list[object]", "dict": "dict[str, object]"}
+
+
+def files(root: Path) -> dict[Path, str]:
+    """Return the three files with the text that each should have."""
+    return {root / MODEL: defaults(), root / TYPES: types(), root / TABLE: table(root)}
+
+
+def sentences(setting: Setting) -> str:
+    """Return all that a declaration says of its setting, as whole sentences."""
+    return f"{setting.description[0].upper()}{setting.description[1:]}. {setting.more}".rstrip()
+
+
+def defaults() -> str:
+    """Return stack.yml: each setting with its sentences and its default."""
+    text = DEFAULTS_HEAD
+    for chapter in CHAPTERS:
+        text += f"\n## {chapter.title}\n"
+        text += f"{_comment(chapter.introduction)}\n" if chapter.introduction else ""
+        for name, setting in chapter.settings.items():
+            choices = ", ".join(f"`{choice}`" for choice in setting.choices)
+            text += _comment(sentences(setting) + (f" One of {choices}." if setting.choices[1:] else ""))
+            text += as_yaml({name: setting.default})
+    return text
+
+
+def types() -> str:
+    """Return the source of the types of the settings' mappings, of an application and of the stack."""
+    text = TYPES_HEAD
+    for name, variable in (
+        ("Backup", "stack_backup"),
+        ("WorkerKeys", "stack_workers"),
+        ("Program", "stack_programs"),
+        ("SmokeTaskEntry", "stack_app_smoke_tasks"),
+    ):
+        setting = STACK[variable]
+        about = f"{'An entry' if setting.elements else 'The keys'} of `{variable}`."
+        text += _class(f"{name}(TypedDict, total=False)", about, (setting.elements or setting).options or {})
+    about = "The settings that each application has, by their keys in `stack_apps`."
+    text += _class("AppKeys(TypedDict, total=False)", about, APP_KEYS)
+    about = "The `stack_*` variables of a host in their types; None for one that is invalid or has no value."
+    text += _class("StackVariables(TypedDict)", about, STACK, " | None")
+    text += "    # The labels of the applications that have only the servers.\n"
+    text += "    servers_only: NotRequired[list[str]]\n"
+    own = {name: setting for name, setting in STACK.items() if setting.scope == "stack"}
+    values = _class("StackValues", "The checked settings that belong to no application.", own)
+    return text + values.replace("class ", "@dataclass(frozen=True, kw_only=True, repr=False)\nclass ", 1)
+
+
+def table(root: Path) -> str:
+    """Return table.yml: the entries of wiring.yml, and those that follow from a variable's name."""
+    written: dict[str, object] = yaml.safe_load((root / WIRING).read_text("utf-8"))
+    entries = dict(_by_name(role_options(root / "roles", yaml.safe_load))) | written
+    return TABLE_HEAD + as_yaml({name: value for name, value in entries.items() if value is not None})
+
+
+def as_yaml(variables: Mapping[str, object]) -> str:
+    """Return the variables as YAML, in the style of the files that are written by hand."""
+    return yaml.dump(variables, Dumper=_Dumper, sort_keys=False, allow_unicode=True, width=WIDTH + 10)
+
+
+def _by_name(roles: Mapping[str, Mapping[str, Option]]) -> Iterator[tuple[str, str]]:
+    """Yield a template for each variable `ROLE_x` that is named after a setting or a value of the plan."""
+    for role, variables in roles.items():
+        sources = _sources(role)
+        for variable in variables:
+            key = variable.removeprefix(f"{role}_")
+            if prefix := next((prefix for prefix, keys in sources.items() if key in keys), ""):
+                yield variable, f"{{{{ {prefix}{key} }}}}"
+
+
+def _sources(role: str) -> dict[str, set[str]]:
+    """Return where a role's variable may come from, nearest first: {start of an expression: its keys}."""
+    settings = {
+        prefix: {name.removeprefix(prefix) for name in STACK} for prefix in (f"stack_{role}_", "stack_")
+    }
+    if part := get_type_hints(ApplicationRoles).get(role):
+        of_app = {f"wiring_app_roles.{role}.": part, "wiring_app.": App}
+        return {prefix: set(shape.__annotations__) for prefix, shape in of_app.items()} | settings
+    if part := get_type_hints(Plan).get(role):
+        return {f"rabbitry_plan.{role}.": set(part.__annotations__)} | settings
+    return {}
+
+
+def _class(head: str, about: str, keys: Mapping[str, Option], suffix: str = "") -> str:
+    rows = (
+        f"    {key}: {f'Required[{_type(option)}]' if option.required else _type(option)}{suffix}\n"
+        for key, option in keys.items()
+    )
+    return f'\n\nclass {head}:\n    """{about}"""\n\n{"".join(rows)}'
+
+
+def _type(option: Option) -> str:
+    if option.elements:
+        return f"list[{_type(option.elements)}]"
+    return option.shape or PYTHON_TYPES.get(option.type, option.type)
+
+
+def _comment(text: str) -> str:
+    lines = textwrap.wrap(text, WIDTH, break_long_words=False, break_on_hyphens=False)
+    return "".join(f"# {line}\n" for line in lines)
+
+
+class _Dumper(yaml.SafeDumper):
+    """A YAML dumper that indents lists, puts templates in double quotes, and folds long ones."""
+
+    def increase_indent(self, flow: bool = False, indentless: bool = False) -> None:
+        super().increase_indent(flow, False)
+
+    def represent_text(self, text: str) -> yaml.ScalarNode:
+        style = ">" if len(text) > WIDTH - 10 else '"' if "{{" in text or not text else None
+        return self.represent_scalar("tag:yaml.org,2002:str", text, style=style)
+
+    def represent_list(self, items: list[object]) -> yaml.SequenceNode:  # type: ignore[override]
+        is_flat = not any(isinstance(item, dict) for item in items)
+        return self.represent_sequence("tag:yaml.org,2002:seq", items, flow_style=is_flat)
+
+
+_Dumper.add_representer(str, _Dumper.represent_text)
+_Dumper.add_representer(list, _Dumper.represent_list)
