@@ -31,6 +31,7 @@ build_ignore:
   - examples/*.db
   - examples/*.sqlite*
   - inv
+  - playbooks/collections
   - pyproject.toml
   - rabbitry
   - roles/*/molecule

@@ -5,7 +5,7 @@
     rabbitry_part: dashboard
 
 - name: Flower
-  hosts: dashboard:&rabbitry_stale
+  hosts: "{{ 'dashboard:&rabbitry_stale' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   tasks:

@@ -5,7 +5,7 @@
     rabbitry_part: scheduler
 
 - name: Beat
-  hosts: scheduler:&rabbitry_stale
+  hosts: "{{ 'scheduler:&rabbitry_stale' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   tasks:

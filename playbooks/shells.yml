@@ -5,7 +5,7 @@
     rabbitry_part: shells
 
 - name: Shells
-  hosts: rabbitry_stale
+  hosts: "{{ 'rabbitry_stale' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   tasks:

@@ -3,9 +3,10 @@
 # The plays' names are the lines that `./inv up` prints; those with `rabbitry_inner` are for `--verbose`.
 - name: Check everything first
   ansible.builtin.import_playbook: validate.yml
+  vars: {rabbitry_ships: true}
 
 - name: Containers
-  hosts: rabbitry_contained
+  hosts: "{{ 'rabbitry_contained' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: false
   tasks:
@@ -14,7 +15,7 @@
 
 # The watchers of these hosts would report what the run stops on other hosts, such as the only worker of a queue.
 - name: Lock the unchanged hosts
-  hosts: rabbitry_settled
+  hosts: "{{ 'rabbitry_settled' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   vars: {rabbitry_inner: true}
@@ -27,7 +28,7 @@
       when: stack_watch and groups.rabbitry_stale | default([]) | length > 0
 
 - name: Lock the hosts
-  hosts: rabbitry_stale
+  hosts: "{{ 'rabbitry_stale' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -53,7 +54,7 @@
   ansible.builtin.import_playbook: steps/import_with_servers.yml
 
 - name: Release commands
-  hosts: rabbitry_commands
+  hosts: "{{ 'rabbitry_commands' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   tasks:
@@ -62,7 +63,7 @@
 
 # All services start at the same time, and the plays `Start` wait for them.
 - name: Workers
-  hosts: rabbitry_celery_worker:!rabbitry_in_turn
+  hosts: "{{ 'rabbitry_celery_worker:!rabbitry_in_turn' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   tasks:
@@ -70,7 +71,7 @@
       ansible.builtin.import_tasks: tasks/workers.yml
 
 - name: Beat
-  hosts: rabbitry_celery_beat:!rabbitry_in_turn
+  hosts: "{{ 'rabbitry_celery_beat:!rabbitry_in_turn' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   tasks:
@@ -78,7 +79,7 @@
       ansible.builtin.import_tasks: tasks/scheduler.yml
 
 - name: Flower
-  hosts: rabbitry_flower:!rabbitry_in_turn
+  hosts: "{{ 'rabbitry_flower:!rabbitry_in_turn' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   tasks:
@@ -90,7 +91,7 @@
   ansible.builtin.import_playbook: steps/write_description.yml
 
 - name: Backups
-  hosts: rabbitry_backup
+  hosts: "{{ 'rabbitry_backup' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   tasks:
@@ -99,7 +100,7 @@
 
 # From here on, if a service does not start, it is not replaced on the hosts that come later.
 - name: Watcher
-  hosts: rabbitry_watching
+  hosts: "{{ 'rabbitry_watching' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   any_errors_fatal: &stops "{{ groups.rabbitry_in_turn | default([]) | length > 0 }}"
@@ -108,7 +109,7 @@
       ansible.builtin.include_tasks: tasks/watch.yml
 
 - name: Start
-  hosts: rabbitry_rabbitmq
+  hosts: "{{ 'rabbitry_rabbitmq' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   any_errors_fatal: *stops
@@ -117,7 +118,7 @@
       ansible.builtin.include_tasks: tasks/wait_for_broker.yml
 
 - name: Start
-  hosts: rabbitry_stale:!rabbitry_in_turn
+  hosts: "{{ 'rabbitry_stale:!rabbitry_in_turn' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   any_errors_fatal: *stops
@@ -130,7 +131,7 @@
   ansible.builtin.import_playbook: steps/replace_host_by_host.yml
 
 - name: Start after the turns
-  hosts: rabbitry_stale:&rabbitry_in_turn
+  hosts: "{{ 'rabbitry_stale:&rabbitry_in_turn' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   vars: {rabbitry_outcome: the services are ready}
@@ -140,7 +141,7 @@
 
 # This removes the former password, which no program uses any more.
 - name: Settings of Redis
-  hosts: rabbitry_redis
+  hosts: "{{ 'rabbitry_redis' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   vars: {rabbitry_inner: true}
@@ -152,7 +153,7 @@
         rolespec_validate: false
 
 - name: Unlock the hosts
-  hosts: rabbitry_stale
+  hosts: "{{ 'rabbitry_stale' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   vars: {rabbitry_inner: true}
@@ -161,7 +162,7 @@
       ansible.builtin.import_tasks: tasks/seal_host.yml
 
 - name: Unlock the unchanged hosts
-  hosts: rabbitry_settled
+  hosts: "{{ 'rabbitry_settled' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   vars: {rabbitry_inner: true}

@@ -10,7 +10,7 @@
   ansible.builtin.import_playbook: steps/container_files.yml
 
 - name: Topology of a container
-  hosts: rabbitry_contained
+  hosts: "{{ 'rabbitry_contained' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: false
   tasks:
@@ -21,7 +21,7 @@
         rolespec_validate: false
 
 - name: Topology
-  hosts: brokers:!rabbitry_contained
+  hosts: "{{ 'brokers:!rabbitry_contained' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   tasks:

@@ -5,7 +5,7 @@
     rabbitry_part: workers
 
 - name: Workers
-  hosts: workers:&rabbitry_stale
+  hosts: "{{ 'workers:&rabbitry_stale' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   tasks:

@@ -1,6 +1,6 @@
 # Writes the files for a stack in containers, as the roles describe them: configuration, programs and Dockerfiles.
 - name: Container files
-  hosts: rabbitry_contained
+  hosts: "{{ 'rabbitry_contained' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: false
   tasks:

@@ -1,6 +1,6 @@
 # The first step of each playbook that does not begin with validate.yml. It leaves out the hosts that were checked in this run.
 - name: Environment
-  hosts: brokers:backends:workers:scheduler:dashboard:!rabbitry_guarded
+  hosts: "{{ 'brokers:backends:workers:scheduler:dashboard:!rabbitry_guarded' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   any_errors_fatal: "{{ rabbitry_all_or_none | default(true) }}"

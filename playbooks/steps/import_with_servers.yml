@@ -1,7 +1,7 @@
 # For an application whose import uses the stack's broker or Redis: prepare.yml has left it until they are set up.
 # No other run has a host in these groups, so none waits for the servers here.
 - name: Application with its servers
-  hosts: rabbitry_stale:&rabbitry_importing
+  hosts: "{{ 'rabbitry_stale:&rabbitry_importing' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -44,7 +44,7 @@
       when: rabbitry_refit.broker and rabbitry_plan.broker.is_own_rabbitmq
 
 - name: RabbitMQ
-  hosts: brokers:&rabbitry_refitted
+  hosts: "{{ 'brokers:&rabbitry_refitted' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   serial: 1

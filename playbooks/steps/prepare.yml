@@ -1,6 +1,6 @@
 # All that `site` does before it changes a server, which it does only after these plays have succeeded on every host.
 - name: Checks of RabbitMQ
-  hosts: rabbitry_unsteady
+  hosts: "{{ 'rabbitry_unsteady' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -22,7 +22,7 @@
 
 # A host installs one transaction after another. With this one first, the application is built while the servers are installed.
 - name: Packages
-  hosts: rabbitry_python
+  hosts: "{{ 'rabbitry_python' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -39,7 +39,7 @@
         wiring_app: "{{ rabbitry_each_app }}"
 
 - name: Packages
-  hosts: rabbitry_packages
+  hosts: "{{ 'rabbitry_packages' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -48,7 +48,7 @@
       ansible.builtin.include_tasks: ../tasks/fetch_packages.yml
 
 - name: Undeclared services
-  hosts: rabbitry_departing
+  hosts: "{{ 'rabbitry_departing' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -57,7 +57,7 @@
       ansible.builtin.include_tasks: ../tasks/remove_undeclared.yml
 
 - name: Application
-  hosts: rabbitry_celery_app
+  hosts: "{{ 'rabbitry_celery_app' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -67,7 +67,7 @@
       ansible.builtin.import_tasks: ../tasks/build_applications.yml
 
 - name: Application
-  hosts: rabbitry_stale:&rabbitry_refitting
+  hosts: "{{ 'rabbitry_stale:&rabbitry_refitting' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -93,7 +93,7 @@
 
 # This needs no package, and those of the servers may still be on their way.
 - name: Tools on PATH
-  hosts: rabbitry_shell_path
+  hosts: "{{ 'rabbitry_shell_path' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -102,7 +102,7 @@
       ansible.builtin.import_tasks: ../tasks/shells.yml
 
 - name: Managed broker
-  hosts: rabbitry_declaring
+  hosts: "{{ 'rabbitry_declaring' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: false
   any_errors_fatal: true

@@ -1,7 +1,7 @@
 # Runs the role rabbitmq on hosts of the group `brokers`. Nodes of a new cluster are set up at the same time, because they
 # look for each other. Nodes of a running cluster are set up one after another, so that only one is down at a time.
 - name: RabbitMQ
-  hosts: brokers:&rabbitry_rabbitmq:!rabbitry_member
+  hosts: "{{ 'brokers:&rabbitry_rabbitmq:!rabbitry_member' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   vars:
@@ -15,7 +15,7 @@
         rolespec_validate: false
 
 - name: RabbitMQ in turn
-  hosts: brokers:&rabbitry_rabbitmq:&rabbitry_member
+  hosts: "{{ 'brokers:&rabbitry_rabbitmq:&rabbitry_member' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   serial: 1

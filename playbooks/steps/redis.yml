@@ -1,7 +1,7 @@
 # Runs the role redis on hosts of the group `backends`. With replication the master comes last, so that an updated replica
 # can take over before the master restarts. On a first set-up there is no master yet.
 - name: Redis
-  hosts: backends:&rabbitry_redis
+  hosts: "{{ 'backends:&rabbitry_redis' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   vars: &vars
@@ -22,7 +22,7 @@
       when: group_names | intersect(['redis_master', 'redis_moving']) | length == 0
 
 - name: Redis upgrade
-  hosts: redis_follower:redis_master:&redis_moving
+  hosts: "{{ 'redis_follower:redis_master:&redis_moving' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   serial: 1
@@ -39,7 +39,7 @@
           ansible.builtin.import_tasks: ../tasks/go_on_with_next_host.yml
 
 - name: Redis master
-  hosts: redis_master:!redis_moving
+  hosts: "{{ 'redis_master:!redis_moving' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   vars: *vars

@@ -2,7 +2,7 @@
 # ones, restart, and must consume their queues before the next host follows. If a host fails, the run ends, and the next run
 # continues there. After the first host, a tenth of the hosts is replaced at a time if there are 20 or more.
 - name: Workers, in their turn
-  hosts: workers:&rabbitry_stale:&rabbitry_in_turn
+  hosts: "{{ 'workers:&rabbitry_stale:&rabbitry_in_turn' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   order: sorted
@@ -32,7 +32,7 @@
 
 # Beat comes last, because it may send tasks that only the new workers know.
 - name: Beat and Flower, in their turn
-  hosts: scheduler:dashboard:&rabbitry_stale:&rabbitry_in_turn
+  hosts: "{{ 'scheduler:dashboard:&rabbitry_stale:&rabbitry_in_turn' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
   serial: 1

@@ -1,9 +1,8 @@
 # Refuses the stack of another environment. Every playbook begins with these tasks, before it reads a password or changes a host.
-- name: Refuse tags, which would skip all tasks
-  rabbitry.stack.guard:
-    tags_only: true
+- name: Prepare a run by hand
+  ansible.builtin.include_tasks: plain_ansible.yml
   run_once: true
-  when: "'all' not in ansible_run_tags or ansible_skip_tags | length > 0"
+  when: not lookup('ansible.builtin.env', 'RABBITRY_BY_COMMAND')
   tags: [always]
 
 - name: Refuse the stack of another environment

@@ -99,4 +99,5 @@ class ActionModule(ActionBase):
             method=getattr(connection.become, "name", "sudo").rpartition(".")[2],
             given=any(name in given for name in PASSWORDS),
             inventory=str(given.get("inventory_dir") or "inventory"),
+            connection=connection.transport,
         )

@@ -8,6 +8,7 @@ import os
 import signal
 import threading
 import time
+from collections.abc import Sequence
 from typing import Any, TextIO
 
 from ansible.errors import AnsibleError
@@ -16,6 +17,8 @@ from ansible.plugins.callback import CallbackBase
 from ansible.template import Templar
 
 from ..plugin_utils.explanation import ROLE_VARIABLE, explanation, inventory_names, reworded
+from ..plugin_utils.fault import Fault
+from ..plugin_utils.preflight import ssh_access
 
 DOCUMENTATION = """
 name: events
@@ -94,10 +97,21 @@ class CallbackModule(CallbackBase):
         self._result(result, "skipped")
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
-        self._result(result, "unreachable")
+        variables, host = self._variables(result), result.host.get_name()
+        access = ssh_access.HostAccess(
+            host=host,
+            ssh=(),
+            user="",
+            inventory=str(variables.get("inventory_file") or "inventory"),
+            connection=str(self._resolved(variables, "ansible_connection") or "ssh"),
+        )
+        # The command has its own words for ssh.
+        faults = [] if access.is_ssh else [ssh_access.login_fault(access, str(result.result.get("msg")))]
+        self._result(result, "unreachable", faults)
 
-    def _result(self, result: Any, status: str) -> None:
+    def _result(self, result: Any, status: str, faults: Sequence[Fault] = ()) -> None:
         host = result.host.get_name()
+        said = {**result.result, "faults": [fault.as_dict() for fault in faults]} if faults else result.result
         began = self._started.pop(host, time.monotonic())
         self._write(
             "result",
@@ -105,7 +119,7 @@ class CallbackModule(CallbackBase):
             task=result.task.name or result.task.action,
             status=status,
             seconds=round(time.monotonic() - began, 3),
-            **self._with_inventory_names(explanation(result.result), result),
+            **self._with_inventory_names(explanation(said), result),
         )
 
     def _with_inventory_names(self, explained: dict[str, Any], result: Any) -> dict[str, Any]:
@@ -114,17 +128,20 @@ class CallbackModule(CallbackBase):
         texts = (f"{fault.get('message')} {fault.get('msg')} {fault.get('hint')}" for fault in faults)
         if not any(map(ROLE_VARIABLE.search, texts)):
             return explained
-        manager = self._play.get_variable_manager()
-        variables = manager.get_vars(play=self._play, host=result.host, task=result.task)
-        name = ""
-        # If `wiring_app` cannot be resolved, the fault is reported without the application's name.
-        with contextlib.suppress(AnsibleError, AttributeError):
-            app = Templar(loader=self._play.get_loader(), variables=variables).template(
-                variables.get("wiring_app")
-            )
-            # A project writes the variables of a single application.
-            name = app["name"] if app and not app.get("project") else ""
+        variables = self._variables(result)
+        app = self._resolved(variables, "wiring_app")
+        # A project writes the variables of a single application.
+        name = app["name"] if app and not app.get("project") else ""
         return reworded(explained, lambda text: inventory_names(text, variables, name))
+
+    def _variables(self, result: Any) -> Any:
+        return self._play.get_variable_manager().get_vars(play=self._play, host=result.host, task=result.task)
+
+    def _resolved(self, variables: Any, name: str) -> Any:
+        """The value of a variable; None if it cannot be resolved, so that the fault is reported anyway."""
+        with contextlib.suppress(AnsibleError):
+            return Templar(loader=self._play.get_loader(), variables=variables).template(variables.get(name))
+        return None
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
         hosts = {host: stats.summarize(host) for host in sorted(stats.processed)}

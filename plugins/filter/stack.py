@@ -17,7 +17,7 @@ from ..plugin_utils.certificates import wiring
 from ..plugin_utils.inventory import environment, programs, variable_files
 from ..plugin_utils.inventory.unasked import unasked
 from ..plugin_utils.plan import refit
-from ..plugin_utils.preflight.work_groups import work_groups
+from ..plugin_utils.preflight.work_groups import known_groups, work_groups
 from ..plugin_utils.schema import written
 from ..plugin_utils.stack import (
     absent_hosts,
@@ -92,6 +92,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
         stable_path,
         unasked,
         wiring.certificate_files,
+        known_groups,
         work_groups,
         wiring.host_certificate,
         wiring.trusted_certificates,

@@ -37,21 +37,8 @@ from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin
 
 from ..module_utils import projects
-from ..module_utils.groups import ROLES
-from ..plugin_utils.collection import COLLECTION, TABLE, version_fault
+from ..plugin_utils.collection import default_variables, version_fault
 from ..plugin_utils.schema.stack import DEFAULTS_GROUP, GROUPS
-
-FILES = (*(COLLECTION / "inventory/group_vars/all" / name for name in ("connection.yml", "stack.yml")), TABLE)
-# Groups that playbooks fill during a run. Ansible warns of each group in `hosts:` that does not exist.
-RUN_GROUPS = (
-    *(f"rabbitry_{name}" for name in ("guarded", "contained", "stale", "settled", "in_turn", "member")),
-    *(f"rabbitry_{name}" for name in (*ROLES, "unsteady", "python", "packages", "departing", "declaring")),
-    *(
-        f"rabbitry_{name}"
-        for name in ("commands", "watching", "backup", "refitting", "refitted", "importing")
-    ),
-    *("redis_master", "redis_follower", "redis_moving"),
-)
 
 
 class InventoryModule(BaseInventoryPlugin):
@@ -79,11 +66,9 @@ class InventoryModule(BaseInventoryPlugin):
         inventory.groups[group].set_priority(0)
         for name in GROUPS:
             inventory.add_child(group, inventory.add_group(name))
-        for name in RUN_GROUPS:
-            inventory.add_group(name)
         # What a hosts file gives to `all` would be weaker than any group's.
         given = inventory.groups["all"].vars
-        folder, layers = Path(path).absolute().parent, [_variables(loader, file) for file in FILES]
+        folder, layers = Path(path).absolute().parent, [default_variables(loader)]
         if projects.project_of(folder):
             layers.append(_of_project(folder, _variables(loader, folder / projects.SETTINGS)))
         for variable, value in {name: value for layer in layers for name, value in layer.items()}.items():

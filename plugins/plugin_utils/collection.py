@@ -16,7 +16,16 @@ from .schema.option import Option
 
 COLLECTION = Path(__file__).resolve().parents[2]
 TABLE = COLLECTION / "plugins/plugin_utils/plan/table.yml"
+DEFAULTS = tuple(COLLECTION / "inventory/group_vars/all" / name for name in ("connection.yml", "stack.yml"))
 SAMPLE = "roles/celery_app/files/sample"
+# In a checkout, the link by which Ansible finds the collection beside its playbooks.
+LINK = "playbooks/collections"
+
+
+def default_variables(loader: Any) -> dict[str, object]:
+    """Return the unresolved default of each variable of a stack, and the table for the roles."""
+    files = (loader.load_from_file(str(file), trusted_as_template=True) for file in (*DEFAULTS, TABLE))
+    return {name: value for variables in files for name, value in (variables or {}).items()}
 
 
 def resolve_inventory_path(loader: Any, path: str) -> str:
@@ -68,4 +77,4 @@ def checksum(part: str) -> str:
     """
     if not (COLLECTION / part).is_dir():
         return ""
-    return archive.digest(archive.read(COLLECTION / part, lambda name, _: f"{part}/{name}" == SAMPLE))
+    return archive.digest(archive.read(COLLECTION / part, lambda name, _: f"{part}/{name}" in (SAMPLE, LINK)))

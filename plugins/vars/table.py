@@ -7,6 +7,8 @@ name: table
 short_description: Hands a stack's decisions and its plan to the roles
 description:
   - The checkout's ansible.cfg enables it. Elsewhere the plugin C(rabbitry.stack.defaults) does the same.
+  - The roles' own variables are only for Rabbitry's commands and the playbooks of known problems, so that a
+    role in somebody's own play has its own defaults. The collection's playbooks load them themselves.
   - Every value of the inventory's own wins, wherever it stands.
 author: The Rabbitry authors
 options:
@@ -17,12 +19,18 @@ options:
     choices: [inventory]
 """
 
+import os
+from pathlib import Path
 from typing import Any
 
+from ansible import context
 from ansible.inventory.group import Group
 from ansible.plugins.vars import BaseVarsPlugin
 
-from ..plugin_utils.collection import TABLE
+from ..plugin_utils.collection import COLLECTION, TABLE
+
+# Of the table's variables that belong to no role; `ansible_become` needs some of them.
+OWN_PREFIXES = ("wiring_", "rabbitry_")
 
 
 class VarsModule(BaseVarsPlugin):
@@ -33,5 +41,15 @@ class VarsModule(BaseVarsPlugin):
         for group in entities:
             if isinstance(group, Group) and group.name == "all":
                 table = loader.load_from_file(str(TABLE), trusted_as_template=True)
-                return {name: value for name, value in table.items() if name not in group.vars}
+                names = (
+                    table if _is_for_stack() else (name for name in table if name.startswith(OWN_PREFIXES))
+                )
+                return {name: table[name] for name in names if name not in group.vars}
         return {}
+
+
+def _is_for_stack() -> bool:
+    """Whether a command of Rabbitry has started Ansible, or it runs the playbook of a known problem."""
+    playbooks = (Path(word).resolve() for word in context.CLIARGS.get("args") or ())
+    is_known_problem = any(path.is_relative_to(COLLECTION / "troubleshooting") for path in playbooks)
+    return is_known_problem or bool(os.environ.get("RABBITRY_BY_COMMAND"))

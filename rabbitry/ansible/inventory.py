@@ -66,6 +66,9 @@ def variables(environment: Environment) -> dict[str, str]:
         "ANSIBLE_CONFIG": str(product(environment.root) / "ansible.cfg"),
         **(_writable_folders(environment) if IS_INSTALLED else {}),
         "ANSIBLE_NOCOLOR": "1",
+        # Not in ansible.cfg, which also serves the user's own plays.
+        "ANSIBLE_INJECT_FACT_VARS": "0",
+        "RABBITRY_BY_COMMAND": "1",
         "RABBITRY_ENV": environment.name,
         "RABBITRY_STATE": str(environment.state),
         "RABBITRY_ON": runs_on(environment),

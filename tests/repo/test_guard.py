@@ -7,7 +7,7 @@ from os.path import normpath
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.inventory.defaults import RUN_GROUPS
+from ansible_collections.rabbitry.stack.plugins.module_utils.groups import ROLES
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import GROUPS
 
 from tests.support.repository import ROOT, files, load, text
@@ -45,7 +45,22 @@ def test_the_login_test_does_nothing_else() -> None:
 def test_plays_name_no_group_that_an_inventory_lacks() -> None:
     patterns = [play["hosts"] for play in PLAYS if "{{" not in play["hosts"]]
     named = {name for pattern in patterns for name in re.findall(r"[a-z_]+", pattern)}
-    assert named - set(GROUPS) == set(RUN_GROUPS), "RUN_GROUPS in plugins/inventory/defaults.py"
+    assert named <= set(GROUPS), "pass the pattern through the filter `known_groups`"
+
+
+def test_each_group_of_a_play_is_filled_somewhere() -> None:
+    patterns = [play["hosts"].split("'")[1] for play in PLAYS if "known_groups" in play["hosts"]]
+    named = {name for pattern in patterns for name in re.findall(r"[a-z_]+", pattern)}
+    fillers = [*YAML, "plugins/plugin_utils/preflight/work_groups.py", "roles/redis/tasks/find_master.yml"]
+    lines = [line for path in fillers for line in text(path).splitlines() if "hosts:" not in line]
+    filled = {*GROUPS, *(f"rabbitry_{role}" for role in ROLES), *re.findall(r"\w+", " ".join(lines))}
+    assert "rabbitry_stale" in named and named <= filled
+
+
+def test_no_play_gathers_facts_unasked() -> None:
+    problems = [path for path in files() if path.parts[0] == "troubleshooting" and path.suffix == ".yml"]
+    plays = [*PLAYS, *(play for path in problems for play in load(path) if "hosts" in play)]
+    assert [play["name"] for play in plays if "gather_facts" not in play] == []
 
 
 def test_up_names_no_inner_step() -> None:

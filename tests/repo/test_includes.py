@@ -87,7 +87,7 @@ def test_plays_take_none_but_the_hosts_of_the_stack() -> None:
         and [
             f"{path}: {play['hosts']}"
             for path, play in plays
-            if not all(map(ours.fullmatch, str(play["hosts"]).split(":")))
+            if not all(map(ours.fullmatch, re.sub(r"{{ '(.*)' \|.*", r"\1", play["hosts"]).split(":")))
         ]
         == []
     )

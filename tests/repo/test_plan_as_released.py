@@ -117,7 +117,7 @@ def given(
         name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "RABBITRY_"))
     }
     own |= {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_HOME": str(folder / "home")}
-    own |= {"ANSIBLE_VARS_ENABLED": "host_group_vars"} if released else {}
+    own |= {"ANSIBLE_VARS_ENABLED": "host_group_vars"} if released else {"RABBITRY_BY_COMMAND": "1"}
     command = [
         sys.executable,
         "-m",

@@ -4,6 +4,8 @@
 ansible_become: "{{ not wiring_contained and wiring_layout.system != 'Darwin' }}"
 # Ansible does not understand how sudo-rs, Ubuntu's since 25.10, asks for a password: the one beside it asks as ever.
 ansible_sudo_exe: "{{ ansible_become_exe | default('$(command -v sudo.ws || echo sudo)') }}"
+# Seconds that sudo may take on this machine. Ansible's 10 are too few while it is busy.
+ansible_local_become_success_timeout: 60
 # The Pythons that Ansible looks for on a host: those that work come before a `python3`, which may be too new or too old.
 # Homebrew is not on the PATH of a login by ssh.
 ansible_interpreter_python_fallback:

@@ -168,10 +168,12 @@ stack_app_index: ""
 # Environment variables of the application. Each arrives as it is written: 0042, 1.10, no, several lines.
 stack_app_environment: {}
 # The URL by which the application connects to the broker.
-stack_app_broker_url: "{{ '<stack_app_broker_url>' if stack_apps else celery_app_broker_url }}"
+stack_app_broker_url: >-
+  {{ '<stack_app_broker_url>' if stack_apps else celery_app_broker_url | default(wiring_app_roles.celery_app.broker_url) }}
 # The URL of the stack's result backend. Both URLs have their passwords, and are for your own variables: `REDIS_URL: "{{
 # stack_app_backend_url }}"`.
-stack_app_backend_url: "{{ '<stack_app_backend_url>' if stack_apps else celery_app_result_backend }}"
+stack_app_backend_url: >-
+  {{ '<stack_app_backend_url>' if stack_apps else celery_app_result_backend | default(wiring_app_roles.celery_app.result_backend) }}
 # The URL of the application's SQL database. The application gets it as DATABASE_URL: `postgresql://shop:PASSWORD@db1/shop`. `up`
 # first tries it from each host.
 stack_app_database_url: ""

@@ -33,6 +33,12 @@ class HostAccess:
     method: str = "sudo"
     given: bool = False
     inventory: str = "inventory"
+    connection: str = "ssh"
+    """The name of Ansible's connection plugin."""
+
+    @property
+    def is_ssh(self) -> bool:
+        return "ssh" in self.connection or "paramiko" in self.connection
 
     @property
     def who(self) -> str:
@@ -40,7 +46,12 @@ class HostAccess:
         return f"`{self.user}`" if self.user else "the user"
 
     def shell(self, *words: str, terminal: bool = False) -> str:
-        """Return an ssh command line that the user can paste to run `words` on the host."""
+        """Return a command line that the user can paste to run `words` on the host."""
+        if self.connection.rpartition(".")[2] == "local":
+            return shlex.join(words)
+        if not self.is_ssh:
+            module = ["-m", "raw", "-a", shlex.join(words)]
+            return shlex.join(["ansible", "-i", self.inventory, self.host, *module])
         first, *rest = self.ssh or ["ssh", self.host]
         return shlex.join([first, *(["-t"] if terminal else []), *rest, *words])
 
@@ -97,7 +108,7 @@ def reason(text: str) -> str:
 def login_fault(access: HostAccess, text: str) -> Fault:
     """A fault for a host that cannot be reached, refuses the login, or does not let the user become root."""
     method, host, who = access.method, access.host, access.who
-    said, enter = reason(text), access.shell("true")
+    said, enter = reason(text), access.shell(*([] if access.is_ssh else [method]), "true")
     if "Could not resolve hostname" in text:
         address = access.ssh[-1].rpartition("@")[2] if access.ssh else host
         hint = f"getent hosts {address}   # or write its `ansible_host`"
@@ -115,11 +126,15 @@ def login_fault(access: HostAccess, text: str) -> Fault:
     if re.search(rf"{method}: (command )?not found|not found: {method}", text):
         install = f"su -c 'apt-get install {method}'"
         return Fault(f"host {host} has no `{method}`", access.shell(install, terminal=True))
-    if "waiting for become success" in text:
+    # Only the connection `local` has these words. sudo-rs wraps the question that Ansible has given it.
+    if "waiting for become success" in text and "[sudo: " in text:
         return Fault(
             f"{method} on {host} asks for a password as sudo-rs does, and Ansible does not understand it",
             f"write `ansible_become_exe` for {host}: the path of a classic sudo there",
         )
+    if "Timed out waiting for become success" in text:
+        hint = f"time {method} true   # if that is quick, the machine was busy: repeat your command"
+        return Fault(f"{method} on {host} did not answer in time", hint)
     if re.search(
         r"connect to host|[Tt]imed out|Timeout, server|No route|Connection (refused|closed|reset)", text
     ):

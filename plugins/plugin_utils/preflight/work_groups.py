@@ -62,3 +62,14 @@ def work_groups(host: Host, plan: Plan, groups: Collection[str], watch: bool) ->
         and any(package["role"] == "redis" for package in host["newer"]),
     }
     return [group for group, is_member in has_work.items() if is_member]
+
+
+def known_groups(pattern: str, groups: Collection[str]) -> str:
+    """Return a host pattern for the same hosts that names only existing `groups`.
+
+    A group of the run exists only when it has a host, and Ansible warns of each other name in a pattern.
+    """
+    terms = pattern.split(":")
+    known = [term for term in terms if term.lstrip("&!") in groups]
+    lacks_required = any(term.startswith("&") and term not in known for term in terms)
+    return "!all" if lacks_required or all(term[0] in "&!" for term in known) else ":".join(known)

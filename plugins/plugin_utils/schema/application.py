@@ -100,12 +100,14 @@ APPLICATION = {
     ),
     "stack_app_broker_url": Setting(
         "the URL by which the application connects to the broker",
-        "{{ '<stack_app_broker_url>' if stack_apps else celery_app_broker_url }}",
+        "{{ '<stack_app_broker_url>' if stack_apps else celery_app_broker_url"
+        " | default(wiring_app_roles.celery_app.broker_url) }}",
         secret=True,
     ),
     "stack_app_backend_url": Setting(
         "the URL of the stack's result backend",
-        "{{ '<stack_app_backend_url>' if stack_apps else celery_app_result_backend }}",
+        "{{ '<stack_app_backend_url>' if stack_apps else celery_app_result_backend"
+        " | default(wiring_app_roles.celery_app.result_backend) }}",
         secret=True,
         more='Both URLs have their passwords, and are for your own variables: `REDIS_URL: "{{ '
         'stack_app_backend_url }}"`.',

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 import shutil
 import subprocess
 import sys
@@ -71,7 +72,8 @@ def program(name: str) -> str:
     installed = Path(sys.executable).with_name(name)
     path = str(installed) if os.access(installed, os.X_OK) else shutil.which(name)
     if not path:
-        raise CommandError(f"`{name}` is not on the machine that runs Ansible", f"command -v {name}")
+        hint = f"{shlex.quote(sys.executable)} -m pip install uv" if name == "uv" else f"command -v {name}"
+        raise CommandError(f"`{name}` is not on the machine that runs Ansible", hint)
     return path
 
 

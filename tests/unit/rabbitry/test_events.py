@@ -96,6 +96,16 @@ def test_a_failed_task_is_an_error_with_its_words(environment: Environment) -> N
     assert caught.value.faults == (Fault("`Refuse` failed on here: no such luck", f"less {log}"),)
 
 
+def test_a_slow_sudo_on_this_machine_is_not_blamed_on_ssh(environment: Environment) -> None:
+    sudo = environment.root / "sudo"
+    sudo.write_text("#!/bin/sh\nread never\n", encoding="utf-8")
+    sudo.chmod(0o755)
+    become = {"ansible_become": True, "ansible_become_user": "nobody", "ansible_become_exe": str(sudo)}
+    with pytest.raises(StackError) as caught:
+        playbooks.run("site", environment, extra={**become, "ansible_local_become_success_timeout": 1})
+    assert [fault.hint.split("   #")[0] for fault in caught.value.faults] == ["time sudo true"]
+
+
 ANSWERING = """
 - hosts: all
   gather_facts: false

@@ -41,6 +41,7 @@ def run(team: Path, variables: str, *options: str) -> subprocess.CompletedProces
         name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "RABBITRY_"))
     }
     own |= {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_HOME": str(team / "home")}
+    own |= {"RABBITRY_BY_COMMAND": "1"}
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "inventory/local.yml", "show.yml"]
     return subprocess.run(
         [*command, *options], cwd=team, env=own, capture_output=True, text=True, stdin=subprocess.DEVNULL

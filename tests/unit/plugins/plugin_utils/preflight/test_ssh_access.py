@@ -100,6 +100,19 @@ def test_a_refusal_is_one_sentence(text: str, state: str, message: str, hint: st
     assert hint in fault.hint
 
 
+@pytest.mark.parametrize(
+    ("connection", "hint"),
+    [
+        ("local", "sudo true"),
+        ("community.docker.docker", "ansible -i inventory web1 -m raw -a 'sudo true'"),
+        ("paramiko", "ssh web1 true"),
+    ],
+)
+def test_the_hint_fits_the_kind_of_connection(connection: str, hint: str) -> None:
+    door = ssh_access.HostAccess(host="web1", ssh=(), user="me", connection=connection)
+    assert ssh_access.login_fault(door, "it broke").hint == hint
+
+
 def test_a_password_of_the_inventory_is_named_as_such() -> None:
     door = ssh_access.HostAccess(host="web1", ssh=DOOR.ssh, user="me", given=True)
     _, fault = ssh_access.judge(door, "Incorrect sudo password")

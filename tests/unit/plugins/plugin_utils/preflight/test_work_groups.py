@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.inventory.defaults import RUN_GROUPS
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.work_groups import work_groups
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.work_groups import (
+    known_groups,
+    work_groups,
+)
 
 HOST = {"supervisor": "systemd", "sealed": {"digest": "1"}, "stale": True, "in_turn": False, "member": False}
 HOST |= {"roles": [], "drifting": [], "departed": [], "newer": [], "hop": ""}
@@ -34,4 +36,19 @@ WITH_PACKAGES = {"apps": [APP | {"packages": ["libpq5"]}]}
 )
 def test_the_groups_follow_the_work(host, plan, groups: str) -> None:
     found = work_groups(HOST | host, PLAN | plan, ["workers"], watch=False)
-    assert set(found) == {f"rabbitry_{name}" for name in groups.split()} and set(found) <= set(RUN_GROUPS)
+    assert set(found) == {f"rabbitry_{name}" for name in groups.split()}
+
+
+@pytest.mark.parametrize(
+    ("pattern", "known"),
+    [
+        ("a:b:&a:!b", "a:b:&a:!b"),
+        ("a:x:!y", "a"),
+        ("a:&x", "!all"),
+        ("x:!a", "!all"),
+        ("x:&a", "!all"),
+        ("x", "!all"),
+    ],
+)
+def test_a_pattern_loses_the_groups_that_do_not_exist(pattern: str, known: str) -> None:
+    assert known_groups(pattern, ["a", "b"]) == known
