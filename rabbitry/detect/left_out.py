@@ -108,6 +108,7 @@ def _commands(kind: Kind, commands: Iterable[Command]) -> Iterator[LeftOut]:
 def _options(command: Command, taken: Collection[str], *, with_values: bool = True) -> Iterator[LeftOut]:
     yield from ((Kind.COMMAND, command.stating(name)) for name in command.wrappers if name not in BUILTINS)
     for option, value in command.pairs():
-        if option not in taken:
+        # `celery multi` has the node after a colon.
+        if option.partition(":")[0] not in taken:
             is_shown = with_values and not may_be_secret(option, value)
             yield Kind.OPTION, command.stating(f"{option} {value * is_shown}".strip())

@@ -47,9 +47,10 @@ class Project:
 
     `source` is the folder to deploy, `modules` are its Celery applications as arguments for `celery -A`, the
     most likely one first. `path` is a folder in the source, other than `src`, that must be on Python's module
-    search path; `requirements` is the requirements file if it has to be configured. `own_python` is read by
-    `up`. `web_settings` are Django's settings for the web server if they are not the workers'. `own_command`
-    starts Celery through a program of the project's own. `others` are further variables of the inventory.
+    search path; `requirements` is the requirements file if it has to be configured. `web_command` is the
+    project's own for a web server. `web_settings` are Django's settings for the web server if they are not
+    the workers'. `own_command` starts Celery through a program of the project's own. `others` are further
+    variables of the inventory.
     """
 
     source: Path
@@ -59,11 +60,11 @@ class Project:
     django_settings: Stated | None = None
     path: Stated | None = None
     requirements: Path | None = None
-    own_python: Stated | None = None
     environment: Sequence[Entry] = ()
     database: Stated | None = None
     workers: Sequence[Worker] = ()
     web: Web | None = None
+    web_command: Command | None = None
     web_settings: Stated | None = None
     own_command: Command | None = None
     steps: Steps = field(default_factory=Steps)
@@ -100,9 +101,9 @@ def read_project(root: Path) -> Project:
         home == layout.source or _is_in_repository(root / home)
     )
     project.requirements = root / listing if listing.suffix == ".txt" and not is_found else None
-    project.own_python = installation.own_python(files, home)
-    pinned = None if project.own_python else installation.pinned_python(files, listing)
-    project.others["stack_app_python"] = installation.image_python(image, project.own_python) or pinned
+    own_python = installation.own_python(files, home)
+    pinned = None if own_python else installation.pinned_python(files, listing)
+    project.others["stack_app_python"] = installation.image_python(image, own_python) or pinned
     if layout.module:
         _add_module(project, layout, layout.module)
         _add_processes(project, layout, layout.module, taken)
@@ -112,8 +113,14 @@ def read_project(root: Path) -> Project:
         installed.system["gettext"] = step.where
     names = {*required, *installed.system, *installed.groups, *installed.extras, listing.name.lower()}
     settings = [own.text for own in (project.django_settings, project.web_settings) if own]
+    # Each release of a Django project runs these, wherever the project's files have them.
+    runs = {"migrate"}.intersection(
+        word for step in project.steps.release if step.is_taken for word in step.words
+    )
+    runs |= {"collectstatic"} if project.django_settings else set()
+    omitted = left_out.of_processes(layout.deployments.processes, taken, image, names)
     project.left_out = [
-        *left_out.of_processes(layout.deployments.processes, taken, image, names),
+        *((kind, stated) for kind, stated in omitted if stated.text.rpartition("manage.py ")[2] not in runs),
         *left_out.of_variables(taken, dotenv.examples(files, layout.source), project.environment, settings),
     ]
     return project
@@ -197,6 +204,7 @@ def _add_processes(project: Project, layout: Layout, module: Module, taken: Take
     if first and not workers.is_worker(first.command):
         project.own_command, taken[first.command] = first.command, ()
     server = project.web = web.find(site, deployments)
+    project.web_command = next((start.command for start in deployments.starts(web.is_server)), None)
     # The last one's variables win.
     starts = [start for start in (server and server.start, worker or first) if start]
     if server:
@@ -206,13 +214,16 @@ def _add_processes(project: Project, layout: Layout, module: Module, taken: Take
         own.append(server.application)
         taken |= {server.start.command: server.words} if server.start else {}
     together = deployments.together(*[start.process for start in starts] or deployments.processes[:1])
-    project.steps = steps.find(site, deployments.processes, together)
+    # The script that starts supervisord prepares for its programs.
+    together += [start.process for start in deployments.starts(lambda one: one.program == "supervisord")][:1]
+    project.steps = steps.find(site, deployments.processes, dict.fromkeys(together), server, bool(worker))
     taken |= {command: dict(command.pairs()) for command in project.steps.commands}
     if beat := next(deployments.starts(workers.is_beat), None):
         project.others["stack_app_scheduler"] = workers.scheduler(beat.command)
         taken[beat.command] = (*workers.COMMON, "-S")
     project.workers = workers.workers(deployments, worker) if worker else ()
-    taken |= {found.command: found.options for found in project.workers}
+    for found in project.workers:
+        taken[found.command] = (*taken.get(found.command, ()), *found.options)
     own += filter(None, (site.file_of(named.text) for named in (project.web_settings, settings) if named))
     _add_environment(project, layout, site, files.loaded(own, layout.paths), starts)
 

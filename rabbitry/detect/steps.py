@@ -1,4 +1,4 @@
-"""Finds the project's release step, and the other commands of its own that a deployment runs."""
+"""Finds the project's release step, programs, and other commands of its own that a deployment runs."""
 
 from __future__ import annotations
 
@@ -6,44 +6,54 @@ import os
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
+from pathlib import PurePosixPath
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.masking import may_be_secret
 
 from rabbitry.detect import web
 from rabbitry.detect.deployment.process import Command, Process, Stage
-from rabbitry.detect.web import Site
+from rabbitry.detect.web import Site, Web
 
 DJANGO = ("python", "-m", "django")
 MIGRATE = (*DJANGO, "migrate", "--noinput")
 # Commands of Django that write files beside the code; only the first one is safe in every project.
 BUILDS = ("compilemessages", "makemigrations")
+# The words of a command that ends, whatever starts it.
+ENDS = re.compile(rf"migrat|upgrade|collectstatic|{BUILDS[0]}")
 # A command line without pipes, redirections, variables, patterns or `||`.
 PLAIN = re.compile(r"([\w ./:=,'\"-]|&&)+")
 
 
 @dataclass(frozen=True)
 class Step:
-    """A build or release command and its `file:line`; unless `is_taken`, it is written as a comment."""
+    """A command and its `file:line`; unless `is_taken`, it is a comment. A program has a `name`."""
 
     words: tuple[str, ...]
     where: str
     is_taken: bool = False
+    name: str = ""
 
 
 @dataclass
 class Steps:
-    """A project's release and build commands for the inventory, and the deployment commands they
-    come from.
-    """
+    """A project's release and build commands and programs, and the deployment commands they come from."""
 
     release: list[Step] = field(default_factory=list)
     build: list[Step] = field(default_factory=list)
+    programs: list[Step] = field(default_factory=list)
     commands: list[Command] = field(default_factory=list)
 
 
-def find(site: Site, processes: Sequence[Process], together: Iterable[Process]) -> Steps:
-    """Find a project's build and release commands: in the first of `processes` that is a declared release
-    step, and in `together`, the processes that are deployed with its worker or web server.
+def find(
+    site: Site,
+    processes: Sequence[Process],
+    together: Iterable[Process],
+    server: Web | None,
+    has_worker: bool,
+) -> Steps:
+    """Find a project's commands: in the first of `processes` that is a declared release step, and in
+    `together`, the processes that are deployed with its worker or web `server`. Unless it `has_worker` as a
+    command of Celery, any program may be the one that starts the worker, and none is taken unasked.
     """
     steps = Steps()
     declared = next((process for process in processes if process.release), None)
@@ -60,7 +70,16 @@ def find(site: Site, processes: Sequence[Process], together: Iterable[Process]) 
             # A README shows all kinds of commands; only its migrations are asked about.
             if command.file.stem.lower() == "readme" and "upgrade" not in words:
                 continue
+            if server and words[0] == "python" and server.application == _file_run(site, words):
+                continue
             steps.commands.append(command)
+            if _may_last(process, command):
+                is_sure = process.lasts and command.is_certain and not command.is_background
+                is_taken = bool(is_sure and has_worker and process.stage < Stage.DEVELOPMENT)
+                if not any(step.words == words for step in steps.programs):
+                    name = _free_name(process, command, words, steps.programs)
+                    steps.programs.append(Step(words, command.where, is_taken, name))
+                continue
             name = words[3] if words[:3] == DJANGO else ""
             is_build = name in BUILDS or (command in process.build and not name)
             chosen = steps.build if is_build else steps.release
@@ -71,6 +90,26 @@ def find(site: Site, processes: Sequence[Process], together: Iterable[Process]) 
     if site.source / "alembic.ini" in site.files.names and "alembic" not in programs and not declared:
         steps.release.append(Step(("alembic", "upgrade", "head"), str(site.source / "alembic.ini")))
     return steps
+
+
+def _may_last(process: Process, command: Command) -> bool:
+    """Whether a command may never end: it is the last of a service, or runs in the background."""
+    is_service = process.lasts is not False and process.stage < Stage.MENTION and not process.release
+    is_last = is_service and command in process.commands[-1:]
+    return (is_last or command.is_background) and not ENDS.search(" ".join(command.words))
+
+
+def _file_run(site: Site, words: Sequence[str]) -> PurePosixPath | None:
+    """The file that `python FILE` or `python -m MODULE` runs."""
+    return site.file_of(words[2]) if words[1] == "-m" else site.source / words[1]
+
+
+def _free_name(process: Process, command: Command, words: Sequence[str], others: Sequence[Step]) -> str:
+    """The name of a program: that of its service, or else of what it runs."""
+    runs = next((word for word in words[1:] if word not in DJANGO), words[0]).removesuffix(".py")
+    text = ("" if command.is_background else process.name.text) or re.split("[./]", runs)[-1]
+    name = re.sub(r"[^a-z0-9]+", "-", text.lower())[:30].strip("-") or "program"
+    return f"{name}-{len(others) + 2}" if name in ("web", *(step.name for step in others)) else name
 
 
 def _declared(site: Site, process: Process) -> list[Step]:

@@ -26,6 +26,8 @@ class Kind(enum.Enum):
     FOUND = "from"
     DOMAIN = "your domain,"
     NEEDED = "needed,"
+    ADDRESS = "if it is for this server,"
+    DOTENV = "only in .env,"
     PERHAPS = "perhaps needed,"
     LEFT_OUT = "left out,"
 
@@ -67,15 +69,22 @@ def entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[Ent
     """
     given = stack_values.GIVEN | (stack_values.GIVEN_TO_DJANGO if witnesses.django else set())
     read = {variable.name: variable for variable in variables}
+    examples = {name: stated.text for name, stated in witnesses.stated.items()}
+    addresses = stack_values.addresses(variables, examples, witnesses.own)
     for name in sorted({*read, *witnesses.stated} - given):
         if not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", name):
             continue
         variable, stated = read.get(name), witnesses.stated.get(name)
-        if variable and (entry := _live(variable, witnesses)):
+        address, is_certain = addresses.get(name, (None, False))
+        if variable and (entry := _live(variable, witnesses, address if is_certain else address and "")):
             yield entry
         elif variable and (variable.is_needed or variable.may_be_needed) and name not in witnesses.own:
             kind = Kind.NEEDED if variable.is_needed else Kind.PERHAPS
             yield Entry(name, Stated(_sample(name, stated), variable.file, variable.line), kind)
+        elif variable and variable.is_needed:
+            yield Entry(name, Stated("", variable.file, variable.line), Kind.DOTENV)
+        elif variable and address:
+            yield Entry(name, Stated(address, variable.file, variable.line), Kind.ADDRESS)
         elif stated:
             yield Entry(name, Stated(_sample(name, stated), stated.file, stated.line), Kind.LEFT_OUT)
 
@@ -86,13 +95,15 @@ def _sample(name: str, stated: Stated | None) -> str:
     return stated.text if stated and is_shown and not may_be_secret(name, stated.text) else ""
 
 
-def _live(variable: Variable, witnesses: Witnesses) -> Entry | None:
-    """The Entry of an environment variable whose value the stack or a deployment file gives; else None."""
+def _live(variable: Variable, witnesses: Witnesses, address: str | None) -> Entry | None:
+    """The Entry of a variable whose value the stack or a deployment file gives; else None. `address` is None
+    unless the variable is about a server of the stack.
+    """
     name, stated, own = variable.name, witnesses.stated.get(variable.name), witnesses.own
     example, kind = stated.text if stated else "", Kind.FOUND
     value = (
         stack_values.secret_key(variable, witnesses.django)
-        or stack_values.address(variable, example)
+        or address
         or (witnesses.scheme and database.value(variable, witnesses.scheme, example, witnesses.driver))
     )
     if not value and DEBUG.fullmatch(name):
@@ -104,7 +115,7 @@ def _live(variable: Variable, witnesses: Witnesses) -> Entry | None:
             value, kind = _local_names(variable, example), Kind.DOMAIN
         elif variable.target in FOLDERS and (variable.default or example).startswith("/"):
             value = FOLDERS[variable.target]
-        elif name in witnesses.deployed and _holds_on_hosts(name, witnesses):
+        elif address is None and name in witnesses.deployed and _holds_on_hosts(name, witnesses):
             return Entry(name, witnesses.deployed[name])
     return Entry(name, Stated(value, variable.file, variable.line), kind) if value else None
 

@@ -23,6 +23,8 @@ OPTIONS = {
 }
 # The options that other variables stand for.
 COMMON = ("-A", "--app", "-B", "--beat", "--scheduler")
+# An option of `celery multi` for some of its nodes, as `-Q:fast` or `--queues:1-3,slow=mails`.
+OF_NODES = re.compile(r"(?P<option>--?[\w-]+):(?P<nodes>[^=]+)(?:=(?P<value>.*))?")
 DJANGO_SCHEDULER = "django_celery_beat.schedulers:DatabaseScheduler"
 
 
@@ -73,15 +75,45 @@ def workers(deployments: Deployments, first: Start) -> list[Worker]:
     found: dict[str, Worker] = {}
     for start in deployments.starts(is_worker):
         if start.process in together and application(start.command) == application(first.command):
-            name = re.sub(r"[^a-z0-9]+", "-", start.process.name.text.lower()).strip("-")
-            name = re.sub(r"(^|-)(celery|worker|celeryworker)(?=-|$)", "", name).strip("-")
-            name = name if re.fullmatch(r"[a-z][a-z0-9-]{0,30}", name) else "default"
-            if name in [worker.name for worker in found.values()]:
-                name = f"worker-{len(found) + 1}"
-            found.setdefault(
-                start.command.option("-Q", "--queues"), Worker(name, start.command, _keys(start))
-            )
+            for node, command in _nodes(start.command).items():
+                name = re.sub(r"[^a-z0-9]+", "-", (node or start.process.name.text).lower()).strip("-")
+                name = re.sub(r"(^|-)(celery|worker|celeryworker)(?=-|$)", "", name).strip("-")
+                name = name if re.fullmatch(r"[a-z][a-z0-9-]{0,30}", name) else "default"
+                if name in [worker.name for worker in found.values()]:
+                    name = f"worker-{len(found) + 1}"
+                keys = _keys(replace(start, command=command))
+                found.setdefault(command.option("-Q", "--queues"), Worker(name, start.command, keys))
     return [*found.values()]
+
+
+def _nodes(command: Command) -> dict[str, Command]:
+    """{node: the command with the options for that node} for `celery multi`; else {"": the command}."""
+    if "multi" not in _arguments(command):
+        return {"": command}
+    after = command.words[command.words.index("multi") + 1 :]
+    # Only a short option takes the next word as its value.
+    pairs = zip(("", *after), after, strict=False)
+    names = [word for before, word in pairs if word[:1] != "-" and not re.fullmatch(r"-\w(:.*)?", before)][1:]
+    if len(names) == 1 and re.fullmatch(r"[0-9]{1,2}", names[0]):
+        names = [str(number + 1) for number in range(int(names[0]))]
+    nodes = {}
+    for number, name in enumerate(names or [""], 1):
+        shared, own = [command.words[0]], []
+        for word, following in zip(command.words[1:], (*command.words[2:], ""), strict=True):
+            if not (found := OF_NODES.fullmatch(word)):
+                shared.append(word)
+            elif any(_is_node(part, name, number) for part in found["nodes"].split(",")):
+                own += [found["option"], found["value"] or following]
+        # A node's own options win.
+        nodes[name] = replace(command, words=(*shared, *own))
+    return nodes
+
+
+def _is_node(part: str, name: str, number: int) -> bool:
+    """Whether a part of an option of `celery multi` means a node, by its name, its number or a range."""
+    if found := re.fullmatch(r"([0-9]{1,9})(?:-([0-9]{1,9}))?", part):
+        return int(found[1]) <= number <= int(found[2] or found[1])
+    return part == name
 
 
 def scheduler(beat: Command) -> Stated | None:

@@ -119,8 +119,8 @@ def _project(folder: Path) -> str:
 def summary(servers: Sequence[Server]) -> Iterator[tuple[str, str]]:
     """The rows (label, text) that say what each server will run, and what the user has to guard."""
     first, *others = servers
-    yield "host", f"{first.name}: the broker, Redis, workers, beat and Flower"
-    yield from (("host", f"{server.name}: workers") for server in others)
+    further = f"; {', '.join(server.name for server in others)}: workers" * bool(others)
+    yield "hosts", f"{first.name}: the broker, Redis, workers, beat and Flower{further}"
     if others:
         yield "firewall", f"let only these hosts reach ports 5671, 15671, 6380 and 5555 of {first.name}"
         yield (

@@ -10,11 +10,11 @@ from pathlib import Path
 
 from rabbitry import report
 from rabbitry.commands.setup.init_servers import add_environment
-from rabbitry.commands.setup.new import files
+from rabbitry.commands.setup.new import files, unwritable
 from rabbitry.detect import own_settings
-from rabbitry.detect.decisions import summary
 from rabbitry.detect.parsing.source_files import text_of_file
 from rabbitry.detect.project import Project
+from rabbitry.detect.summary import LEFT_OUT, summary, write_left_out
 from rabbitry.errors import StackError
 from rabbitry.installation import (
     DEFAULTS,
@@ -63,7 +63,7 @@ def init(
         try:
             report.table([*_add(folder, project, join), ("next", "./inv up")])
         except OSError as error:
-            raise _unwritable(Path(error.filename or folder), error) from error
+            raise unwritable(Path(error.filename or folder), error) from error
         return
     if join:
         raise StackError(f"`--join` is for a project, and `{root}` has no Celery application", "./inv init")
@@ -106,7 +106,7 @@ def _add_servers(root: Path, env: str, hosts: Sequence[str], *, is_alone: bool) 
     try:
         report.table(add_environment(found[0], env, hosts, _series(version())))
     except OSError as error:
-        raise _unwritable(Path(error.filename or found[0]), error) from error
+        raise unwritable(Path(error.filename or found[0]), error) from error
 
 
 def _write(root: Path, written: Mapping[Path, str]) -> list[tuple[str, str]]:
@@ -120,15 +120,9 @@ def _write(root: Path, written: Mapping[Path, str]) -> list[tuple[str, str]]:
                 target.parent.mkdir(parents=True, exist_ok=True)
                 target.write_text(text, encoding="utf-8")
             except OSError as error:
-                raise _unwritable(target, error) from error
+                raise unwritable(target, error) from error
         rows.append(("exists" if exists else "wrote", str(path)))
     return rows
-
-
-def _unwritable(path: Path, error: OSError) -> StackError:
-    return StackError(
-        f"`{path}` cannot be written: {error.strerror}", f"ls -ld {shlex.quote(str(path.parent))}"
-    )
 
 
 def _add(folder: Path, project: Project | None, join: str) -> list[tuple[str, str]]:
@@ -143,11 +137,14 @@ def _add(folder: Path, project: Project | None, join: str) -> list[tuple[str, st
     decided = own_settings.decided(project, folder) if project else {}
     # Those that the user has written for `dev` stay.
     decided = {name: lines for name, lines in decided.items() if name not in own}
-    rows = [("wrote", shown), *summary(project, shown)] if project else [("exists", shown)]
+    omissions = (folder / SETTINGS).with_name(".state") / LEFT_OUT
+    rows = [("wrote", shown), *summary(project, shown, omissions)] if project else [("exists", shown)]
     if "stack_broker" in decided:
         rows += _choose_broker(environment, decided["stack_broker"], shown)
     text = own_settings.completed(folder / SETTINGS, decided) if project else text_of_file(folder / SETTINGS)
     record = _record(environment, folder, text, writes=bool(project))
+    if project:
+        write_left_out(project, omissions)
     return [*rows, *membership.summary(environment, record)]
 
 
@@ -196,7 +193,7 @@ def joined_as_it_is(folder: Path, agree: Callable[[Environment], None]) -> Envir
         text = for_this_installation(own_settings.OF_DEV) if is_new else text_of_file(folder / SETTINGS)
         return replace(environment, project=_record(environment, folder, text, writes=is_new))
     except OSError as error:
-        raise _unwritable(Path(error.filename or folder), error) from error
+        raise unwritable(Path(error.filename or folder), error) from error
 
 
 def _with_files_written(environment: Environment) -> Environment:

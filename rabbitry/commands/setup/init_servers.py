@@ -8,11 +8,13 @@ from dataclasses import replace
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import projects
+from ansible_collections.rabbitry.stack.plugins.module_utils.masking import is_secret
 
 from rabbitry.commands.setup.new import close_name, name_faults
 from rabbitry.detect import own_settings
-from rabbitry.detect.decisions import summary
 from rabbitry.detect.project import Project, read_project
+from rabbitry.detect.summary import LEFT_OUT, summary, write_left_out
+from rabbitry.detect.values import Kind
 from rabbitry.errors import Fault, StackError
 from rabbitry.installation import for_this_installation, read_link
 from rabbitry.projects import membership, servers, sharing
@@ -52,7 +54,6 @@ def add_environment(folder: Path, name: str, hosts: Sequence[str], versions: str
     rows = _write_settings(environment, project, decided)
     if not (defaults := environment.root / projects.DEFAULTS).exists():
         defaults.write_text(DEFAULTS.format(versions), encoding="utf-8")
-        rows.append(("wrote", from_here(defaults)))
     shown = from_here(environment.inventory)
     if environment.inventory.exists():
         rows.append(("exists", shown))
@@ -62,6 +63,8 @@ def add_environment(folder: Path, name: str, hosts: Sequence[str], versions: str
         rows += [("wrote", shown), *servers.summary(named)]
         if database:
             rows.append(("edit", f"{shown}: the address of its database in {DATABASE} (docs/database.md)"))
+    # What the user has to do comes last.
+    rows.sort(key=lambda row: {"wrote": 0, "exists": 0, "note": 2, "edit": 3}.get(row[0], 1))
     return [*rows, *sharing.open_to_git(environment), ("next", f"./inv up --env {name}")]
 
 
@@ -110,10 +113,11 @@ def _write_settings(environment: Environment, project: Project, decided: dict[st
         content = before
     else:
         content = own_settings.completed(settings, decided).encode()
-        rows = [
-            ("wrote", shown),
-            *(row for row in summary(project, shown) if f"address in {DATABASE}" not in row[1]),
-        ]
+        write_left_out(project, omissions := environment.root / ".state" / LEFT_OUT)
+        found = summary(project, shown, omissions)
+        rows = [("wrote", shown), *(row for row in found if f"address in {DATABASE}" not in row[1])]
+        if any(entry.kind == Kind.NEEDED and is_secret(entry.name) for entry in project.environment):
+            rows.append(("note", "passwords and keys go into a vault, not into these files (docs/tls.md)"))
         if own := sorted(own_settings.stated(settings)):
             rows.append(("note", f"what you wrote for `dev` counts on the servers too: {', '.join(own)}"))
         _reserve_ports(environment.root.parent, content.decode())

@@ -22,6 +22,8 @@ NAME = re.compile(r".*compose.*\.ya?ml|(production|prod|local|dev|docker-stack)\
 BASES = ("compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml")
 # The keys of a service that are read.
 KEYS = re.compile("build|command|entrypoint|env_file|environment|image|volumes|working_dir")
+# {value of `restart`: whether the service is meant to keep running}
+LASTS = {"always": True, "unless-stopped": True, "no": False}
 
 
 class Text(str):
@@ -125,7 +127,9 @@ class Compose:
         process = image.process(
             self.files, name, Stage.MENTION if "profiles" in keys else stage_of(self.file)
         )
-        return replace(process, deployment=self.file, volumes=volumes, unread=[*process.unread, *unread])
+        lasts = LASTS.get(self.text(service.get("restart")))
+        unread = [*process.unread, *unread]
+        return replace(process, deployment=self.file, volumes=volumes, unread=unread, lasts=lasts)
 
     def _words(self, given: object) -> list[str]:
         if isinstance(given, list):

@@ -93,7 +93,8 @@ def inside(folder: PurePosixPath, path: object) -> PurePosixPath | None:
 class Command:
     """A command in a deployment file, without `wrappers` like `poetry run`; unknown variables stay as is.
 
-    `is_certain` is false behind a condition that cannot be decided from the files.
+    `is_certain` is false behind a condition that cannot be decided from the files. `is_background` is true
+    for a command that a script starts with `&`.
     """
 
     words: tuple[str, ...]
@@ -103,6 +104,7 @@ class Command:
     environment: Mapping[str, Stated] = field(default_factory=dict)
     is_certain: bool = True
     wrappers: Sequence[str] = ()
+    is_background: bool = False
 
     def stating(self, text: str) -> Stated:
         """A text with the file and line of this command."""
@@ -139,7 +141,8 @@ class Process:
 
     Processes with the same `deployment` run together. `build` are the commands that make its image,
     `volumes` the paths that outlive its container, `unread` the keys that its reader does not follow.
-    `release` is its command line, if the project declares it as the step before each release.
+    `release` is its command line, if the project declares it as the step before each release. `lasts`
+    says whether its last command runs until it is stopped; None if the file does not say.
     """
 
     name: Stated
@@ -151,3 +154,4 @@ class Process:
     volumes: Sequence[Stated] = ()
     unread: Sequence[Stated] = ()
     release: str = ""
+    lasts: bool | None = None

@@ -85,7 +85,11 @@ def _service(files: SourceFiles, file: PurePosixPath, name: str, settings: list[
     for line, command in starts:
         shell.line = line
         shell.start(shell_words.words_of(command, texts(shell.variables)))
-    return Process(Stated(name, file, shell.line), file.parent, stage, shell.found, unread=unread)
+    given = {numbered.partition(" ")[2]: text.lower() for numbered, text in settings}
+    ends = given.get("type") == "oneshot" or file.with_suffix(".timer") in files.names
+    ends = ends or given.get("autorestart") == "false" or given.get("startsecs") == "0"
+    named = Stated(name, file, shell.line)
+    return Process(named, file.parent, stage, shell.found, unread=unread, lasts=not ends)
 
 
 def _place(files: SourceFiles, directory: str) -> Place:

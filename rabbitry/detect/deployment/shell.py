@@ -94,7 +94,10 @@ class Shell:
             case "command", [name, *_] if _text(name) == "test":
                 return _test(self._words(node.children))
             case "command" | "declaration_command" | "variable_assignment", _:
+                known = len(self.found)
                 self._command(node, is_certain)
+                if len(self.found) > known and _is_background(node):
+                    self.found[-1] = replace(self.found[-1], is_background=True)
                 return success
             case "list", [left, operator, *_, right]:
                 result, is_and = self._follow(left, is_certain, success), operator.type == "&&"
@@ -229,6 +232,12 @@ def texts(variables: Mapping[str, Stated]) -> dict[str, str]:
     `${NAME}`, never to its value or a default.
     """
     return {name: f"${{{name}}}" if value.is_private else value.text for name, value in variables.items()}
+
+
+def _is_background(node: Node) -> bool:
+    """Whether a command, or the statement that redirects its output, ends with `&`."""
+    whole = node.parent if node.parent and node.parent.type == "redirected_statement" else node
+    return whole.next_sibling is not None and whole.next_sibling.type == "&"
 
 
 def _index(pattern: str, words: Sequence[str]) -> int | None:

@@ -6,8 +6,9 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from rabbitry.detect.decisions import decisions, summary
+from rabbitry.detect.decisions import decisions
 from rabbitry.detect.project import read_project
+from rabbitry.detect.summary import left_out_lines, summary
 from tests.unit.rabbitry.detect.projects import DJANGO, laid
 
 JOBS = {
@@ -38,7 +39,10 @@ def written(root, given):
 
 def said(root, given, kind):
     laid(root, given)
-    return [line for one, line in summary(read_project(root), "x.yml") if one == kind]
+    project = read_project(root)
+    if kind == "left out":
+        return [*left_out_lines(project)]
+    return [line for one, line in summary(project, "x.yml", root / "left-out.txt") if one == kind]
 
 
 def evaluated(root, given, name, **variables):

@@ -235,7 +235,7 @@ def test_the_image_and_the_settings_for_production_count_beside_a_procfile(tmp_p
 
 def test_a_web_server_that_is_a_project_of_its_own_is_named(tmp_path):
     given = {**moved(JOBS, "worker"), "site/main.py": "", "site/Procfile": "web: uvicorn main:app"}
-    assert said(tmp_path, given, "note")[-1].startswith("no web server was found")
+    assert said(tmp_path, given, "note")[-1].startswith("the release cannot run `uvicorn main:app`")
     assert said(tmp_path, given, "left out")[-1].endswith("stack_programs): `web` (line 1)")
 
 

@@ -104,6 +104,11 @@ def test_each_is_told_once_with_the_file_that_needs_it(tmp_path: Path) -> None:
 BROKER, BACKEND = "{{ stack_app_broker_url }}", "{{ stack_app_backend_url }}"
 
 
+def given(variable: Variable) -> str | None:
+    value, is_certain = stack_values.addresses([variable], {}, ()).get(variable.name, ("", False))
+    return value if is_certain else None
+
+
 @pytest.mark.parametrize(
     ("name", "value"),
     [
@@ -126,7 +131,7 @@ BROKER, BACKEND = "{{ stack_app_broker_url }}", "{{ stack_app_backend_url }}"
 )
 def test_the_stack_gives_what_it_knows_by_the_name(name: str, value: str) -> None:
     variable = Variable(name, PurePosixPath("s.py"), True)
-    assert (stack_values.secret_key(variable, django=True) or stack_values.address(variable) or "") == value
+    assert (stack_values.secret_key(variable, django=True) or given(variable) or "") == value
 
 
 def test_what_becomes_the_secret_key_is_generated_whatever_it_is_called() -> None:
@@ -146,4 +151,4 @@ def test_what_becomes_the_secret_key_is_generated_whatever_it_is_called() -> Non
     ],
 )
 def test_an_address_turns_no_optional_feature_on(name: str, default: str, value: str | None) -> None:
-    assert stack_values.address(Variable(name, PurePosixPath("s.py"), False, (name,), default)) == value
+    assert given(Variable(name, PurePosixPath("s.py"), False, (name,), default)) == value

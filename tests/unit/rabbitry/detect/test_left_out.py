@@ -147,6 +147,12 @@ def test_a_worker_behind_a_command_of_the_project_is_asked_about(tmp_path, comma
     assert command.partition(" celery")[0] in edit and "(Procfile:1)" in edit
 
 
+def test_what_each_release_runs_is_not_called_left_out(tmp_path):
+    image = f"{IMAGE}CMD python manage.py migrate && python manage.py collectstatic && python manage.py warm"
+    given = {**SITE, "Procfile": "worker: celery -A mill worker", "docker/Dockerfile": image}
+    assert [thing.split()[-1] for thing in left_out(tmp_path, given)] == ["warm"]
+
+
 @pytest.mark.parametrize("command", ["python manage.py runserver", "daphne mill.asgi:application"])
 def test_a_web_server_in_whose_place_another_runs_is_named(tmp_path, command):
     notes = said(tmp_path, {**SITE, "Procfile": f"web: {command}"}, "note")

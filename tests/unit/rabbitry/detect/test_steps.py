@@ -9,6 +9,8 @@ from tests.unit.rabbitry.detect.inventories import IMAGE, JOBS, SITE, said, text
 SCRIPTS = dict.fromkeys(("migrate.py", "fetch_latest_rates.py", "start_over.py", "jobs/migrate.py"), "")
 PROJECT = {**JOBS, **SCRIPTS, "release.sh": "python migrate.py > log\n"}
 WORKER = "celery -A jobs.all worker"
+ONCE = "{command: ./start_over.py, restart: 'no'}"
+ONESHOT = "[Service]\nType=oneshot\nExecStart=python start_over.py"
 MIGRATE = "python -m django migrate --noinput"
 
 
@@ -31,7 +33,7 @@ MIGRATE = "python -m django migrate --noinput"
 def test_the_release_step_of_a_procfile_is_taken_whole(tmp_path, line, commands):
     given = {**PROJECT, "Procfile": f"worker: {WORKER}\nrelease: {line}\n"}
     assert written(tmp_path, given)["stack_app_release_commands"] == commands
-    assert said(tmp_path, given, "found")[-1] == f"the release command `{commands[-1]}`, in Procfile:2"
+    assert said(tmp_path, given, "found")[-1].endswith("the release step in Procfile:2")
 
 
 @pytest.mark.parametrize(
@@ -54,11 +56,22 @@ def test_the_release_step_counts_beside_a_worker_of_another_file(tmp_path, name,
         ({"Procfile.dev": f"worker: {WORKER}\nrelease: python start_over.py"}, "Procfile.dev:2"),
         ({"Procfile": "worker: ./go.sh", "go.sh": f"\npython start_over.py\n{WORKER}"}, "go.sh:2"),
         (
-            {"compose.yml": f"services:\n w:\n  command: {WORKER}\n i: {{command: ./start_over.py}}"},
+            {"compose.yml": f"services:\n w:\n  command: {WORKER}\n i: {ONCE}"},
             "compose.yml:4",
         ),
         ({"w.service": f"[Service]\nExecStartPre=python start_over.py\nExecStart={WORKER}"}, "w.service:2"),
+        (
+            {"w.service": f"[Service]\nExecStart={WORKER}", "o.service": ONESHOT},
+            "o.service:3",
+        ),
         ({"Dockerfile": f"{IMAGE}RUN python start_over.py\nCMD {WORKER}"}, "Dockerfile:5"),
+        (
+            {
+                "all.conf": f"[program:w]\ncommand={WORKER}",
+                "Dockerfile": f"{IMAGE}CMD python start_over.py && supervisord",
+            },
+            "Dockerfile:5",
+        ),
         ({"alembic.ini": ""}, "alembic.ini"),
     ],
 )

@@ -15,6 +15,13 @@ from tests.unit.rabbitry.detect.inventories import (
     written,
 )
 
+BACKEND = "redis://:pw@cache1:6400/3"
+
+
+def reading(reads):
+    """Code that reads the variables `NAME` and `NAME=default`."""
+    return "\n".join(f"os.getenv{tuple(word.split('='))}" for word in reads.split())
+
 
 def test_only_what_is_needed_is_asked_for(tmp_path):
     lines = (
@@ -48,6 +55,7 @@ def test_what_a_dotenv_file_brings_is_not_asked_for_where_it_is_loaded(tmp_path)
     lines, dotenv = 'os.environ["X"], os.environ["Y"]', {".env": "# Y=1\nexport X=1\nY=\n"}
     assert said(tmp_path, with_settings(lines, **dotenv), "edit") == ["x.yml: values for X, Y"]
     assert said(tmp_path, with_settings(f"load_dotenv()\n{lines}"), "edit") == ["x.yml: values for Y"]
+    assert said(tmp_path, {}, "note")[-1].startswith("only your .env has X;")
 
 
 @pytest.mark.parametrize("has_password", [True, False])
@@ -58,7 +66,41 @@ def test_the_password_of_redis_comes_with_its_host_or_is_named(tmp_path, has_pas
     given = with_settings(lines)
     found = evaluated(tmp_path, given, "stack_app_environment", stack_app_backend_url="redis://:pw@cache1/0")
     assert list(found.values()) == ["cache1", *["pw"] * has_password]
-    assert ("stack_default_logins" in str(said(tmp_path / "project", {}, "note"))) is not has_password
+    assert ("no password" in str(said(tmp_path / "project", {}, "note"))) is not has_password
+
+
+@pytest.mark.parametrize(
+    ("reads", "values"),
+    [
+        (
+            "REDIS_HOST=localhost REDIS_PORT REDIS_PASSWORD REDIS_DATABASE",
+            {"REDIS_HOST": "cache1", "REDIS_PORT": 6400, "REDIS_PASSWORD": "pw", "REDIS_DATABASE": "3"},
+        ),
+        (
+            "MY_REDIS_HOST=localhost MY_REDIS_PWD MY_REDIS_DB_INDEX=0 MY_REDIS_TIMEOUT=5",
+            {"MY_REDIS_HOST": "cache1", "MY_REDIS_PWD": "pw", "MY_REDIS_DB_INDEX": "3"},
+        ),
+        (
+            "RABBITMQ_HOST=localhost RABBITMQ_VIRTUAL_HOST=/ RABBITMQ_PASS",
+            {"RABBITMQ_HOST": "mq1", "RABBITMQ_VIRTUAL_HOST": "shop", "RABBITMQ_PASS": "word"},
+        ),
+        ("REDIS_HOST REDIS_PORT=6379 REDIS_PASSWORD REDIS_DB=0 REDIS_URL", {"REDIS_URL": BACKEND}),
+        ("REDIS_HOST=localhost REDIS_PORT=6379 REDIS_URL", {"REDIS_URL": BACKEND}),
+    ],
+)
+def test_an_address_is_given_with_all_its_parts_or_whole(tmp_path, reads, values):
+    given = with_settings(reading(reads), Procfile="worker: REDIS_PORT=6379 celery -A mill worker")
+    urls = {"stack_app_backend_url": BACKEND, "stack_app_broker_url": "amqp://shop:word@mq1/shop"}
+    assert evaluated(tmp_path, given, "stack_app_environment", **urls) == values
+    assert said(tmp_path / "project", {}, "note") == []
+
+
+@pytest.mark.parametrize("reads", ["SHOP_REDIS", "SHOP_REDIS_LOCATION", "X_REDIS_HOST X_REDIS_PORT=6379"])
+def test_a_variable_that_may_be_an_address_is_asked_about(tmp_path, reads):
+    names = [word.partition("=")[0] for word in reads.split()]
+    assert "stack_app_environment" not in written(tmp_path, with_settings(reading(f"{reads} USE_REDIS")))
+    assert f"before {', '.join(names)} if" in said(tmp_path, {}, "edit")[0]
+    assert f'#   {names[0]}: "{{{{ stack_app_backend_url' in text_of(tmp_path, {})
 
 
 @pytest.mark.parametrize("file", [".env.example", "deploy/env.prod.sample"])

@@ -178,13 +178,7 @@ def test_a_source_decides_what_its_files_tell(tmp_path: Path, capsys: pytest.Cap
         },
     }
     assert said == [
-        "found  the Celery application `config.celery_app`, in config/celery_app.py",
-        "found  Django's settings `config.settings.production`, in config/celery_app.py",
-        "found  the release command `python -m django migrate --noinput`, in the stack's defaults",
-        "found  PostgreSQL, in config/settings/base.py",
-        f"found  its packages, in {requirements}",
-        "found  packages of the system: build-essential, libpq-dev, libpq5, python3-dev,"
-        " in requirements/production.txt",
+        "found  the Celery application `config.celery_app`, Django's migrations, PostgreSQL",
         f"edit   {WRITTEN[1]}: your database's address in stack_app_database_url (docs/database.md)",
         f"edit   {WRITTEN[1]}: values for DJANGO_ADMIN_URL",
     ]

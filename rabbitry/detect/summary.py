@@ -1,0 +1,141 @@
+"""Tells the user what to decide about a detected project, and writes what was left out into a file."""
+
+from __future__ import annotations
+
+import os
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+
+from rabbitry.detect import database, left_out, stack_values
+from rabbitry.detect.decisions import LIKE, command_text
+from rabbitry.detect.deployment.shell import SERVERS
+from rabbitry.detect.project import Project
+from rabbitry.detect.steps import MIGRATE
+from rabbitry.detect.values import Kind
+from rabbitry.detect.yaml_text import printable
+
+Row = tuple[str, str]
+
+# Below the folder `.state` of a project or a team.
+LEFT_OUT = "left-out.txt"
+HEAD = "What the project's files say, and Rabbitry's variables do not. Most of it is for containers only.\n\n"
+# The kinds of omissions that are counted on the screen, because a release may need them.
+COUNTED = {
+    left_out.Kind.PROCESS: ("process", "processes"),
+    left_out.Kind.PACKAGE: ("package", "packages"),
+    left_out.Kind.VOLUME: ("volume", "volumes"),
+}
+# {kind of variable: what the user has to do about the variables `{}`}
+ASKED = {
+    Kind.NEEDED: "values for {}",
+    Kind.DOMAIN: "your domain, if it has one, in {}",
+    Kind.ADDRESS: "remove the `#` before {} if the application needs it to find the broker or Redis",
+}
+
+
+def summary(project: Project, path: str, omissions: Path) -> Iterator[Row]:
+    """The rows (label, text) about a project: one "found", a "note" for what may not work, and an "edit" for
+    what the user must add to the inventory file `path`. A row "left out" names the file `omissions`.
+    """
+    if found := [*_found(project)]:
+        yield "found", ", ".join(found)
+    if project.left_out:
+        counts = Counter(kind for kind, _ in {(kind, stated.text) for kind, stated in project.left_out})
+        some = [
+            f"{counts[kind]} {words[counts[kind] > 1]}" for kind, words in COUNTED.items() if counts[kind]
+        ]
+        what = f"{', '.join(some)} and details" if some else "details"
+        yield "left out", f"{what} of your deployment files, listed in {os.path.relpath(omissions)}"
+    yield from (("note", note) for note in _notes(project))
+    yield from (("edit", f"{path}: {edit}") for edit in _edits(project))
+
+
+def write_left_out(project: Project, omissions: Path) -> None:
+    """Write `left_out_lines` into the file `omissions`, if there are any. Raises OSError."""
+    if project.left_out:
+        omissions.parent.mkdir(mode=0o700, exist_ok=True)
+        omissions.write_text(
+            HEAD + "".join(f"{line}\n" for line in left_out_lines(project)), encoding="utf-8"
+        )
+
+
+def left_out_lines(project: Project) -> Iterator[str]:
+    """What the project's files say and the inventory omits, in one line for each file and kind."""
+    rows: dict[tuple[str, left_out.Kind], dict[str, dict[int, None]]] = {}
+    for kind, stated in sorted(project.left_out, key=lambda pair: pair[1].line):
+        rows.setdefault((str(stated.file), kind), {}).setdefault(stated.text, {})[stated.line] = None
+    for file, kind in sorted(rows, key=lambda row: (row[0], [*left_out.Kind].index(row[1]))):
+        things = (f"`{text}` (line {', '.join(map(str, lines))})" for text, lines in rows[file, kind].items())
+        yield printable(f"{file}, {kind.value}: {', '.join(things)}")
+
+
+def _found(project: Project) -> Iterator[str]:
+    """What will run; the inventory has the rest, each line with the file that it comes from."""
+    if project.modules:
+        yield f"the Celery application `{project.modules[0].text}`"
+    if len(project.workers) > 1:
+        yield f"{len(project.workers)} workers"
+    if project.web:
+        yield "a web server"
+    yield from (f"the program `{program.name}`" for program in project.steps.programs if program.is_taken)
+    if step := next((step for step in project.steps.release if step.is_taken), None):
+        yield "Django's migrations" if step.words == MIGRATE else f"the release step in {step.where}"
+    if project.database:
+        yield database.TITLES[project.database.text]
+
+
+def _notes(project: Project) -> Iterator[str]:
+    for reason in dict.fromkeys(project.unreadable.values()):
+        files = sorted(str(file) for file, why in project.unreadable.items() if why == reason)
+        yield f"not read, because {reason}: {_some(files)}"
+    web, own = project.web, project.web_command and left_out.title(project.web_command)
+    if own and not web:
+        yield f"the release cannot run `{own.text}` ({own.where}); name a web server in stack_programs"
+    elif web and web.is_for_development:
+        yield "the web server is one for development; add gunicorn to the project's packages"
+    elif web and own and not web.is_own:
+        if (program := own.text.split()[0]) == web.words[0]:
+            yield f"{program} gets other arguments than in {own.where}; see stack_programs"
+        elif program in SERVERS:
+            yield f"{web.words[0]} runs in place of `{own.text}` ({own.where}), which code or packages lack"
+        else:
+            yield f"{web.words[0]} runs in place of `{own.text}` ({own.where}), and serves no static files"
+    if project.database and not any(database.ADDRESS in entry.value.text for entry in project.environment):
+        yield f"no variable for the database was found; {project.database.file} may have a fixed address"
+    live = {entry.name: entry.value.text for entry in project.environment if entry.is_live}
+    for host, lacking in stack_values.incomplete(live):
+        yield f"the code reads {host}, but no {lacking}; let it read a whole URL (docs/reference/projects.md)"
+    if names := _named(project, Kind.DOTENV):
+        yield f"only your .env has {names}; for colleagues and CI use a vault (docs/tls.md)"
+    if names := _named(project, Kind.PERHAPS):
+        yield f"under a condition, or when a function runs, the code needs {names}"
+
+
+def _edits(project: Project) -> Iterator[str]:
+    if not project.modules:
+        yield f"no Celery application was found, a line such as `{LIKE[0]}`; name its module"
+    if project.own_command:
+        own = left_out.title(project.own_command)
+        what = f"workers run `celery` itself, not `{own.text}` ({own.where})"
+        yield f"{what}; name in stack_app_module a module that does the same start-up"
+    if project.database:
+        yield "your database's address in stack_app_database_url (docs/database.md)"
+    yield from (what.format(names) for kind, what in ASKED.items() if (names := _named(project, kind)))
+    for variable, condition, commands in (
+        ("stack_programs", "a service must run", project.steps.programs),
+        ("stack_app_build_commands", "each release must run", project.steps.build),
+        ("stack_app_release_commands", "each release must run", project.steps.release),
+    ):
+        if asked := [f"`{command_text(one.words)}` ({one.where})" for one in commands if not one.is_taken]:
+            yield f"remove the `#` in {variable} if {condition} {_some(asked, 2)}"
+
+
+def _named(project: Project, kind: Kind) -> str:
+    return _some(entry.name for entry in project.environment if entry.kind == kind)
+
+
+def _some(texts: Iterable[str], most: int = 5) -> str:
+    """The first texts, and the number of the others."""
+    every = [*texts]
+    return ", ".join(every[:most]) + f" and {len(every) - most} more" * (len(every) > most)

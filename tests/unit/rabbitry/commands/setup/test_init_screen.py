@@ -1,0 +1,72 @@
+"""For usual projects `init` prints one screen of decisions, and writes what Rabbitry's own checks accept."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+import yaml
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
+
+from rabbitry.commands.setup import init as verb
+from rabbitry.stack.project_folder import SETTINGS
+from tests.projects.shipped import PROJECTS
+from tests.unit.healthy import faults_of
+from tests.unit.rabbitry.commands.setup.test_init import here
+from tests.unit.rabbitry.commands.setup.test_init_servers import in_git
+from tests.unit.rabbitry.detect.projects import laid
+
+__all__ = ["here"]
+
+MOST_LINES = 15
+SERVERS = {"env": "prod", "host": ["deploy@web1.example.org", "deploy@web2.example.org"]}
+# Those of a project; `faults_of` begins with those of the sample.
+DEFAULTS = {"stack_queues": [], "stack_bindings": [], "stack_workers": [{"name": "default"}]}
+OF_THE_STACK = {
+    "stack_app_backend_url": "redis://:pw@cache1:6379/3",
+    "stack_app_database_url": "postgresql://shop:pw@db1/shop",
+    "stack_app_secret_key": "key",
+}
+
+
+def initialised(here, name, **options):
+    laid(folder := here.home / name, PROJECTS[name])
+    here.monkeypatch.chdir(folder)
+    verb.init(root=folder, **options)
+    return folder
+
+
+@pytest.mark.parametrize("options", [{}, SERVERS], ids=["local", "servers"])
+@pytest.mark.parametrize("name", PROJECTS)
+def test_the_screen_is_short(here, capsys, name, options):
+    initialised(here, name, **options)
+    lines = capsys.readouterr().out.replace(str(here.home), "~").splitlines()
+    assert len(lines) <= MOST_LINES and max(map(len, lines)) <= 160, "\n".join(lines)
+
+
+@pytest.mark.parametrize("options", [{}, SERVERS], ids=["local", "servers"])
+def test_the_file_that_the_screen_names_has_all_that_is_left_out(here, capsys, options):
+    folder = initialised(here, "compose", **options)
+    said = capsys.readouterr().out
+    listed = (folder / re.search(r"left out .* listed in (\S+)", said)[1]).read_text()
+    assert all(thing in listed and thing not in said for thing in ("EXPOSE", "gnupg", "-O fair"))
+    assert "left-out.txt" not in in_git(folder)
+
+
+@pytest.mark.parametrize("name", PROJECTS)
+def test_what_is_written_passes_the_checks_and_goes_into_git(here, name):
+    folder = initialised(here, name, **SERVERS)
+    assert "settings.yml" in in_git(folder)
+    # Also with the `#` removed from each command and program that `init` asks about.
+    text = (folder / SETTINGS).read_text()
+    for variant in (text, re.sub(r"(?m)^# (stack_\w+s:$|  - )|^(  )# (?=- )", r"\1\2", text)):
+        assert yaml.safe_load(variant).keys() >= yaml.safe_load(text).keys()
+        (folder / SETTINGS).write_text(variant)
+        loader = DataLoader()
+        variables = loader.load_from_file(str(folder / SETTINGS), trusted_as_template=True)
+        values = Templar(loader, {**OF_THE_STACK, "project_folder": str(folder)}).template(variables)
+        assert faults_of({**DEFAULTS, **values}) == []
+        assert not re.search("watch_inbox|events|clock", str(values.get("stack_app_release_commands")))
+        redis = {name for name in values.get("stack_app_environment", ()) if "REDIS" in name}
+        assert redis in (set(), {"REDIS_HOST", "REDIS_PASSWORD", "REDIS_DB"})
