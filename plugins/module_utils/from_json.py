@@ -1,4 +1,4 @@
-"""Makes dataclasses of parsed JSON, and names the key that does not fit."""
+"""Makes dataclasses of parsed JSON, naming the key that does not fit, and such JSON of dataclasses."""
 
 from __future__ import annotations
 
@@ -8,6 +8,9 @@ import types
 import typing
 from collections.abc import Mapping
 from typing import Any
+
+# The metadata of a field whose key is left out while it has its default.
+ONLY_IF_SET = {"only_if_set": True}
 
 
 @functools.cache
@@ -45,3 +48,17 @@ def build(kind: Any, data: object, where: str) -> object:
     if origin is None and isinstance(kind, type) and kind in (type(data), object):
         return data
     raise ValueError(f"`{where}` is {type(data).__name__} {data!r}, not {getattr(kind, '__name__', kind)}")
+
+
+def as_data(value: object) -> Any:
+    """Convert dataclasses, and the tuples and mappings in them, to the data from which `build` makes them."""
+    if dataclasses.is_dataclass(value):
+        values = ((field, getattr(value, field.name)) for field in dataclasses.fields(value))
+        return {
+            field.name: as_data(inner)
+            for field, inner in values
+            if field.metadata != ONLY_IF_SET or inner != field.default
+        }
+    if isinstance(value, Mapping):
+        return {key: as_data(inner) for key, inner in value.items()}
+    return [*map(as_data, value)] if isinstance(value, tuple | list) else value

@@ -11,7 +11,7 @@ from typing import Self
 from urllib.parse import quote
 
 from .alert_limits import AlertLimits
-from .from_json import build
+from .from_json import ONLY_IF_SET, build
 from .model_settings import PLAIN, Change, Client, SmokeTask
 
 
@@ -25,7 +25,7 @@ class Endpoint:
     host: str
     port: int
     on: str
-    tls: bool = field(default=False, kw_only=True)
+    tls: bool = field(default=False, kw_only=True, metadata=ONLY_IF_SET)
 
     @property
     def is_loopback(self) -> bool:
@@ -113,7 +113,7 @@ class Program:
     service: str
     host: str
     port: int
-    bind: str = ""
+    bind: str = field(default="", metadata=ONLY_IF_SET)
 
     @property
     def endpoint(self) -> Endpoint | None:
@@ -178,7 +178,7 @@ class App:
     task_outcomes: bool = True
     keep_failed_arguments: bool = False
     smoke_tasks: tuple[SmokeTask, ...] = ()
-    servers_only: bool = False
+    servers_only: bool = field(default=False, metadata=ONLY_IF_SET)
     """Whether it has no release, services or declared queues: the developer runs its processes."""
 
     @property
@@ -295,12 +295,14 @@ class Stack:
     """The port of the watchers' metrics."""
     metrics: bool = False
     """Whether RabbitMQ has metrics too, and `up` writes files for Prometheus."""
-    tls: Encryption | None = None
+    tls: Encryption | None = field(default=None, metadata=ONLY_IF_SET)
     broker: BrokerKind = RABBITMQ
     managed: tuple[str, ...] = ()  # `rabbitmq-server` and `redis-server`, if they are managed
     alerts: AlertLimits = AlertLimits()  # noqa: RUF009 (it is frozen)
-    default_logins: bool = False  # whether RabbitMQ has `guest` on `/`, and Redis needs no password
-    found: bool = False  # whether `dev` found the managed servers; without a Redis its port is 0
+    default_logins: bool = field(default=False, metadata=ONLY_IF_SET)
+    """Whether RabbitMQ has `guest` on `/`, and Redis needs no password."""
+    found: bool = field(default=False, metadata=ONLY_IF_SET)
+    """Whether `dev` found the managed servers; without a Redis its port is 0."""
 
     @property
     def abilities(self) -> Abilities:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
@@ -13,7 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence imp
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.fact_types import (
     AppFacts,
-    ProjectFacts,
+    Project,
 )
 
 from rabbitry.doctor.entries import entries
@@ -38,7 +38,7 @@ def warnings(environment: Environment, stack: Stack, only: str = "") -> list[Fau
     ]
 
 
-def of_project(whole: Stack, stack: Stack, project: ProjectFacts) -> Iterator[Fault]:
+def of_project(whole: Stack, stack: Stack, project: Mapping[str, object]) -> Iterator[Fault]:
     """Run doctor's application checks on the facts in `project`, and yield a warning for each finding.
     `stack` has only that application; all workers of the `whole` stack are assumed to run.
     """
@@ -52,7 +52,7 @@ def of_project(whole: Stack, stack: Stack, project: ProjectFacts) -> Iterator[Fa
     for slug, check in checks().items():
         if check.__module__ == application.__name__ and isinstance(found := check(stack, evidence), Finding):
             yield Fault(found.wrong, found.command or entries()[slug].command, found.evidence)
-    for queue, sender in project["sends_to"].items():
+    for queue, sender in Project.of(project).sends_to.items():
         evidence = _evidence(stack, {"sends_to": [queue], "nodes": nodes})
         is_consumed = any(queue in queues for queues in nodes.values())
         for finding in () if is_consumed else celery_queues.queue_not_consumed(stack, evidence):

@@ -13,6 +13,7 @@ import sys
 import tempfile
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 from unittest.mock import patch
 
@@ -266,7 +267,9 @@ def watcher() -> dict[str, list[str]]:
     alert = getattr(findings, "Alert", None) or findings.Finding
     finding = alert("celery/worker_down", "stack-worker", "it is down", "./inv up", 1.0, 2.0)
     sent = message.message(findings.News(new=(finding,)), "local", "web1", {}).document
-    (group,) = prometheus.rules({"env": "local"})["groups"]
+    # Up to 1.2.1 the rules are made of the stack's JSON.
+    stack = SimpleNamespace(env="local", alerts=SimpleNamespace(dead_letters=1))
+    (group,) = prometheus.rules(stack if hasattr(prometheus, "Stack") else {"env": "local"})["groups"]
     return {
         "metrics": sorted(metrics.HELP),
         "alerts": sorted(rule["alert"] for rule in group["rules"]),

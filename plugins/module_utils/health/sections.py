@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TypedDict, cast
 
+from ..backup.shapes import Untaken
 from ..host.machine import Disk
 from ..in_application.fact_types import AppFacts, CelerySettings
 from ..releases.history import HistoryAnswer
@@ -141,14 +142,6 @@ class FlowRecord(TypedDict, total=False):
     """{what could not be looked at: why}."""
 
 
-class UncopiedBackup(TypedDict):
-    """The newest backup, while the user's `stack_backup.command` has not copied it elsewhere."""
-
-    name: str
-    made: float
-    status: str
-
-
 class Status(TypedDict, total=False):
     """What `status` and the watcher collect on a host: its services' states and the servers' figures. As the
     section `servers` of `doctor` it has only the keys up to `ticks`.
@@ -171,7 +164,7 @@ class Status(TypedDict, total=False):
     """{host: {application: release}}."""
     maintenance: Mapping[str, Mapping[str, object]]
     """{host: the fields of its `Absence`}."""
-    backup: UncopiedBackup | None
+    backup: Untaken | None
     ticks: dict[str, list[Tick]]
     """By application."""
     host: str

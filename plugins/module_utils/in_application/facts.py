@@ -19,7 +19,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, TypeVar, cast
 
-from .fact_types import CelerySettings, OverdueTask, PrintedFacts
+from .fact_types import CelerySettings, OverdueTask, PrintedFacts, Project
 from .late_handlers import imported_app
 from .project import project_facts
 from .settings import ignored_settings, old_settings
@@ -94,7 +94,7 @@ def add_settings(found: PrintedFacts, app: Any) -> None:
     found["tasks"] = sorted(name for name in app.tasks if not name.startswith("celery."))
     found["schedule"] = {name: str(entry.get("task")) for name, entry in (conf.beat_schedule or {}).items()}
     found["project"] = project_facts(app)
-    found["sends_to"] = sorted(found["project"]["sends_to"]) if found["project"] else []
+    found["sends_to"] = sorted(Project.of(found["project"]).sends_to)
 
 
 def connect(app: Any) -> tuple[Any, str]:

@@ -1,4 +1,4 @@
-"""Finds what cannot work in an imported application; health/project.py reads and describes the result."""
+"""Finds what cannot work in an imported application; `Project` in fact_types.py describes the result."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from . import calls
-from .fact_types import ProjectFacts, UnknownTask
+from .fact_types import Project, UnknownTask
 from .queues import FOREIGN_TASKS
 
 # Words in the `__call__` of a base class that runs what the task's function returns.
@@ -205,19 +205,19 @@ def senders(app: Any, routes: Mapping[str, str]) -> dict[str, str]:
     }
 
 
-def project_facts(app: Any) -> ProjectFacts:
+def project_facts(app: Any) -> dict[str, object]:
     """Examine a finalized application's tasks, routes and schedule; returns JSON, or {} if examining it
     raises an exception.
     """
     try:
-        return _facts(app)
+        return vars(_facts(app))
     except Exception:
         # Such an application may work well, so its import must not count as failed.
         traceback.print_exc()
         return {}
 
 
-def _facts(app: Any) -> ProjectFacts:
+def _facts(app: Any) -> Project:
     # `dev` imports this folder without its parent, for the queues alone.
     from . import address_trial, misfits
 
@@ -227,23 +227,23 @@ def _facts(app: Any) -> ProjectFacts:
     source = calls.read(app)
     has_table = "django_celery_beat.models" in sys.modules
     is_table_used = has_table and uses_table(app)
-    return {
-        "routes": routes,
-        "sends_to": senders(app, routes),
-        "not_imported": source.not_imported,
-        "unknown": unknown_tasks(app, is_table_used),
-        "defects": {name: kind for name, task in tasks.items() if (kind := defect(app, task))},
-        "is_eager": bool(app.conf.task_always_eager),
-        "rate_limits": slow_rate_limits(app, tasks),
-        "countdown": source.countdown[0],
-        "countdown_file": source.countdown[1] if source.countdown[0] else "",
-        "workers_hold_countdowns": workers_hold_countdowns(app),
-        "visibility_timeout": (app.conf.broker_transport_options or {}).get("visibility_timeout") or 3600,
-        "is_table_unused": has_table and not is_table_used,
-        "addresses": address_trial.tried_addresses(app),
-        "other_database": address_trial.unused_database(),
-        "pool_options": misfits.pool_options(app, tasks),
-        "small_child_memory": misfits.small_child_memory(app),
-        "need_heartbeat": misfits.need_heartbeat(app, tasks),
-        "bad_entries": list(misfits.bad_entries(app)),
-    }
+    return Project(
+        routes=routes,
+        sends_to=senders(app, routes),
+        not_imported=source.not_imported,
+        unknown=unknown_tasks(app, is_table_used),
+        defects={name: kind for name, task in tasks.items() if (kind := defect(app, task))},
+        is_eager=bool(app.conf.task_always_eager),
+        rate_limits=slow_rate_limits(app, tasks),
+        countdown=source.countdown[0],
+        countdown_file=source.countdown[1] if source.countdown[0] else "",
+        workers_hold_countdowns=workers_hold_countdowns(app),
+        visibility_timeout=(app.conf.broker_transport_options or {}).get("visibility_timeout") or 3600,
+        is_table_unused=has_table and not is_table_used,
+        addresses=address_trial.tried_addresses(app),
+        other_database=address_trial.unused_database(),
+        pool_options=misfits.pool_options(app, tasks),
+        small_child_memory=misfits.small_child_memory(app),
+        need_heartbeat=misfits.need_heartbeat(app, tasks),
+        bad_entries=list(misfits.bad_entries(app)),
+    )

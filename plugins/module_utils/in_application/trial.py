@@ -18,6 +18,7 @@ from typing import Any
 
 from .address_trial import own_brokers
 from .addresses import DATABASE
+from .fact_types import Project
 from .late_handlers import imported_app
 from .report import report_of
 from .settings import ignored_settings, old_settings
@@ -59,7 +60,7 @@ def main(module: str, *words: str) -> None:
             print("\n" + json.dumps({"refused": refused}))
             return
         report = report_of(app)
-        addresses = [*report["project"].get("addresses", ()), *(own_brokers(app) if pools else ())]
+        addresses = [*Project.of(report["project"]).addresses, *(own_brokers(app) if pools else ())]
         if any(address["error"] and address["kind"] != DATABASE for address in addresses):
             servers.end_if_used()
         result = {

@@ -3,43 +3,32 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import asdict
+from typing import Any, cast
 
+from ...module_utils import model
+from ...module_utils.from_json import as_data
 from ...module_utils.groups import STACK_GROUPS
-from ...module_utils.model_settings import SmokeTask
+from ...module_utils.model_settings import Change, Client, SmokeTask
 from ..schema.app_types import App
 from .apps import app_service, apps_consumer_timeout, dead_letter_limit, with_optional_keys
 from .brokers import BROKERS, RABBITMQ
 from .celery_programs import processes
 from .celery_settings import CONSUMER_TIMEOUT
 from .celery_topology import type_of
-from .description_types import (
-    Address,
-    AppDocument,
-    Beat,
-    DescribedHost,
-    DescribedStack,
-    Encryption,
-    FlowerAddress,
-    OptionalParts,
-    Replication,
-    StackDocument,
-)
+from .description_types import DescribedHost, DescribedStack
 from .fitting import asked_countdown
 
-SCHEMA = 2
-# Hosts are sorted by the first of their groups: a server comes before its clients.
 # Supervisors under which the broker needs no service for epmd: there it starts its own.
 STARTS_EPMD = ("launchd", "compose")
 # Seconds between the ticks, the tasks that beat sends to show that it works; rabbitry_beat.py in
 # roles/celery_app schedules them.
 TICK = 5
-WATCHER = {"name": "stack-watch", "description": "Watcher of the host's services"}
+WATCHER = model.Service(model.WATCHER, "Watcher of the host's services")
 
 
 def stack_description(
     decisions: DescribedStack, apps: Sequence[App], hosts: Sequence[DescribedHost]
-) -> StackDocument:
+) -> dict[str, object]:
     """Return the content of stack.json, which describes the whole stack to the commands, without any
     password; rabbitry/stack/model.py reads it.
 
@@ -75,77 +64,61 @@ def stack_description(
         "redis": decisions["redis_port"],
     }
 
-    def address(host: str, port: str, on: str) -> Address:
-        return _address(host, ports[port], on, tls=encrypted[port])
+    def address(host: str, port: str, on: str) -> model.Endpoint:
+        return model.Endpoint(host, ports[port], on, tls=encrypted[port])
 
-    tls: OptionalParts = {"tls": _tls(decisions)} if any(encrypted.values()) else {}
-    logins: OptionalParts = {"default_logins": True} if decisions["default_logins"] else {}
-    return {
-        "schema": SCHEMA,
-        "env": decisions["env"],
-        "runs_on": decisions["runs_on"],
-        **tls,
-        "broker": {"name": broker["name"], "service": broker["service"], "lacks": broker["lacks"]},
-        "managed": [
-            broker["service"] for broker in BROKERS.values() if broker["group"] in decisions["managed"]
-        ],
-        "endpoints": {
-            "amqp": address(decisions["broker_host"], "amqp", decisions["broker_on"])
-            if decisions["broker"]["kind"] == RABBITMQ
-            else None,
-            "management": address(decisions["management_host"], "management", decisions["broker_on"])
-            if decisions["management_host"]
-            else None,
-            "redis": address(decisions["backend_host"], "redis", decisions["backend_on"]),
-        },
-        "brokers": [
-            {"node": node, "amqp": address(host, "amqp", on), "management": address(host, "management", on)}
-            for node, host, on in zip(
-                decisions["broker_nodes"], decisions["brokers"], decisions["brokers_on"], strict=True
+    api, on = decisions["management_host"], decisions["broker_on"]
+    nodes = zip(decisions["broker_nodes"], decisions["brokers"], decisions["brokers_on"], strict=True)
+    stack = model.Stack(
+        schema=model.SCHEMA,
+        env=decisions["env"],
+        runs_on=decisions["runs_on"],
+        tls=_tls(decisions) if any(encrypted.values()) else None,
+        broker=model.BrokerKind(broker["name"], broker["service"], broker["lacks"]),
+        managed=tuple(one["service"] for one in BROKERS.values() if one["group"] in decisions["managed"]),
+        endpoints=model.Endpoints(
+            amqp=address(decisions["broker_host"], "amqp", on) if broker["kind"] == RABBITMQ else None,
+            management=address(api, "management", on) if api else None,
+            redis=address(decisions["backend_host"], "redis", decisions["backend_on"]),
+        ),
+        brokers=tuple(
+            model.Broker(node, address(host, "amqp", on), address(host, "management", on))
+            for node, host, on in nodes
+        ),
+        replication=replication(decisions, backends),
+        accounts={account: model.Account(name, account) for account, name in decisions["users"].items()},
+        apps=tuple(_app(app, decisions, hosts, _consumer_timeout(app, apps, decisions)) for app in apps),
+        hosts=tuple(
+            model.Host(
+                name=host["name"],
+                address=host["address"],
+                connection=host["connection"],
+                supervisor=host["supervisor"],
+                logs=host["logs"],
+                groups=tuple(host["groups"]),
+                watch_address=host["watch_address"],
+                node=host["node"],
+                services=(*services(host, apps, len(backends) > 1, carries_tasks), *watcher),
             )
-        ],
-        "replication": replication(decisions, backends),
-        "accounts": {
-            account: {"username": name, "secret": account} for account, name in decisions["users"].items()
-        },
-        "apps": [_app(app, decisions, hosts, _consumer_timeout(app, apps, decisions)) for app in apps],
-        "hosts": [
-            {
-                "name": host["name"],
-                "address": host["address"],
-                "connection": host["connection"],
-                "supervisor": host["supervisor"],
-                "logs": host["logs"],
-                "groups": list(host["groups"]),
-                "watch_address": host["watch_address"],
-                "node": host["node"],
-                "services": services(host, apps, len(backends) > 1, carries_tasks) + watcher,
-            }
             for host in hosts
-        ],
-        "watch_port": decisions["watch_port"],
-        "metrics": decisions["metrics"],
-        "alerts": dict(decisions["alerts"]),
-        **logins,
-    }
+        ),
+        watch_port=decisions["watch_port"],
+        metrics=decisions["metrics"],
+        default_logins=decisions["default_logins"],
+    )
+    # Only the thresholds that the inventory sets are written.
+    return {**as_data(stack), "alerts": dict(decisions["alerts"])}
 
 
-def _address(host: str, port: int, on: str, *, tls: bool) -> Address:
-    plain: Address = {"host": host, "port": port, "on": on}
-    return {**plain, "tls": True} if tls else plain
-
-
-def _tls(decisions: DescribedStack) -> Encryption:
-    """Return the TLS section of stack.json: the CAs that clients trust, and the plain ports that must be
-    closed.
-    """
+def _tls(decisions: DescribedStack) -> model.Encryption:
+    """Return the CAs that clients trust, and the plain ports that must be closed."""
     brokers = list(zip(decisions["brokers"], decisions["brokers_on"], strict=True))
     backend = (decisions["backend_host"], decisions["backend_on"])
     amqp, management, redis = decisions["plain_ports"]
     places = [(broker, port) for port in (amqp, management) for broker in brokers]
     places += [] if "backends" in decisions["managed"] else [(backend, redis)]
-    closed = [_address(host, int(port), on, tls=False) for (host, on), port in places]
-    return {"trusted": decisions["trusted"], "closed": closed if decisions["tls"] == "only" else []}
+    closed = tuple(model.Endpoint(host, int(port), on) for (host, on), port in places)
+    return model.Encryption(decisions["trusted"], closed if decisions["tls"] == "only" else ())
 
 
 def _consumer_timeout(app: App, apps: Sequence[App], decisions: DescribedStack) -> int:
@@ -164,98 +137,86 @@ def _app(
     decisions: DescribedStack,
     hosts: Sequence[DescribedHost],
     consumer_timeout: int,
-) -> AppDocument:
+) -> model.App:
     """Return an application's entry in stack.json, with the hosts of its workers, its beat and its Flower."""
-    flower: FlowerAddress = {
-        "host": decisions["flower_host"],
-        "port": int(app["flower_port"]),
-        "on": decisions["flower_on"],
-        "service": app_service(app, "flower"),
-        "path": (app["flower_url_prefix"] or "").rstrip("/"),
-    }
-    if decisions["tls"] == "only":
-        flower["tls"] = True
-    document: AppDocument = {
-        "name": app["label"],
-        "module": app["module"],
-        "home": app["home"],
-        "celery": app["celery_set"],
-        "vhost": app["vhost"],
-        "account": {"username": app["user"], "secret": app["secret"]},
-        "db": int(app["db"]),
-        "broker_db": int(app["broker_db"]),
-        "exchange": app["exchange"],
-        "queue_type": app["queue_type"],
-        "queues": list(app["queues"]),
-        "of_another_type": sorted(
-            name for name, queue in app["declared"].items() if type_of(queue) != app["queue_type"]
+    flower = model.FlowerEndpoint(
+        host=decisions["flower_host"],
+        port=int(app["flower_port"]),
+        on=decisions["flower_on"],
+        service=app_service(app, "flower"),
+        path=(app["flower_url_prefix"] or "").rstrip("/"),
+        tls=decisions["tls"] == "only",
+    )
+    return model.App(
+        name=app["label"],
+        module=app["module"],
+        home=app["home"],
+        celery=app["celery_set"],
+        vhost=app["vhost"],
+        account=model.Account(app["user"], app["secret"]),
+        db=int(app["db"]),
+        broker_db=int(app["broker_db"]),
+        exchange=app["exchange"],
+        queue_type=app["queue_type"],
+        queues=tuple(app["queues"]),
+        of_another_type=tuple(
+            sorted(name for name, queue in app["declared"].items() if type_of(queue) != app["queue_type"])
         ),
-        "longest_task": int(app["longest_task"]),
-        "further_queues": list(app["also_declared"]),
-        "consumer_timeout": consumer_timeout,
-        "dead_letter_limit": dead_letter_limit(app, decisions["dead_letter_limit"]),
-        "defaults": app["defaults"],
-        "client": app["client"],
-        "changes": app["changes"],
-        "task_outcomes": bool(app["task_outcomes"]),
-        "keep_failed_arguments": bool(app["keep_failed_arguments"]),
-        "smoke_tasks": [asdict(SmokeTask.of(task)) for task in app["smoke_tasks"] or ()],
-        "workers": [
-            {
-                "name": worker["name"],
-                "service": app_service(app, "worker", worker["name"]),
-                "host": host["name"],
-                "queues": list(worker["queues"]),
-                "concurrency": int(worker.get("concurrency") or 0),
-                "pool": worker.get("pool") or "prefork",
-            }
+        longest_task=int(app["longest_task"]),
+        further_queues=tuple(app["also_declared"]),
+        consumer_timeout=consumer_timeout,
+        dead_letter_limit=dead_letter_limit(app, decisions["dead_letter_limit"]),
+        defaults=app["defaults"],
+        client=Client(**cast(Any, app["client"])),
+        changes=tuple(Change(**row) for row in cast(Any, app["changes"])),
+        task_outcomes=bool(app["task_outcomes"]),
+        keep_failed_arguments=bool(app["keep_failed_arguments"]),
+        smoke_tasks=tuple(map(SmokeTask.of, app["smoke_tasks"] or ())),
+        workers=tuple(
+            model.Worker(
+                name=worker["name"],
+                service=app_service(app, "worker", worker["name"]),
+                host=host["name"],
+                queues=tuple(worker["queues"]),
+                concurrency=int(worker.get("concurrency") or 0),
+                pool=worker.get("pool") or "prefork",
+            )
             for host in hosts
             if "workers" in host["groups"]
             for worker in host["workers"][app["label"]]
-        ],
-        "programs": [
-            {
-                "name": program["name"],
-                "service": process.service,
-                "host": host["name"],
-                "port": process.port,
-                **({"bind": host["bind"]} if "bind" in host else {}),
-            }
+        ),
+        programs=tuple(
+            model.Program(program["name"], process.service, host["name"], process.port, host.get("bind", ""))
             for host in hosts
             for program in host["programs"][app["label"]]
             for process in processes(program, app["name"])
-        ],
-        "beat": _beat(app, [host["name"] for host in hosts if "scheduler" in host["groups"]]),
-        "flower": flower if app["flower"] else None,
-    }
-    return {**document, "servers_only": True} if app.get("servers_only") else document
+        ),
+        beat=_beat(app, [host["name"] for host in hosts if "scheduler" in host["groups"]]),
+        flower=flower if app["flower"] else None,
+        servers_only=bool(app.get("servers_only")),
+    )
 
 
-def _beat(app: App, hosts: Sequence[str]) -> Beat | None:
-    """Return the entry of an application's beat in stack.json; None without beat. On several hosts only the
-    beat that holds the lock in Redis is active.
-    """
+def _beat(app: App, hosts: Sequence[str]) -> model.Beat | None:
+    """Return an application's beat on these hosts; None without beat."""
     if not hosts or not app["beat"]:
         return None
-    service = app_service(app, "beat")
-    return {"service": service, "host": hosts[0], "others": list(hosts[1:]), "tick": TICK}
+    return model.Beat(app_service(app, "beat"), hosts[0], tuple(hosts[1:]), TICK)
 
 
-def replication(decisions: DescribedStack, hosts: Sequence[DescribedHost]) -> Replication | None:
+def replication(decisions: DescribedStack, hosts: Sequence[DescribedHost]) -> model.Replication | None:
     """Addresses of all Redis servers and their sentinels; None when there is one Redis."""
     if len(hosts) < 2:
         return None
 
     tls = decisions["encrypted"]["sentinel"]
 
-    def addresses(port: int) -> list[Address]:
-        return [_address(host["node"], port, host["name"], tls=tls) for host in hosts]
+    def addresses(port: int) -> tuple[model.Endpoint, ...]:
+        return tuple(model.Endpoint(host["node"], port, host["name"], tls=tls) for host in hosts)
 
-    return {
-        "master": decisions["master"],
-        "nodes": addresses(decisions["redis_port"]),
-        "sentinels": addresses(decisions["sentinel_port"]),
-    }
+    return model.Replication(
+        decisions["master"], addresses(decisions["redis_port"]), addresses(decisions["sentinel_port"])
+    )
 
 
 def stack_hosts(groups: Mapping[str, Sequence[str]]) -> list[str]:
@@ -276,8 +237,8 @@ def services(
     apps: Sequence[App],
     replicated: bool = False,
     carries_tasks: bool = False,
-) -> list[dict[str, str]]:
-    """The services of one host in the order in which they start, each {"name", "description"}.
+) -> list[model.Service]:
+    """The services of one host in the order in which they start.
 
     `carries_tasks` says whether Redis is the broker too.
     """
@@ -285,7 +246,7 @@ def services(
 
     def add(group: str, name: str, description: str) -> None:
         if group in host["groups"]:
-            found.append({"name": name, "description": description})
+            found.append(model.Service(name, description))
 
     if host["supervisor"] not in STARTS_EPMD:
         add("brokers", "rabbitry-epmd", "Erlang port mapper for RabbitMQ")

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.health import limits
-from .description_types import AppDocument, FlowerAddress, StackDocument
+from ...module_utils.model import App, FlowerEndpoint, Stack
 
 # Queues that no check expects a consumer of: delayed tasks, ticks, dead letters.
 INTERNAL = "|".join(f"{start.replace('.', '[.]')}.*" for start in limits.INTERNAL_QUEUES)
@@ -78,9 +78,9 @@ PANELS = (
 )
 
 
-def dashboard(stack: StackDocument) -> Data:
+def dashboard(stack: Stack) -> Data:
     """A dashboard to import into Grafana; it asks which Prometheus it is to read."""
-    env = stack["env"]
+    env = stack.env
     mine = f'stack="{env}"'
     deployments = {
         "name": "Deployments",
@@ -99,15 +99,14 @@ def dashboard(stack: StackDocument) -> Data:
         "time": {"from": "now-6h", "to": "now"},
         "templating": {"list": [{"name": "source", "type": "datasource", "query": "prometheus"}]},
         "annotations": {"list": [deployments]},
-        "links": [_flower(app, app["flower"]) for app in stack["apps"] if app["flower"]],
+        "links": [_flower(app, app.flower) for app in stack.apps if app.flower],
         "panels": [_panel(number, panel, mine) for number, panel in enumerate(PANELS)],
     }
 
 
-def _flower(app: AppDocument, end: FlowerAddress) -> Data:
-    host = f"[{end['host']}]" if ":" in end["host"] else end["host"]
-    url = f"http{'s' * bool(end.get('tls'))}://{host}:{end['port']}{end.get('path', '')}/"
-    return {"title": f"Flower of {app['name']}", "type": "link", "url": url, "targetBlank": True}
+def _flower(app: App, end: FlowerEndpoint) -> Data:
+    url = f"http{'s' * end.tls}://{end}{end.path}/"
+    return {"title": f"Flower of {app.name}", "type": "link", "url": url, "targetBlank": True}
 
 
 def _panel(number: int, panel: Panel, mine: str) -> Data:

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import json
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ...module_utils import hints
-from ...module_utils.alert_limits import AlertLimits
 from ...module_utils.health import limits
-from .description_types import StackDocument
+from ...module_utils.model import Stack
 from .grafana import DEAD, IDLE, dashboard
 
 FOLDER = "prometheus"
@@ -59,7 +59,7 @@ OF_CHECKS = {
 Data = dict[str, Any]
 
 
-def prometheus_files(stack: StackDocument, program: str = "./inv") -> Data:
+def prometheus_files(stack: Mapping[str, object], program: str = "./inv") -> Data:
     """Return Prometheus' targets and alert rules and Grafana's dashboard for a stack, as {path: content}; {}
     if it has no metrics. `stack` is its description.
 
@@ -67,42 +67,44 @@ def prometheus_files(stack: StackDocument, program: str = "./inv") -> Data:
     """
     if not stack["metrics"]:
         return {}
+    # By way of JSON, since Ansible's strings and numbers are of classes of its own.
+    model = Stack.from_data(json.loads(json.dumps(stack)))
     return {
-        f"{FOLDER}/targets.json": targets(stack),
-        f"{FOLDER}/rules.yml": rules(stack, program),
-        f"{FOLDER}/dashboard.json": dashboard(stack),
+        f"{FOLDER}/targets.json": targets(model),
+        f"{FOLDER}/rules.yml": rules(model, program),
+        f"{FOLDER}/dashboard.json": dashboard(model),
     }
 
 
-def targets(stack: StackDocument) -> list[Data]:
+def targets(stack: Stack) -> list[Data]:
     """Return Prometheus' scrape targets, for `file_sd_configs`: the brokers, their queues, each host's
     watcher.
     """
     found = []
-    for broker in stack["brokers"]:
-        end = broker["amqp"]
-        address = f"{end['host']}:{RABBITMQ_TLS_PORT if end.get('tls') else RABBITMQ_PORT}"
-        secure = {"__scheme__": "https"} if end.get("tls") else {}
-        found.append(_target(stack, address, "rabbitmq", end["on"], **secure))
+    for broker in stack.brokers:
+        end = broker.amqp
+        address = f"{end.host}:{RABBITMQ_TLS_PORT if end.tls else RABBITMQ_PORT}"
+        secure = {"__scheme__": "https"} if end.tls else {}
+        found.append(_target(stack, address, "rabbitmq", end.on, **secure))
         for family in FAMILIES:
             more = {**secure, "__metrics_path__": "/metrics/detailed", "__param_family": family}
-            found.append(_target(stack, address, f"rabbitmq_{family}", end["on"], **more))
-    for host in stack["hosts"]:
-        if "stack-watch" in [service["name"] for service in host["services"]]:
-            where = host.get("watch_address", "127.0.0.1")
-            found.append(_target(stack, f"{where}:{stack['watch_port']}", "rabbitry", host["name"]))
+            found.append(_target(stack, address, f"rabbitmq_{family}", end.on, **more))
+    for host in stack.watched:
+        found.append(
+            _target(stack, f"{host.watch_address or '127.0.0.1'}:{stack.watch_port}", "rabbitry", host.name)
+        )
     return found
 
 
-def _target(stack: StackDocument, address: str, job: str, host: str, **labels: str) -> Data:
-    return {"targets": [address], "labels": {"job": job, "stack": stack["env"], "host": host, **labels}}
+def _target(stack: Stack, address: str, job: str, host: str, **labels: str) -> Data:
+    return {"targets": [address], "labels": {"job": job, "stack": stack.env, "host": host, **labels}}
 
 
-def rules(stack: StackDocument, program: str = "./inv") -> Data:
+def rules(stack: Stack, program: str = "./inv") -> Data:
     """Return Prometheus' alert rules for this stack, as a document for `rule_files`."""
-    env = stack["env"]
+    env = stack.env
     mine = f'stack="{env}"'
-    alerts = list(_alerts(mine, stack.get("alerts", {}).get("dead_letters", AlertLimits.dead_letters)))
+    alerts = list(_alerts(mine, stack.alerts.dead_letters))
     for about in (alert["annotations"] for alert in alerts):
         completed = hints.with_environment_option(about["summary"], "" if env == "local" else f" --env {env}")
         about["summary"] = completed.replace("./inv ", f"{program} ")

@@ -5,13 +5,12 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 
-from ...in_application.fact_types import UnknownTask
+from ...in_application.fact_types import Project, UnknownTask
 from ...model import BROKER, Stack, Worker
 from ...model_settings import POOLS_WITH
 from ...releases.refusals import address_fault
 from ..evidence import Evidence
 from ..finding import Finding
-from ..project import Project
 
 # The name of a stack's only application.
 ONLY = "app"

@@ -6,6 +6,7 @@ import re
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
+from ansible_collections.rabbitry.stack.plugins.module_utils.model import Stack
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.metrics import HELP
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import METRICS_PORT
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import prometheus
@@ -34,7 +35,7 @@ def stack(**host: Any) -> dict[str, Any]:
 
 
 def by_job(data: dict[str, Any]) -> dict[str, Any]:
-    return {one["labels"]["job"]: one for one in prometheus.targets(data)}
+    return {one["labels"]["job"]: one for one in prometheus.targets(Stack.from_data(data))}
 
 
 def test_targets_are_brokers_their_queues_and_watchers() -> None:
@@ -71,9 +72,9 @@ def test_without_metrics_there_are_no_files() -> None:
 
 
 def test_the_rules_follow_the_stack() -> None:
-    rules = prometheus.rules({**stack(), "env": "shop", "alerts": {"dead_letters": 5000}}, "rabbitry")[
-        "groups"
-    ][0]["rules"]
+    rules = prometheus.rules(
+        Stack.from_data({**stack(), "env": "shop", "alerts": {"dead_letters": 5000}}), "rabbitry"
+    )["groups"][0]["rules"]
     (dead,) = [one for one in rules if one["alert"] == "DeadLettersPileUp"]
     assert dead["expr"].endswith(">= 5000") and dead["annotations"]["summary"].endswith(
         "rabbitry dead-letters --env shop"
