@@ -69,14 +69,14 @@ def compose(parts: Mapping[str, object]) -> str:
     return " ".join(f"{name}={checksum(parts[name])}" for name in sorted(parts))
 
 
-def differences(old: str, new: str) -> list[str]:
+def differences(old: str, new: str, when: str = " since the last run") -> list[str]:
     """Say what changed between two digests of a host, one sentence for each input such as the variables or
     the code; [] when the digests are equal.
     """
     if old == new:
         return []
     changed = set(map(_kind, changed_parts(old, new)))
-    return [f"{text} changed since the last run" for name, text in PARTS.items() if name in changed] or [
+    return [f"{text} changed{when}" for name, text in PARTS.items() if name in changed] or [
         "the last run was of another kind"
     ]
 

@@ -10,6 +10,7 @@ from datetime import datetime
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup import age, archive, writer
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup.folder import NOT_BACKED_UP
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup.shapes import Manifest
 
 from rabbitry.ansible import playbooks
@@ -64,7 +65,7 @@ def by_hand(
 def _of_absent_hosts(stack: Stack, away: Sequence[str]) -> list[str]:
     """Return a remark for each unreachable host in `away` whose application files the backup lacks."""
     return [
-        f"not in the backup: the applications' files on {host.name}, which cannot be reached"
+        f"{NOT_BACKED_UP}: the applications' files on {host.name}, which cannot be reached"
         for host in map(stack.host, away)
         if any(stack.app_of(service.name) for service in host.services)
     ]
@@ -98,7 +99,7 @@ def _read_hosts(environment: Environment, stack: Stack, sources: writer.Sources,
 def _remark(sources: writer.Sources, what: str, error: StackError) -> None:
     if error.exit_code == playbooks.INTERRUPTED:
         raise error
-    sources.remarks.append(f"not in the backup: {what}: {error.message}")
+    sources.remarks.append(f"{NOT_BACKED_UP}: {what}: {error.message}")
 
 
 def write(

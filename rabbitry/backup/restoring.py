@@ -14,6 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.backup.archive impo
     HISTORY,
     KEYS,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.backup.folder import NOT_BACKED_UP
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.restore import Parts, names
 
 from rabbitry.backup import beat_schedule, data_directories, definitions, making, redis_keys
@@ -179,7 +180,7 @@ class Restoring:
                     for name in change.replaced
                     if f"{change.target.path}/{name}`" in text
                 ]
-                if lost := [text for text in lost if text.startswith("not in the backup")]:
+                if lost := [text for text in lost if text.startswith(NOT_BACKED_UP)]:
                     raise StackError("a file that would be replaced cannot be saved first", "./inv up", lost)
             sources = writer.Sources(history=self.live_beat, data=data, remarks=remarks)
             key = self.backup.key

@@ -21,6 +21,13 @@ class Broken(Exception):
         self.hint = hint or (f"./inv logs {service}" if service else "")
 
 
+class NotTried(Broken):
+    """A check that was left out, because something that it needs has failed."""
+
+    def __init__(self, cause: str, *, service: str = "", hint: str = "") -> None:
+        super().__init__(f"not tried: {cause}", service=service, hint=hint)
+
+
 class Alarm(Broken):
     """RabbitMQ has raised an alarm and blocks every publisher, so other probes that publish are not tried."""
 

@@ -166,7 +166,7 @@ class _Listener:
                 title=title_of(report.nodeid, self.docstrings[report.nodeid]),
                 passed=report.passed,
                 seconds=report.duration,
-                tried=not cause.startswith("not tried"),
+                tried=bool(properties.get("tried", True)),
                 cause="" if report.passed else cause,
                 service=str(properties.get("service", "")),
                 hint=str(properties.get("hint", "")),

@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings impo
 
 from rabbitry.connections import connect
 from rabbitry.connections.connection import Connection
-from rabbitry.servers.check_result import LEFT_OUT, Alarm, Broken, Unreachable
+from rabbitry.servers.check_result import LEFT_OUT, Alarm, Broken, NotTried, Unreachable
 from rabbitry.servers.clients import Clients
 from rabbitry.servers.failure_cause import explain
 from rabbitry.servers.http import Refused
@@ -126,7 +126,7 @@ def _guarded(item: pytest.Function, call: Any) -> None:
     settings = marker.kwargs if marker else {}
     overall = config.stash[OVERALL]
     if overall.passed:
-        raise Broken(f"not tried: the whole run's deadline of {overall.seconds:.0f} s has passed")
+        raise NotTried(f"the whole run's deadline of {overall.seconds:.0f} s has passed")
     stack = item.funcargs.get("stack")
     name = stack.app.name if isinstance(stack, Stack) else ""
     known = _stack(config).endpoints_by_name()
@@ -136,7 +136,7 @@ def _guarded(item: pytest.Function, call: Any) -> None:
         pytest.skip(f"{LEFT_OUT}: {service} is managed")
     for need in settings.get("needs", ()):
         if fault := config.stash[FAULTS].get(f"flower/{name}" if need == "flower" else need):
-            raise Broken(f"not tried: {fault.cause}", service=fault.service, hint=fault.hint)
+            raise NotTried(fault.cause, service=fault.service, hint=fault.hint)
     # Some checks wait for tasks twice.
     slack = 2 * config.stash[SLACK].get(name, 0.0)
     if isinstance(own := item.funcargs.get("own_task"), SmokeTask):
@@ -172,6 +172,7 @@ def pytest_runtest_makereport(
             ("cause", broken.cause),
             ("service", broken.service),
             ("hint", broken.hint),
+            ("tried", not isinstance(broken, NotTried)),
         ]
     return report
 

@@ -11,7 +11,7 @@ import pytest
 from rabbitry.connections import connect
 from rabbitry.connections.connection import Connection
 from rabbitry.doctor import beats
-from rabbitry.servers.check_result import Broken
+from rabbitry.servers.check_result import Broken, NotTried
 from rabbitry.servers.clients import Clients
 from rabbitry.servers.wait import Deadline, until
 from rabbitry.smoke.sent_tasks import SmokeTasks
@@ -52,7 +52,7 @@ def test_beat_ticks_in_time_and_is_the_only_one(
     if not until(is_alive, patience()):
         queue = stack.app.queues[0]
         if not smoke_tasks.answered(queue):
-            raise Broken(f"not tried: no worker answers from queue {queue}, so ticks cannot be seen")
+            raise NotTried(f"no worker answers from queue {queue}, so ticks cannot be seen")
         last = max((tick["time"] for tick in ticks()), default=None)
         detail = "it never has" if last is None else f"the last tick is {time.time() - last:.0f} s old"
         raise Broken(f"{beat.service} has not ticked within {late:.0f} s: {detail}", service=beat.service)

@@ -31,7 +31,8 @@ PATIENCE = 60.0
 SCRATCH = ".rabbitry-backup-"
 CHUNK = 2**20
 # The beginnings of the remarks; a login may print other lines.
-REMARKS = ("not in the backup", "incomplete in the backup", "perhaps damaged in the backup")
+NOT_BACKED_UP = "not in the backup"
+REMARKS = (NOT_BACKED_UP, "incomplete in the backup", "perhaps damaged in the backup")
 # django-celery-beat keeps here when it last sent each task; a restored database keeps the later times.
 KEEP_BEAT_TIMES = """
 UPDATE django_celery_beat_periodictask AS saved SET (last_run_at, total_run_count, enabled) = (
@@ -100,7 +101,7 @@ def entries(folder: Path, remark: Remark, below: str = "") -> Iterator[Entry]:
     except FileNotFoundError:
         return
     except PermissionError as error:
-        remark(f"not in the backup: `{folder / below}`: {error.strerror}")
+        remark(f"{NOT_BACKED_UP}: `{folder / below}`: {error.strerror}")
         return
     for name in names:
         if name in copied or name.startswith(SCRATCH):
@@ -116,7 +117,7 @@ def entries(folder: Path, remark: Remark, below: str = "") -> Iterator[Entry]:
             except FileNotFoundError:
                 continue
             except (PermissionError, TimeoutError) as error:
-                remark(f"not in the backup: `{path}`: {error.strerror or error}")
+                remark(f"{NOT_BACKED_UP}: `{path}`: {error.strerror or error}")
                 copied.update(name + ending for ending in COMPANIONS)
                 continue
             info.mode, info.mtime = stat.S_IMODE(status.st_mode), int(status.st_mtime)

@@ -21,6 +21,7 @@ from .. import tls
 from ..packing import pack
 from ..rabbitmq.management_api import Management
 from . import age, archive, controller_copy, folder, listing, redis_keys, writer
+from .folder import NOT_BACKED_UP
 from .listing import suffix
 from .owner import Owner
 from .shapes import Settings
@@ -158,7 +159,7 @@ def _history(settings: Settings, remarks: list[str]) -> writer.History:
             done = subprocess.run(command, capture_output=True, check=True, timeout=120)
             history[name] = json.loads(done.stdout)
         except (OSError, ValueError, subprocess.SubprocessError) as error:
-            remarks.append(f"not in the backup: the last runs of the schedule of `{name}`: {error}")
+            remarks.append(f"{NOT_BACKED_UP}: the last runs of the schedule of `{name}`: {error}")
     return history
 
 

@@ -17,6 +17,7 @@ from ..in_application import facts
 from ..in_application.fact_types import AppFacts
 from ..layout import LINUX
 from ..packing import pack
+from ..phrases import NO_PYTHON
 from ..releases import import_check, unheeded_settings
 from ..services import deadlines, supervisor
 from ..services.environment_file import secrets_in
@@ -59,7 +60,7 @@ def _ask(question: Question) -> AppFacts:
     home = Path(question.app.home)
     python = home / "venv/bin/python"
     if not python.exists():
-        return {"fault": f"`{python}` is not there"}
+        return {"fault": f"`{python}` {NO_PYTHON}"}
     definition = _definition(question)
     working_dir = definition.get("working_dir", "")
     directory = Path(working_dir) if working_dir and Path(working_dir).is_dir() else Path("/")

@@ -10,6 +10,7 @@ from ..broker_figures import QueueFigures
 from ..health.server_sections import NO_BROKER, BrokerAnswer, Login, VhostObjects
 from ..health.servers import alarms_of
 from ..model import BROKER, WATCHER, Endpoint
+from ..phrases import REFUSES_CONNECTIONS
 from ..rabbitmq import amqp
 from ..rabbitmq.management_api import ApiError, Management
 from . import rabbitmq_figures as figures
@@ -84,7 +85,7 @@ def is_drained(question: Question, quick: BrokerAnswer) -> bool:
     if question.docker or not question.runs(BROKER) or own is None:
         return False
     # A drain closes the API's port too.
-    if "refuses connections" in answer["fault"]:
+    if REFUSES_CONNECTIONS in answer["fault"]:
         for other in (broker for broker in question.stack.brokers if broker != own):
             with suppress(ApiError, KeyError):
                 api = question.management(other.management, "monitor", figures.TIMEOUT)

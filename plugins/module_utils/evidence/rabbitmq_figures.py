@@ -14,6 +14,7 @@ from ..health.limits import INTERNAL_QUEUES
 from ..health.server_sections import ApiList, BrokerAnswer
 from ..health.servers import alarms_of
 from ..model import App, Endpoint
+from ..phrases import REFUSES_CONNECTIONS
 from ..rabbitmq import management_api
 from ..rabbitmq.amqp import AmqpError, Connection
 from ..rabbitmq.management_api import Management
@@ -55,7 +56,7 @@ def by_api(api: management_api.Management, vhosts: Collection[str], apps: Sequen
         except management_api.Unreachable as error:
             cause = error.__cause__
             if isinstance(cause, ConnectionRefusedError):
-                raise NoAnswer(f"the management API refuses connections at {place}") from None
+                raise NoAnswer(f"the management API {REFUSES_CONNECTIONS} at {place}") from None
             raise NoAnswer(f"the management API does not answer at {place}: {cause}") from error
 
     try:

@@ -8,6 +8,7 @@ from typing import Any
 
 from ..ledger import ROOT, Entry, LedgerError, load_all
 from ..ledger_entry import Difference
+from ..phrases import UNREADABLE
 from . import definitions, plugins
 from .management_api import ApiError, Management
 
@@ -43,7 +44,7 @@ def drift(
                 elif definitions.has_replaced_bindings(entry["names"], exported):
                     why = "the broker has bindings for countdown tasks that the declared ones replace"
         except ApiError as error:
-            why = f"the broker's {entry['kind']} cannot be read: {error}"
+            why = f"the broker's {entry['kind']} {UNREADABLE}: {error}"
         if why:
             differences.append({"owner": owner, "kind": entry["kind"], "name": entry["name"], "why": why})
     return differences, undeclared

@@ -94,10 +94,9 @@ def judge(seen: HostFacts, host: str, now: str, application: str, apps: Sequence
             "that Rabbitry does not manage: a deployment could not be rolled back",
             "./inv up",
         )
-    elif texts := fingerprint.differences(before, after):
-        shown = ", ".join(text.removesuffix(" since the last run") for text in texts)
+    elif texts := fingerprint.differences(before, after, when=""):
         message = f"more than an application's source was changed for host {host} since the last `up`"
-        yield Fault(f"{message}: {shown}", "./inv up")
+        yield Fault(f"{message}: {', '.join(texts)}", "./inv up")
 
 
 def digest_after_deploy(seen: HostFacts, now: str, application: str) -> str:

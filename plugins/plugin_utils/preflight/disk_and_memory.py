@@ -83,18 +83,17 @@ def judge_memory(
     return [Fault(message, "ps -eo rss,comm --sort=-rss | head")]
 
 
-def judge_limits(seen: HostFacts, limited: Iterable[str], host: str) -> Iterator[Fault]:
-    """Yield a fault for each worker or program named in `limited` if the host cannot enforce memory
-    limits.
-    """
+def judge_limits(seen: HostFacts, limited: Iterable[tuple[str, str]], host: str) -> Iterator[Fault]:
+    """Yield a fault for each (`worker` or `program`, name) in `limited` if the host cannot limit memory."""
     if seen["limits_memory"]:
         return
     supervisor = seen["supervisor"]
     why = (
         "its control groups have no memory controller" if supervisor == "systemd" else f"it has {supervisor}"
     )
-    for name in limited:
-        instead = "; `max_memory_per_child` works everywhere" * name.startswith("the worker")
+    for kind, own_name in limited:
+        name = f"the {kind} `{own_name}`"
+        instead = "; `max_memory_per_child` works everywhere" * (kind == "worker")
         yield Fault(
             f"host {host} cannot enforce the `memory_limit` of {name}: {why}",
             f"remove `memory_limit` from {name}{instead}",

@@ -63,7 +63,7 @@ class Wanted:
     # The Erlang cookie of a cluster; "" when there is none to compare.
     cookie: str = ""
     # The workers and programs with a `memory_limit`, as messages name them.
-    limited: tuple[str, ...] = ()
+    limited: tuple[tuple[str, str], ...] = ()
     # For hints: the command that adds `{line}` to the stack's variables ("": there is none), the folder of
     # the passwords, the command that runs another one on the host ("": it is this machine), and the address
     # by which other hosts of the stack reach it ("": there are none).

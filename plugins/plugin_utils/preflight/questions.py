@@ -241,8 +241,8 @@ def host_needs(stack: StackVariables, role_values: Mapping[str, Any], target: Ta
     )
 
 
-def memory_limited_names(apps: Sequence[App], target: TargetHost) -> Iterator[str]:
-    """The workers and programs of this host that have a `memory_limit`, as messages name them."""
+def memory_limited_names(apps: Sequence[App], target: TargetHost) -> Iterator[tuple[str, str]]:
+    """The kind and the name of each worker and program of this host that has a `memory_limit`."""
     for app in apps:
         workers = app["workers"] or [] if "workers" in target.own_groups else []
         programs = [
@@ -251,7 +251,7 @@ def memory_limited_names(apps: Sequence[App], target: TargetHost) -> Iterator[st
             if celery_programs.is_here(program, target.host, target.groups)
         ]
         for kind, entries in (("worker", workers), ("program", programs)):
-            yield from (f"the {kind} `{entry.get('name')}`" for entry in entries if entry.get("memory_limit"))
+            yield from ((kind, str(entry.get("name"))) for entry in entries if entry.get("memory_limit"))
 
 
 def deciding_variables(values: Mapping[str, object]) -> dict[str, object]:

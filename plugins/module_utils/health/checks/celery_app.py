@@ -6,6 +6,7 @@ import re
 
 from ...in_application.fact_types import AppFacts
 from ...model import Stack
+from ...phrases import NO_PYTHON
 from ..evidence import Evidence
 from ..finding import Finding, not_checked
 from .celery import workers
@@ -26,7 +27,7 @@ SHADOWED = r"cannot import name '.*' from (partially initialized module )?'celer
 def wrong_app(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application cannot be imported with the account and the environment of its services."""
     error = evidence.app["error"]
-    if not error and "is not there" in evidence.app["fault"]:
+    if not error and NO_PYTHON in evidence.app["fault"]:
         wrong = f"the application `{stack.app.module}` is not installed: {evidence.app['fault']}"
         return Finding(wrong, command="./inv up")
     if error:

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from datetime import UTC, datetime
 
 from ...model import BROKER, Stack
+from ...phrases import UNREADABLE
 from ..cluster import incomplete_queues, missing_nodes
 from ..evidence import Evidence
 from ..finding import QUEUE, Finding
@@ -284,4 +285,4 @@ def _seen_changes(stack: Stack, evidence: Evidence) -> list[str]:
 
 def _changed_definitions(evidence: Evidence) -> list[str]:
     """Sentences on declared objects that are missing or changed; objects that users added are no problem."""
-    return [sentence for sentence in evidence.drift("", "definitions") if "cannot be read" not in sentence]
+    return [sentence for sentence in evidence.drift("", "definitions") if UNREADABLE not in sentence]

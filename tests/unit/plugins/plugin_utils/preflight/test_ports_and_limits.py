@@ -38,9 +38,10 @@ def test_each_limit_of_this_host_is_refused_where_it_would_be_ignored():
         "programs": [web, {**web, "name": "far", "hosts": ["web2"]}],
     }
     limited = list(questions.memory_limited_names([app], TARGET))
-    assert limited == ["the worker `big`", "the program `web`"]
+    assert limited == [("worker", "big"), ("program", "web")]
     assert not list(judge_limits({"supervisor": "systemd", "limits_memory": True}, limited, "web1"))
     faults = judge_limits({"supervisor": "launchd", "limits_memory": False}, limited, "web1")
     assert [one.message for one in faults] == [
-        f"host web1 cannot enforce the `memory_limit` of {name}: it has launchd" for name in limited
+        f"host web1 cannot enforce the `memory_limit` of the {kind} `{name}`: it has launchd"
+        for kind, name in limited
     ]

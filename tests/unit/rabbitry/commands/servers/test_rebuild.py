@@ -15,9 +15,15 @@ from rabbitry.commands.servers.rebuild import NOTE, InterruptedRebuild
 from rabbitry.errors import Fault, StackError
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
+from tests.support.repository import load
 from tests.unit.stack_document import document
 
-NO_EXPORT = "RabbitMQ on host `localhost` did not give its definitions, so nothing was done"
+(NO_EXPORT,) = (
+    task["ansible.builtin.fail"]["msg"]
+    for play in load("playbooks/steps/export_and_drain.yml")
+    for task in play.get("tasks", ())
+    if "export_kept" in task.get("when", "")
+)
 
 
 class Site:
