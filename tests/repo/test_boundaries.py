@@ -88,6 +88,8 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/connections/": ("rabbitry", *PURE),
     "rabbitry/hosts/": ("rabbitry", *PURE),
     "rabbitry/stack/absent.py": ("rabbitry", *PURE),
+    # It names its run as the playbooks do.
+    "rabbitry/maintenance/turn.py": ("rabbitry", *PURE),
     # It describes a project on found servers as the playbooks would.
     "rabbitry/found/": ("rabbitry", *PURE),
     # Of Ansible, the format in which its users keep secrets.
