@@ -231,6 +231,18 @@ class Connection(ABC):
         else:
             self.switch([name], "restarted")
 
+    def restart_worker(self, name: str, *, only_wait: bool = False) -> list[Fault]:
+        """Replace a worker as `deploy` does, and return warnings once the new process takes tasks.
+
+        With `only_wait` that process has been started already. Raises StackError if it does not work.
+        """
+        call = Call("releases.calls.restart_worker", "restart_worker", {"name": name, "only_wait": only_wait})
+        answer = self.call(call)
+        notes = [Fault(**note) for note in answer["notes"]]
+        if fault := answer["fault"]:
+            raise StackError(fault["message"], fault["hint"], fault["log"], more=notes)
+        return notes
+
     def switch(self, names: Sequence[str], state: str) -> None:
         """Put services into the state `started`, `stopped` or `restarted` as `up` and `down` do."""
         self.call(Call("services.request", "by_name", {"names": names, "state": state}))

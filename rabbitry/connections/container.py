@@ -16,7 +16,7 @@ from rabbitry.connections.connection import Address, Command, Streams
 from rabbitry.connections.local import Local
 from rabbitry.containers import docker
 from rabbitry.controller import programs
-from rabbitry.errors import StackError
+from rabbitry.errors import Fault, StackError
 from rabbitry.stack.model import App, Endpoint
 
 if TYPE_CHECKING:
@@ -55,6 +55,12 @@ class Container(Local):
 
     def restart(self, name: str) -> None:
         docker.restart(self.environment, name)
+
+    def restart_worker(self, name: str, *, only_wait: bool = False) -> list[Fault]:
+        if not only_wait:
+            self.restart(name)
+        docker.wait_until_healthy(self.environment, name)
+        return []
 
     def switch(self, names: Sequence[str], state: str) -> None:
         if state != "started":

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+import math
 import queue
 import socket
 import threading
@@ -13,6 +14,7 @@ from typing import TYPE_CHECKING, Any, cast
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import Process, ServiceState
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.public_state import PublicState
+from ansible_collections.rabbitry.stack.plugins.module_utils.waiting import wait_while
 
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
@@ -25,7 +27,8 @@ if TYPE_CHECKING:
 
 PROJECT, SERVICE = "com.docker.compose.project", "com.docker.compose.service"
 PATIENCE = 20
-LINES = 1000
+POLL = 0.25
+LINES, SHOWN = 1000, 30
 # {Docker's name of a state: the name that supervisors use}.
 STATES = {"exited": "stopped", "created": "stopped", "dead": "failed", "restarting": "starting"}
 # The state of a service without a container.
@@ -215,6 +218,23 @@ def restart(environment: Environment, service: str) -> None:
         raise StackError(f"{service} has no container", "./inv up")
     stop_timeout = containers[service].attrs["Config"].get("StopTimeout") or 10
     client(stop_timeout + PATIENCE).api.restart(str(containers[service].id), timeout=stop_timeout)
+
+
+def wait_until_healthy(environment: Environment, service: str) -> None:
+    """Wait until a restarted container passes its health check; StackError if it ends or fails that check."""
+    container = by_service(environment, client())[service]
+
+    def is_starting() -> bool:
+        container.reload()
+        return state(container)["state"] == "starting" and not container.attrs["RestartCount"]
+
+    # Docker ends the state `starting` by itself, after the start period and the retries of the check.
+    wait_while(is_starting, math.inf, POLL)
+    now = state(container)
+    if now["state"] != "running":
+        problem = "keeps ending" if now["restarts"] else f"is {now['state']}"
+        message = f"the container of `{service}` {problem}" + (now["reason"] and f": {now['reason']}")
+        raise StackError(message, f"./inv logs {service}", _since_start(container)[-SHOWN:])
 
 
 def run(environment: Environment, service: str, argv: Sequence[str]) -> str:

@@ -14,7 +14,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledge
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import history
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.handover import Handover
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import History, Release
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.rollout import Rolling, Rollout
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.rolling import Rolling
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.rollout import Rollout
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import VersionedDirectory
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.worker_check import (
     Application,
@@ -68,9 +69,9 @@ class Machine:
 
     def define(self, owner: str, *named: tuple[str, list[str]], watch: Sequence[str] | None = None) -> None:
         watched = [f"{self.home}/venv", f"{self.home}/current"] if watch is None else watch
+        common = {"user": "app", "watch": watched, "working_dir": f"{self.home}/current"}
         services = [
-            Service.from_vars({"name": name, "command": command, "user": "app", "watch": watched})
-            for name, command in named
+            Service.from_vars({"name": name, "command": command, **common}) for name, command in named
         ]
         run = Converge(self.hand, owner, False, self.ledgers, self.records)
         run.start(services, {}, False, prune=False)
@@ -92,8 +93,8 @@ class Machine:
         answers = self.holds.get(service.name, [[]])
         return answers.pop(0) if len(answers) > 1 else answers[0]
 
-    def cancel(self, service: Service) -> None:
-        self.hand.calls.append(f"drain {service.name}")
+    def cancel(self, service: Service, gives_back: bool = False) -> None:
+        self.hand.calls.append(f"{'give back' if gives_back else 'drain'} {service.name}")
 
     def wake(self, service: Service) -> None:
         self.hand.calls.append(f"wake {service.name}")
@@ -102,7 +103,7 @@ class Machine:
         pass
 
     def steps(self) -> list[str]:
-        return [call for call in self.hand.calls if call.startswith(("start", "drain", "stop"))]
+        return [call for call in self.hand.calls if call.startswith(("start", "drain", "give back", "stop"))]
 
     def starts(self) -> list[str]:
         return [call.partition(" ")[2] for call in self.hand.calls if call.startswith("start ")]

@@ -78,11 +78,13 @@ class Workers:
         hard = getattr(task, "time_limit", None) or conf.task_time_limit
         return float(hard or getattr(task, "soft_time_limit", None) or conf.task_soft_time_limit or 0)
 
-    def cancel(self, name: str) -> None:
-        """Stop a worker from consuming."""
+    def cancel(self, name: str, gives_back: bool) -> None:
+        """Stop a worker from consuming; with `gives_back` it also returns the tasks that it has not begun."""
         self.cancelled.append(name)
+        options = {"destination": [self.node(name)], "reply": True, "limit": 1, "timeout": ANSWER}
+        if gives_back and self.app.conf.worker_enable_remote_control:
+            self.app.control.broadcast("rabbitry_give_back", **options)
         for queue in self._ask(name, "active_queues") or ():
-            options = {"destination": [self.node(name)], "reply": True, "limit": 1, "timeout": ANSWER}
             self.app.control.cancel_consumer(queue["name"], **options)
 
     def wake(self, name: str) -> None:

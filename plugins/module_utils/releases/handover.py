@@ -86,6 +86,8 @@ def temporary_workers(ledgers: Path = ledger.ROOT) -> list[str]:
 class Handover:
     """Lets workers finish their tasks before they stop, and manages the temporary workers that consume their
     queues meanwhile. `killed` lists the workers that it, or their supervisor, had to kill.
+
+    With `gives_back` a worker finishes only the tasks that it has begun, and returns its reserved ones.
     """
 
     def __init__(
@@ -94,7 +96,10 @@ class Handover:
         remote: Remote,
         ledgers: Path = ledger.ROOT,
         records: Path = started_with.STARTED,
+        *,
+        gives_back: bool = False,
     ) -> None:
+        self.gives_back = gives_back
         self.control = control
         self.remote = remote
         self.ledgers = ledgers
@@ -140,7 +145,7 @@ class Handover:
             cover = None
         if tasks is None and self.remote.tasks(service) is None:
             return None
-        self.remote.cancel(service)
+        self.remote.cancel(service, gives_back=self.gives_back)
         cancelled = last_active = time.time()
         # Not for later ones: a worker that holds many countdowns would never be idle.
         awaited = None

@@ -131,9 +131,7 @@ class Trial:
             while True:
                 look = self._read_look(node, time.monotonic() - began)
                 if worse := verdict.judge(look):
-                    error = self._error_for(service, worse, verdict, look)
-                    self.remote.cancel(service)
-                    raise error
+                    raise self._error_for(service, worse, verdict, look)
                 if verdict.is_over:
                     self._note(service, verdict, look)
                     return

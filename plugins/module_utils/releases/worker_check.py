@@ -115,10 +115,10 @@ class Remote:
             return None if answer is None else [Task(**fields) for fields in answer]
         return None
 
-    def cancel(self, service: Service) -> None:
-        """Stop a worker from consuming, if it answers."""
+    def cancel(self, service: Service, *, gives_back: bool = False) -> None:
+        """Stop a worker from consuming, if it answers; with `gives_back` it returns its reserved tasks."""
         with suppress(Unanswered, TimeoutError):
-            self._call("cancel", option_value(service, "-n"))
+            self._call("cancel", option_value(service, "-n"), gives_back)
 
     def wake(self, service: Service) -> None:
         """Let an idle worker notice at once that it was told to stop."""

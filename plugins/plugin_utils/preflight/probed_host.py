@@ -170,8 +170,8 @@ class ProbedHost:
         reasons = questions.reasons(facts, digest, full) if selected else []
         reasons += [f"{package['pin']} will be installed" for package in upgrades]
         unused = unused_roles(target)
-        in_turn = no_longer_declared.in_turn(facts["running"], target.groups.get("workers", []))
         with_work = self._roles_with_work(digest, every=full or bool(upgrades)) if reasons else set()
+        in_turn = self._takes_turns(with_work, digest)
         here = roles.roles_of_host(with_work, target.own_groups, in_turn=in_turn)
         new_release = wanted.vendor_version or broker.release(upgrades)
         return {
@@ -189,6 +189,17 @@ class ProbedHost:
             "newer": upgrades,
             "hop": broker.broker_upgrade(facts, new_release) if selected and not unused else "",
         }
+
+    def _takes_turns(self, with_work: Collection[str], digest: str) -> bool:
+        """Whether the host's workers are replaced one by one: beside those of other hosts, or of its own."""
+        running, seal = self.facts["running"], self.facts["seal"]
+        apps = zip(self.apps, self.role_variables, strict=False)
+        variables = [values for app, values in apps if app["label"] not in self.kept]
+        return no_longer_declared.in_turn(
+            running, self.target.groups.get("workers", [])
+        ) or roles.restarts_several_workers(
+            with_work, seal["digest"] if seal else "", digest, variables, running
+        )
 
     def _roles_with_work(self, digest: str, *, every: bool) -> set[str]:
         facts = self.facts

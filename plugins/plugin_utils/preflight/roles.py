@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from itertools import chain
 from typing import Any
 
 from ...module_utils.groups import APPLICATION, PROGRAMS, ROLES
@@ -12,26 +13,29 @@ from .. import fingerprint
 ALWAYS = {"backup", "watch", "monitoring"}
 # The part of a digest with the `stack_*` variables, which reach a host only as those of roles.
 DECISIONS = "variables"
+WORKER, WORKERS = "celery_worker", "celery_worker_workers"
 
 
 def digest_inputs(
     by_application: Sequence[Mapping[str, Any]], options: Mapping[str, Collection[str]]
 ) -> dict[str, Any]:
     """Return each role's variables under the name `variables:ROLE`, for a host's digest, so that a later run
-    can tell which roles have changed.
+    can tell which roles have changed. Each worker has a name of its own, `variables:celery_worker:NUMBER`.
 
     `by_application` are the values of all roles' variables, `options` the names of each role's.
     """
-    found = {
+    found: dict[str, Any] = {
         f"{DECISIONS}:{role}": [
-            {name: variables[name] for name in names if name in variables} for variables in by_application
+            {name: variables[name] for name in names if name in variables and name != WORKERS}
+            for variables in by_application
         ]
         for role, names in options.items()
     }
     # The role celery_app checks that the application's tasks go to queues that a worker consumes.
-    workers = [variables.get("celery_worker_workers") or () for variables in by_application]
+    workers = [variables.get(WORKERS) or () for variables in by_application]
     consumed = [[worker.get("queues") for worker in each] for each in workers]
-    return found | {f"{DECISIONS}:{APPLICATION}": [found.get(f"{DECISIONS}:{APPLICATION}"), consumed]}
+    found[f"{DECISIONS}:{APPLICATION}"] = [found.get(f"{DECISIONS}:{APPLICATION}"), consumed]
+    return found | {f"{DECISIONS}:{WORKER}:{number}": one for number, one in enumerate(chain(*workers))}
 
 
 def with_work(before: str, now: str, drifting: Iterable[str]) -> set[str]:
@@ -47,9 +51,30 @@ def with_work(before: str, now: str, drifting: Iterable[str]) -> set[str]:
     return roles | set(PROGRAMS) if APPLICATION in roles else roles
 
 
+def restarts_several_workers(
+    roles: Collection[str],
+    before: str,
+    now: str,
+    by_application: Iterable[Mapping[str, Any]],
+    running: Collection[str],
+) -> bool:
+    """Whether a run may restart several workers of one application on a host, which must then take turns.
+
+    `roles` have work since the digest changed from `before` to `now`. `running` are the owners of running
+    services.
+    """
+    has_several = any(
+        len(variables.get(WORKERS) or ()) > 1
+        and "-".join(filter(None, (WORKER, variables.get("celery_worker_app")))) in running
+        for variables in by_application
+    )
+    changed = [part for part in fingerprint.changed_parts(before, now) if _role_of(part) == WORKER]
+    return has_several and (APPLICATION in roles or len(changed) > 1 or f"{DECISIONS}:{WORKER}" in changed)
+
+
 def roles_of_host(roles: Collection[str], groups: Collection[str], *, in_turn: bool) -> list[str]:
     """Return which of `roles` apply to a host in these groups, in the order in which they run. With
-    `in_turn`, when hosts are updated one after another, an application's roles run all together.
+    `in_turn`, when workers are replaced one after another, an application's roles run all together.
 
     Where programs are replaced `in_turn`, the role celery_app does that, for all of them.
     """
@@ -63,4 +88,4 @@ def _role_of(part: str) -> str:
     concerns all roles.
     """
     kind, _, name = part.partition(":")
-    return {DECISIONS: name, "application": APPLICATION}.get(kind, "")
+    return {DECISIONS: name.partition(":")[0], "application": APPLICATION}.get(kind, "")

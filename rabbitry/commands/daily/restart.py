@@ -17,7 +17,9 @@ from rabbitry.stack.model import Host, Stack
 def restart(environment: Environment, service: str = "") -> None:
     """Restart one service, or all services without a name.
 
-    Before RabbitMQ or Redis restarts, the workers finish their tasks and stop; they start again after it.
+    Workers restart one by one, each when the last one takes tasks again; if one cannot start, the others stay
+    as they are. Before RabbitMQ or Redis restarts, the workers finish their tasks and stop; they start again
+    after it.
 
     --service: only services whose name contains this text; you can omit `--service` itself
     """
@@ -38,6 +40,8 @@ def restart(environment: Environment, service: str = "") -> None:
     def where(host: Host) -> str:
         return f" on {host.name}" if len(hosts) > 1 else ""
 
+    workers = {worker.service for app in stack.apps for worker in app.workers}
+    warnings: list[Fault] = []
     with alerts_silenced(environment, stack, "restart"), report.progress() as progress:
         try:
             for host, names in order.stops:
@@ -46,10 +50,21 @@ def restart(environment: Environment, service: str = "") -> None:
                     phase.changed = len(names)
             for host, name in order.restarts:
                 with progress.step(f"Restart {name}{where(host)}") as phase:
-                    hosts[host.name].restart(name)
+                    # Workers that were stopped for a server start side by side, since none takes tasks.
+                    if name in workers and not order.stops:
+                        warnings += hosts[host.name].restart_worker(name)
+                    else:
+                        hosts[host.name].restart(name)
                     phase.changed = 1
         except BaseException:
             if order.stops:
                 report.warnings([Fault("`restart` has left services stopped", "./inv up")])
             raise
+        finally:
+            report.warnings(warnings)
+        if order.stops:
+            with progress.step("Wait for the workers"):
+                for host, name in order.restarts:
+                    if name in workers:
+                        hosts[host.name].restart_worker(name, only_wait=True)
         prove(environment, scope.stack_for_command(environment, stack), progress)

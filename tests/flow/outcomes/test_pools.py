@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import by_task, rows_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record import Outcomes
 
+from tests.flow.outcomes.giving_back import EXPECTED
 from tests.support.celery_faults.library import LIB
 from tests.support.checkout import CLONE, Checkout
 
@@ -39,6 +40,16 @@ def python(request, host):
 def test_each_ending_is_counted_once(host, python, pool):
     words = [f"{CLONE}/tests/flow/outcomes/driver.py", f"{CLONE}/plugins", "/srv/lib"]
     check(json.loads(host.run([python, *words, pool], seconds=300).out), pool)
+
+
+@pytest.mark.parametrize("pool", ["prefork", "threads", "gevent"])
+def test_reserved_tasks_go_back_to_redis(host, python, pool):
+    server = (
+        "redis-server --port 0 --unixsocket /srv/redis.socket --save '' --dir /srv >&2 & trap 'kill $!' EXIT"
+    )
+    script = f"{server}; {python} -B {CLONE}/tests/flow/outcomes/giving_back.py {pool}"
+    env = {"CELERY_BROKER_URL": "redis+socket:///srv/redis.socket", "PYTHONPATH": "/srv/lib"}
+    assert json.loads(host.run(script, env=env, seconds=300).out) == EXPECTED
 
 
 def check(printed, pool):

@@ -1,14 +1,18 @@
-"""`status` and `tasks --failed` name the tasks that a kill has cost, and a revoked task stays revoked."""
+"""What a kill or a replacement of workers does to tasks: the lost ones are named, and the others run once."""
 
 from __future__ import annotations
 
 import json
+import re
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 import yaml
 
-from tests.support import application
+from tests.flow.outcomes.giving_back import EXPECTED
+from tests.support import application, program
 from tests.support.checkout import CLONE, Checkout
 from tests.support.wait import wait_until
 
@@ -21,11 +25,25 @@ DECISIONS = {
     "stack_queues": ["celery"],
     "stack_workers": [{"name": "default", "concurrency": 2}],
 }
+TWO = {"stack_workers": [{"name": name, "concurrency": 2} for name in ("default", "second")]}
+IN_TURN = ["stops", "default", "stops", "second"]
+STREAM = """\
+import itertools, os, threading, shop
+for number in itertools.takewhile(lambda _: not os.path.exists("/srv/enough"), itertools.count()):
+    shop.note.delay(number)
+    threading.Event().wait(0.1)
+shop.note.delay(-number - 1)
+"""
 
 
-def set_up(checkout):
-    checkout.host.write("/srv/shop/shop.py", Path(__file__).with_name("unfinished_shop.py").read_text())
-    checkout.host.write(f"{CLONE}/inventory/group_vars/local.yml", yaml.safe_dump(DECISIONS))
+def write(checkout, version=0, hangs=False):
+    code = Path(__file__).with_name("unfinished_shop.py").read_text()
+    checkout.host.write("/srv/shop/shop.py", code.replace("= 0, False", f"= {version}, {hangs}"))
+
+
+def set_up(checkout, version=0, **more):
+    write(checkout, version)
+    checkout.host.write(f"{CLONE}/inventory/group_vars/local.yml", yaml.safe_dump(DECISIONS | more))
     checkout.inv("up", seconds=600)
 
 
@@ -81,3 +99,65 @@ def test_a_task_that_kills_its_process_each_time_is_named(shop):
     said = wait_until(lambda: status_names(shop, identifier), SOON, "status names the task", every=3)
     assert "begins again and again" in said and listed(shop, "repeated") == [identifier]
     shop.inv("tasks", "--revoke", identifier)
+
+
+def turns(shop, act):
+    """The stops of workers during `act`, and the names of those that became ready, in their order."""
+    cursor = shop.host.run("journalctl -n 0 --show-cursor").out.partition("cursor: ")[2].strip()
+    act()
+    log = shop.host.run(["journalctl", "-o", "cat", f"--after-cursor={cursor}"]).out
+    return [
+        name or "stops" for name in re.findall(r"Stopping stack-worker-\w+\.service|(\w+)@\S+ ready\.", log)
+    ]
+
+
+def test_up_and_restart_stop_a_worker_only_when_the_last_one_is_ready(shop):
+    assert turns(shop, lambda: set_up(shop, **TWO)) == ["second"]
+    assert turns(shop, lambda: set_up(shop, 1, **TWO)) == IN_TURN
+    assert turns(shop, lambda: shop.inv("restart", "worker", seconds=SOON)) == IN_TURN
+
+
+def test_a_worker_that_cannot_start_leaves_the_other_one_running(shop):
+    def refused():
+        said = shop.inv("restart", "worker", seconds=SOON, check=False)
+        text = " ".join(said.text.split())
+        assert said.rc == 1 and f"`{WORKER}`" in text and "the licence has expired" in text, said
+
+    shop.host.run(["touch", f"{DATA}/refuse"])
+    assert turns(shop, refused) == ["stops"]
+    shop.host.run(["rm", f"{DATA}/refuse"])
+    shop.inv("restart", WORKER, seconds=SOON)
+
+
+def test_a_release_that_hangs_begins_no_task_after_the_verdict(shop):
+    def notes():
+        lines = shop.host.run(["cat", f"{DATA}/notes"], check=False).out.splitlines()
+        return [tuple(map(int, line.split())) for line in lines]
+
+    def all_have_begun():
+        numbers = {number for number, _ in notes()}
+        return min(numbers) < 0 and numbers >= set(range(-min(numbers)))
+
+    command = application.command("python", "-c", STREAM)
+    program.start(shop.host, "stream", "celery", "/srv/stream.out", command)
+    wait_until(lambda: len(notes()) > 150, SOON, "the task has a history", every=2)
+    write(shop, 2, hangs=True)
+    with ThreadPoolExecutor() as threads:
+        deploy = threads.submit(shop.inv, "deploy", seconds=400, check=False)
+        try:
+            history = "/opt/rabbitry/history.json"
+            wait_until(lambda: "did not end" in shop.host.read(history), SOON, "the verdict", every=1)
+            shop.host.run(["touch", "/srv/enough"])
+            wait_until(all_have_begun, 60, "the reserved tasks run while the first two hang", every=1)
+        finally:
+            shop.host.run(["touch", f"{DATA}/go", "/srv/enough"])
+    assert deploy.result().rc == 1 and "was taken back" in deploy.result().text, deploy.result()
+    assert Counter(version for _, version in notes())[2] == 2
+    assert set(Counter(number for number, _ in notes()).values()) == {1}
+
+
+@pytest.mark.parametrize("pool", ["prefork", "threads"])
+def test_reserved_tasks_go_back_to_rabbitmq(shop, pool):
+    shop.host.write("/srv/giving_back.py", Path(__file__).with_name("giving_back.py").read_text())
+    words = application.command("python", "/srv/giving_back.py", pool)
+    assert json.loads(shop.host.run(words, user="celery", seconds=300).out) == EXPECTED

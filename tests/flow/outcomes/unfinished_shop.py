@@ -5,9 +5,25 @@ import signal
 import threading
 from pathlib import Path
 
-from celery import Celery
+from celery import Celery, signals
 
 app = Celery("shop")
+VERSION, HANGS = 0, False
+
+
+@signals.worker_init.connect
+def refuse_to_start(**_):
+    if Path(os.environ["RABBITRY_DATA"], "refuse").exists():
+        raise SystemExit("LookupError: the licence has expired")
+
+
+@app.task
+def note(number):
+    data = Path(os.environ["RABBITRY_DATA"])
+    with (data / "notes").open("a") as file:
+        print(number, VERSION, file=file)
+    while HANGS and not (data / "go").exists():
+        threading.Event().wait(0.1)
 
 
 @app.task

@@ -12,7 +12,8 @@ from ...services import supervisor
 from ..error import DeploymentError
 from ..handover import Handover
 from ..history import Release
-from ..rollout import UP, Rolling, Rollout
+from ..rolling import Rolling
+from ..rollout import UP, Rollout
 from ..trial import Judged, Trial
 from ..worker_check import Application, Remote
 
@@ -35,7 +36,7 @@ def switch_services(params: RolloutArguments, check: bool = False) -> Switched:
     """
     application = Application(params["module"], params["user"], params["environment_file"])
     remote = Remote(application, Path(params["home"]))
-    handover = Handover(supervisor.control(), remote)
+    handover = Handover(supervisor.control(), remote, gives_back=params["by"] == "rollback")
     try:
         result = _switch(params, application, handover, check)
     except DeploymentError as error:

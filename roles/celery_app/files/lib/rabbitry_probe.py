@@ -14,6 +14,7 @@ from urllib.parse import unquote
 
 import billiard
 import rabbitry_call  # it also adds a command to workers, and receivers of signals
+import rabbitry_give_back  # noqa: F401 - it adds a command to workers
 import rabbitry_limits
 import rabbitry_outcomes  # noqa: F401 - it connects its receivers
 import rabbitry_patches

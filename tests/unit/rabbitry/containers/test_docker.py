@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -51,3 +52,36 @@ def test_lines_have_the_time_at_which_docker_got_them() -> None:
     assert [line.time - lines[0].time for line in lines] == [0, 0, 5]
     about_one = Wanted(10, task="one").among(lines)
     assert [line.text for line in about_one] == ["Task shop.mail[one] raised", "Traceback"]
+
+
+@pytest.mark.parametrize(
+    ("health", "restarts", "why"),
+    [
+        ("healthy", 0, ""),
+        ("unhealthy", 0, "is unhealthy: its health check fails"),
+        ("starting", 1, "keeps ending"),
+    ],
+)
+def test_a_restarted_container_is_awaited_until_its_health_is_known(monkeypatch, health, restarts, why):
+    looks = [("starting", 0), ("starting", 0), (health, restarts)]
+    container = SimpleNamespace(id="1", ports={})
+
+    def reload():
+        status, count = looks.pop(0)
+        details = dict.fromkeys(("Restarting", "Paused", "OOMKilled", "ExitCode"), 0)
+        details |= {"Running": True, "Status": "running", "Pid": 7, "Health": {"Status": status}}
+        container.attrs = {
+            "State": details | {"StartedAt": "2026-12-20T10:00:00.1Z"},
+            "RestartCount": count,
+            "HostConfig": {"RestartPolicy": {"Name": "unless-stopped"}, "PortBindings": {}},
+            "NetworkSettings": {"Ports": {}},
+            "Config": {"Cmd": []},
+        }
+
+    container.reload, where = reload, environment(monkeypatch, (0, ()))
+    monkeypatch.setattr(docker, "by_service", lambda *_: {"stack-worker-default": container})
+    monkeypatch.setattr(docker, "lines", lambda *_: ["it ends"])
+    monkeypatch.setattr(docker, "POLL", 0)
+    with pytest.raises(StackError, match=f"`stack-worker-default` {why}") if why else nullcontext():
+        docker.wait_until_healthy(where, "stack-worker-default")
+    assert looks == []

@@ -8,10 +8,11 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import seal
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import rollout
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import rolling, rollout
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import History, Release
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.rollout import Rolling, Rollout
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.rolling import Rolling
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.rollout import Rollout
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.worker_check import (
     Application,
     Lack,
@@ -194,8 +195,8 @@ def test_the_old_process_may_finish_before_the_new_ones_time_runs(
         return len(events) < 4
 
     monkeypatch.setattr(machine.hand, "start", start)
-    monkeypatch.setattr(rollout, "alive", alive)
-    machine.rollout().rolling.restart(one)
+    monkeypatch.setattr(rolling, "alive", alive)
+    machine.rollout().rolling.replace(one)
     assert events[:5] == [f"alive {old}"] * 4 + ["asked"] and machine.hand.known["one"].pid != old
 
 
@@ -203,9 +204,17 @@ def test_a_process_that_does_not_listen_is_ended_by_force(
     machine: Machine, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     sent: list[int] = []
-    monkeypatch.setattr(rollout, "PATIENCE", 0.1)
-    monkeypatch.setattr(rollout, "alive", lambda pid: len(sent) < 2)
+    monkeypatch.setattr(rolling, "PATIENCE", 0.1)
+    monkeypatch.setattr(rolling, "alive", lambda pid: len(sent) < 2)
     monkeypatch.setattr(os, "kill", lambda pid, number: sent.append(number))
     one = machine.rollout().services("workers")[0]
     Rolling(machine.handover, 5).end(one)
     assert sent == [15, 9]
+
+
+def test_a_worker_that_rests_for_dev_is_not_started(
+    machine: Machine, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(rollout.resting, "services", lambda: {"one": "`dev` of ann runs in its place"})
+    machine.rollout(by="up").put(B, "workers")
+    assert machine.starts() == ["two"]

@@ -34,7 +34,7 @@ class Stream:
     def __init__(self, machine, monkeypatch):
         self.machine, self.now, self.each = machine, START, lambda: {}
         self.hashes, self.tasks, self.ends = defaultdict(Counter), {"shop.work"}, {}
-        self.cancel, self.workers, self.trial_key = machine.cancel, defaultdict(dict), None
+        self.workers, self.trial_key = defaultdict(dict), None
         self.watched = ""
         clock = SimpleNamespace(time=lambda: self.now, monotonic=lambda: self.now, sleep=self.pause)
         monkeypatch.setattr(trial, "time", clock)
@@ -227,7 +227,34 @@ def test_a_temporary_worker_is_judged_before_the_old_one_has_ended_its_long_task
     stream.each = lambda: {"failed": 3}
     stream.refusal()
     steps = stream.machine.steps()
-    assert steps[0] == "start one.temporary" and steps.index("stop one.temporary") < steps.index("drain one")
+    assert steps[:2] == ["start one.temporary", "give back one.temporary"]
+    assert steps.index("stop one.temporary") < steps.index("give back one")
+
+
+def test_after_the_verdict_all_workers_of_the_bad_release_give_back_and_are_covered(stream):
+    stream.count(A, succeeded=1000)
+
+    def each():
+        if stream.watched == "one":
+            return {"succeeded": 5}
+        stream.machine.hand.calls.clear()
+        stream.machine.holds["two"] = [[Task("7c1e", "shop.export", 1.0)], []]
+        return {"failed": 5}
+
+    stream.each = each
+    stream.refusal()
+    steps = stream.machine.steps()
+    assert steps[:2] == ["give back one", "give back two"]
+    assert stream.machine.starts() == ["two.temporary", "one.temporary", "two", "one"]
+    assert steps[-1] == "stop one.temporary" and not any(step.startswith("drain") for step in steps)
+
+
+def test_a_worker_of_the_old_release_goes_on_after_the_verdict(stream):
+    stream.count(A, succeeded=1000)
+    stream.each = lambda: {"failed": 3}
+    stream.refusal()
+    steps = stream.machine.steps()
+    assert steps[:3] == ["drain one", "start one", "give back one"] and "give back two" not in steps
 
 
 def test_a_record_that_cannot_be_read_is_a_note(stream):

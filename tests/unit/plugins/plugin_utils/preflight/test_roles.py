@@ -83,3 +83,30 @@ def test_programs_are_replaced_in_turn_by_the_role_of_the_application():
     groups = ["workers", "brokers"]
     assert roles.roles_of_host({"celery_worker"}, groups, in_turn=True) == ["celery_app", "celery_worker"]
     assert roles.roles_of_host({"rabbitmq"}, groups, in_turn=True) == ["rabbitmq"]
+
+
+MAILS = {"name": "mails", "queues": ["mails"]}
+
+
+@pytest.mark.parametrize(
+    ("changed", "in_turn"),
+    [
+        ({"celery_app_module": "blog"}, True),
+        ({"celery_worker_workers": [WORKER | {"pool": "threads"}, MAILS | {"pool": "threads"}]}, True),
+        ({"celery_worker_longest_task": 9}, True),
+        ({"celery_worker_workers": [WORKER, MAILS | {"concurrency": 3}]}, False),
+        ({"flower_port": 5556}, False),
+    ],
+)
+def test_the_workers_of_one_host_take_turns_when_several_may_restart(changed, in_turn):
+    options = OPTIONS | {"celery_worker": ["celery_worker_workers", "celery_worker_longest_task"]}
+    two = VALUES | {"celery_worker_workers": [WORKER, MAILS], "celery_worker_app": "shop"}
+    before, now = (fingerprint.compose(roles.digest_inputs([one], options)) for one in (two, two | changed))
+
+    def takes_turns(variables, running):
+        work = roles.with_work(before, now, [])
+        return roles.restarts_several_workers(work, before, now, [variables], [running])
+
+    assert takes_turns(two | changed, "celery_worker-shop") == in_turn
+    assert not takes_turns(two | changed, "celery_worker-blog"), "none of its workers runs yet"
+    assert not takes_turns(VALUES, "celery_worker"), "it has one worker"

@@ -1,0 +1,199 @@
+"""Replaces the process of a running service and waits until the new one works.
+
+It is the one way in which `up`, `deploy`, `rollback`, `restart` and `maintenance` replace a worker in turn.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import signal
+import socket
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from functools import partial
+from pathlib import Path
+
+from ..services import readiness, started_with, supervisor
+from ..services.control import State, alive
+from ..services.deadlines import for_release
+from ..services.description import Service
+from ..services.readiness import BeforeStart, ServiceFault
+from ..waiting import wait_while
+from .handover import Handover, temporary_of
+from .trial import Trial
+from .worker_check import is_worker
+
+POLL = 0.05
+# Seconds that a supervisor may need to replace a process, beyond the service's stop timeout.
+MARGIN = 30
+# Seconds for a failed worker to stop by itself, so that it returns its messages to the queues.
+PATIENCE = 10
+LINES = 30
+
+
+@dataclass(frozen=True)
+class Failed:
+    """A restarted service whose new process does not work, with the fault. `mute` is true when that process
+    has not started any task.
+    """
+
+    service: Service
+    fault: ServiceFault
+    mute: bool
+    reason: str = ""
+    """What the history, which every account can read, has in place of the fault's message."""
+
+
+@contextmanager
+def alone_in(home: Path) -> Iterator[None]:
+    """Wait until no other process replaces the services of the application at `home`, and keep others out."""
+    # Over ssh the module of an interrupted run goes on to its end.
+    descriptor = os.open(home, os.O_RDONLY | os.O_DIRECTORY)
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX)
+        yield
+    finally:
+        os.close(descriptor)
+
+
+class Rolling:
+    """Restarts services one by one; each has `deadline` seconds after its start to show that it works."""
+
+    def __init__(self, handover: Handover, deadline: float) -> None:
+        self.handover = handover
+        self.supervisor = handover.control
+        self.records = handover.records
+        self.deadline = deadline
+        self.notes: list[dict[str, str]] = []
+        # The old process and the log positions of each restarted service that is not yet proven.
+        self.started: dict[str, BeforeStart] = {}
+        # Workers that take no tasks while they wait for their turn.
+        self.withdrawn: list[Service] = []
+        # With one, `replace` raises TasksFail when the tasks of a temporary worker fail.
+        self.trial: Trial | None = None
+
+    def state(self, service: Service) -> State:
+        return self.supervisor.states([service])[service.name]
+
+    def is_due(self, service: Service) -> bool:
+        """Whether the service needs a restart: it is stopped, or its files have changed since its start."""
+        state = self.state(service)
+        return not state.pid or started_with.outdated(
+            service, self.supervisor.files(service), state, self.records
+        )
+
+    def replace(
+        self, service: Service, along: Sequence[Service] = (), *, is_covered: bool = True
+    ) -> Failed | None:
+        """Restart a service and wait until its new process works; returns what is wrong, or None.
+
+        A worker first finishes its tasks; if they take long and it `is_covered`, a temporary worker stands in
+        meanwhile. The services `along` restart as soon as the old process has ended its tasks, and are left
+        to `prove`. Raises SupervisorError.
+        """
+
+        def restart() -> None:
+            self.start([service])
+            self.start(along)
+            if is_worker(service):
+                self.handover.remote.wake(service)
+            self._wait_for_old_process(service)
+
+        self.withdrawn = [other for other in self.withdrawn if other != service]
+        if is_worker(service):
+            covered = [service, *self.withdrawn]
+            self.handover.end(service, restart, partial(self._cover, covered) if is_covered else None)
+        else:
+            restart()
+        if not (failed := self.prove(service)):
+            self.handover.remove_temporary(service)
+        return failed
+
+    def withdraw(self, workers: Sequence[Service]) -> None:
+        """Let these workers begin no further task and give back their reserved ones, ahead of their turn."""
+        self.withdrawn, self.handover.gives_back = list(workers), True
+        for worker in workers:
+            self.handover.remote.cancel(worker, gives_back=True)
+
+    def start(self, services: Sequence[Service]) -> None:
+        """Restart services together without waiting for them."""
+        if services:
+            self.started |= readiness.before_start(
+                self.supervisor, services, self.supervisor.states(services)
+            )
+            self.supervisor.start(services)
+
+    def prove(self, service: Service) -> Failed | None:
+        """Wait until the new process of a service that `start` has restarted works; returns what is wrong."""
+        self._wait_for_old_process(service)
+        return self._prove(service, self.started.pop(service.name).marks)
+
+    def _cover(self, workers: Sequence[Service]) -> None:
+        """Start a temporary worker for the queues of each of the `workers`. If it fails, that is only a
+        warning: two workers may need the same port.
+        """
+        for service in workers:
+            marks = {"": self.supervisor.log_position(temporary_of(service))}
+            temporary = self.handover.start_temporary(service)
+            if failed := self._prove(temporary, marks):
+                if failed.mute:
+                    self.end(failed.service)
+                self.handover.remove_temporary(service, works=not failed.mute)
+                message = f"new tasks waited while `{service.name}` finished its own: {failed.fault.message}"
+                self.notes.append({"message": message, "hint": "add a second worker for its queues"})
+            elif self.trial:
+                self.trial.watch(temporary)
+
+    def confirm(self, service: Service) -> Failed | None:
+        """Check a service whose process was not checked since its start, as after an interrupted run. Returns
+        what is wrong, or None.
+        """
+        if started_with.is_recorded(service, self.state(service), self.records):
+            return None
+        return self._prove(service, {})
+
+    def _prove(self, service: Service, marks: Mapping[str, float]) -> Failed | None:
+        """Wait until a service's process works, record the files that it was started with, and return None;
+        or else return what is wrong, with its log lines from the positions `marks` on.
+        """
+        started = time.monotonic()
+        deadline = for_release(self.deadline, service.working_dir)
+        limited = replace(service, ready=replace(service.ready, timeout=deadline))
+        ready, faults = readiness.wait(self.supervisor, [limited], {service.name: BeforeStart(0, marks)})
+        if faults:
+            return Failed(service, faults[0], mute=True)
+        remaining = max(1.0, deadline - (time.monotonic() - started))
+        if is_worker(service) and (lack := self.handover.remote.check(service, remaining)):
+            message = f"service `{service.name}` on {socket.gethostname()} {lack.after(deadline)}"
+            lines = supervisor.log_of(self.supervisor, service, LINES, marks)
+            return Failed(
+                service,
+                ServiceFault(message, self.supervisor.log_command(service), tuple(lines), service.name),
+                lack.mute,
+            )
+        started_with.record(service, self.supervisor.files(service), ready[service.name], self.records)
+        return None
+
+    def _wait_for_old_process(self, service: Service) -> None:
+        """Wait until a restarted service's former process has ended, which can take its longest task."""
+        before = self.started[service.name]
+        old, self.started[service.name] = before.pid, replace(before, pid=0)
+
+        def runs() -> bool:
+            # The supervisor is asked last: that costs far more than a look at the process.
+            return alive(old) or self.state(service).pid == old
+
+        if old:
+            wait_while(runs, service.stop_timeout + MARGIN, POLL)
+
+    def end(self, service: Service) -> None:
+        """Stop a process that never worked, by SIGKILL if it ignores SIGTERM."""
+        process = self.state(service).pid
+        for signal_number in (signal.SIGTERM, signal.SIGKILL):
+            if not process or not alive(process):
+                return
+            os.kill(process, signal_number)
+            wait_while(lambda: alive(process), PATIENCE, POLL)

@@ -1,0 +1,99 @@
+"""The remote control command by which a worker returns to the broker each task that it has not begun.
+
+Celery does that only when the worker's connection closes, which is after its last running task.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+from weakref import WeakKeyDictionary, ref
+
+from celery.signals import task_received
+from celery.worker.control import control_command
+from celery.worker.state import reserved_requests, task_ready
+
+BEGUN, WITHHELD = "begun", "withheld"
+
+# The requests that this worker has, in the order of their arrival.
+received: WeakKeyDictionary[Any, None] = WeakKeyDictionary()
+# Those that will never run here, until their messages are back in the queue.
+withheld: list[Any] = []
+is_giving_back = False
+
+
+class GivenBack(Exception):
+    """Ends a pool's thread or greenlet before it runs a task that went back to its queue."""
+
+
+def decide(request: Any, fate: str) -> bool:
+    """Record that a task is BEGUN or WITHHELD; False if another thread has decided otherwise before."""
+    return bool(vars(request).setdefault("rabbitry_fate", fate) == fate)
+
+
+def has_processes(consumer: Any) -> bool:
+    """Whether the pool is `prefork`, in which a task begins before the worker hears of it."""
+    return bool(consumer.pool.uses_semaphore)
+
+
+def receive(sender: Any, request: Any, **_: object) -> None:
+    received[request] = None
+    if is_giving_back:
+        withhold(sender, request)
+    elif not has_processes(sender):
+        request.on_accepted = partial(accept, ref(request))
+
+
+def accept(reference: ref[Any], *args: Any, **options: Any) -> None:
+    """Let a task begin, unless it is withheld; the pool calls this in the task's thread, right before it."""
+    request: Any = reference()
+    if not decide(request, BEGUN):
+        raise GivenBack(request.id)
+    type(request).on_accepted(request, *args, **options)
+
+
+def withhold(consumer: Any, request: Any, *_: object) -> None:
+    """Make sure that a task never runs here, and have its message returned; unless it has begun."""
+    if not decide(request, WITHHELD):
+        return
+    task_ready(request)
+    # The end of a countdown or of a rate limit still hands it to the pool.
+    request.execute_using_pool = partial(withhold, consumer, request)
+    if not request.acknowledged:
+        request.acknowledged = True
+        withheld.append(request)
+        consumer.call_soon(requeue, consumer)
+
+
+def requeue(consumer: Any) -> None:
+    """Stop consuming, and then return the withheld messages, so that other workers get them."""
+    for queue in list(consumer.task_consumer.queues):
+        consumer.cancel_task_queue(queue.name)
+    while withheld:
+        # The last one first: Redis puts each at the head of its queue.
+        message = withheld.pop().message
+        # The broker has taken back those of a lost connection already.
+        if message.channel is consumer.task_consumer.channel:
+            message.requeue()
+
+
+@control_command(visible=False)
+def rabbitry_give_back(state: Any) -> dict[str, str]:
+    """Begin no further task, and return the reserved ones to their queues; the running ones go on."""
+    global is_giving_back
+    is_giving_back, consumer = True, state.consumer
+    waiting = [request for request in received if not request.time_start]
+    for request in waiting:
+        if has_processes(consumer) and request in reserved_requests:
+            # It may be on its way to a process. Only one that still comes to the pool is not.
+            request.execute_using_pool = partial(withhold, consumer, request)
+        else:
+            withhold(consumer, request)
+    if has_processes(consumer) and consumer.controller.semaphore:
+        # All that wait for a free process come to the pool now.
+        consumer.controller.semaphore.grow(len(waiting))
+    consumer.call_soon(requeue, consumer)
+    return {"ok": "no further task begins"}
+
+
+task_received.connect(receive)
