@@ -122,9 +122,7 @@ class Turn:
         if moving:
             self._ask_servers("refuse_new_clients")
         for host, name in moving:
-            connection = connect.to(self.environment, self.stack, host)
-            connection.restart(name)
-            connection.switch([name], "started")
+            report.warnings(connect.to(self.environment, self.stack, host).restart_worker(name))
         return len(moving)
 
     def _on_clients(self, absence: Absence, call: Call) -> list[Any]:
