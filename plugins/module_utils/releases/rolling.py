@@ -72,7 +72,7 @@ class Rolling:
         self.started: dict[str, BeforeStart] = {}
         # Workers that take no tasks while they wait for their turn.
         self.withdrawn: list[Service] = []
-        # With one, `replace` raises TasksFail when the tasks of a temporary worker fail.
+        # With one, `restart` raises TasksFail when the tasks of a temporary worker fail.
         self.trial: Trial | None = None
 
     def state(self, service: Service) -> State:
@@ -85,7 +85,7 @@ class Rolling:
             service, self.supervisor.files(service), state, self.records
         )
 
-    def replace(
+    def restart(
         self, service: Service, along: Sequence[Service] = (), *, is_covered: bool = True
     ) -> Failed | None:
         """Restart a service and wait until its new process works; returns what is wrong, or None.
@@ -95,7 +95,7 @@ class Rolling:
         to `prove`. Raises SupervisorError.
         """
 
-        def restart() -> None:
+        def stop_and_start() -> None:
             self.start([service])
             self.start(along)
             if is_worker(service):
@@ -105,9 +105,9 @@ class Rolling:
         self.withdrawn = [other for other in self.withdrawn if other != service]
         if is_worker(service):
             covered = [service, *self.withdrawn]
-            self.handover.end(service, restart, partial(self._cover, covered) if is_covered else None)
+            self.handover.end(service, stop_and_start, partial(self._cover, covered) if is_covered else None)
         else:
-            restart()
+            stop_and_start()
         if not (failed := self.prove(service)):
             self.handover.remove_temporary(service)
         return failed

@@ -166,7 +166,7 @@ class Rollout:
                     self.rolling.start(together)
                 failed = self.rolling.prove(service)
             elif service in due:
-                failed = self.rolling.replace(service, together if service == last_worker else ())
+                failed = self.rolling.restart(service, together if service == last_worker else ())
             elif not (failed := self.rolling.confirm(service) if self.by == UP else None):
                 self.rolling.handover.remove_temporary(service)
             if failed:
@@ -222,7 +222,7 @@ class Rollout:
         if failed.mute:
             rolling.end(failed.service)
         # The failed service goes first, because it may be the only one that consumes its queues.
-        return rolling.replace(failed.service, is_covered=not failed.mute) or self._replace(self.services())
+        return rolling.restart(failed.service, is_covered=not failed.mute) or self._replace(self.services())
 
     def _seal(self, sealed: Mapping[str, str]) -> None:
         if sealed:

@@ -33,7 +33,7 @@ def restart_worker(name: str, only_wait: bool = False) -> Restarted:
     handover = Handover(supervisor.control(), remote, gives_back=True)
     rolling = Rolling(handover, service.ready.timeout)
     with alone_in(home):
-        failed = rolling.confirm(service) if only_wait else rolling.replace(service)
+        failed = rolling.confirm(service) if only_wait else rolling.restart(service)
     # After an exception the process goes on, so that no worker is left without its queues.
     remote.end()
     notes = rolling.notes + [worker.fault() for worker in handover.killed]

@@ -196,7 +196,7 @@ def test_the_old_process_may_finish_before_the_new_ones_time_runs(
 
     monkeypatch.setattr(machine.hand, "start", start)
     monkeypatch.setattr(rolling, "alive", alive)
-    machine.rollout().rolling.replace(one)
+    machine.rollout().rolling.restart(one)
     assert events[:5] == [f"alive {old}"] * 4 + ["asked"] and machine.hand.known["one"].pid != old
 
 
