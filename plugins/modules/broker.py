@@ -28,7 +28,7 @@ description:
   - V(restored) sends the users with their password hashes, virtual hosts, queues and other objects of
     O(export) that are neither declared nor on the broker. Those that this RabbitMQ refuses become notes.
   - V(features_enabled) enables all stable feature flags, since a RabbitMQ of a later series refuses the data
-    of a node without them. Deprecated features in use become notes.
+    of a node without them.
   - V(safe_to_stop) changes nothing. It fails with all reasons while a node of the cluster raises an alarm, is
     cut off from another node or is not running, and while queues would lose their quorum without this node.
     With O(drain) it also waits until the durable queues are empty.
@@ -143,24 +143,21 @@ def restore_undeclared(broker: Broker, params: Params, check: bool) -> Result:
 
 
 def enable_features(broker: Broker, params: Params, check: bool) -> Result:
-    """Enable the stable feature flags, and list the deprecated features in use."""
+    """Enable the stable feature flags."""
     try:
         broker.read(0)
     except BrokerError:
         if check:
             return {"changed": False, "enabled": [], "notes": []}
         raise
-    command = "rabbitmqctl list_deprecated_features --used"
     try:
         enabled = feature_flags.enable(broker, check)
-        deprecated = feature_flags.deprecation_warnings(broker)
     except ApiError as error:
-        message = f"cannot read the deprecated features of RabbitMQ on {socket.gethostname()}: {error}"
-        raise HintedError(message, command) from error
-    notes = [about_broker(text, f"{command}   # {feature_flags.PAGE}") for text in deprecated]
+        message = f"cannot enable the feature flags of RabbitMQ on {socket.gethostname()}: {error}"
+        raise HintedError(message, "rabbitmqctl list_feature_flags") from error
     after = "".join(f"feature flag {flag}: enabled\n" for flag in enabled)
     diff = {"before": after.replace(": enabled", ": disabled"), "after": after}
-    return {"changed": bool(enabled), "enabled": enabled, "notes": notes, "diff": diff}
+    return {"changed": bool(enabled), "enabled": enabled, "notes": [], "diff": diff}
 
 
 def refuse_unsafe_stop(broker: Broker, params: Params, check: bool) -> Result:

@@ -144,13 +144,3 @@ def test_stable_flags_are_enabled_and_no_others(api: Api) -> None:
     api.answers = [(200, flags), (204, None)]
     assert feature_flags.enable(asked, check=False) == ["rabbitmq_4.0.0"]
     assert api.requests[-1][:2] == ("PUT", "/api/feature-flags/rabbitmq_4.0.0/enable")
-
-
-def test_deprecated_features_in_use_are_told_but_the_stacks_own(api: Api) -> None:
-    used = [
-        {"name": "management_metrics_collection", "deprecation_phase": "permitted_by_default"},
-        {"name": "transient_nonexcl_queues", "deprecation_phase": "denied_by_default", "desc": "Use others."},
-    ]
-    (said,) = feature_flags.deprecation_warnings(broker(api, [(200, used)]))
-    assert said == "`transient_nonexcl_queues` is in use and deprecated (denied by default): Use others."
-    assert feature_flags.deprecation_warnings(broker(api, [(404, {"reason": "Not Found"})])) == []
