@@ -39,6 +39,7 @@ from ..plugin_utils.stack import (
     rabbitmq_vendor,
     urls,
 )
+from ..plugin_utils.tags import shared_tag
 
 FILTERS: dict[str, Callable[..., Any]] = {
     function.__name__: function
@@ -93,6 +94,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
         unasked,
         wiring.certificate_files,
         known_groups,
+        shared_tag,
         work_groups,
         wiring.host_certificate,
         wiring.trusted_certificates,
