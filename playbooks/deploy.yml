@@ -2,6 +2,7 @@
 # Then workers are replaced one after another. While one finishes long tasks, a temporary worker consumes its queues.
 - name: Check everything first
   ansible.builtin.import_playbook: validate.yml
+  vars: {rabbitry_ships: true}
 
 - name: Build
   hosts: brokers:backends:workers:scheduler:dashboard

@@ -21,6 +21,9 @@
         full: "{{ rabbitry_full | default(false) }}"
         only: "{{ rabbitry_only | default('') }}"
         deploys: "{{ rabbitry_app | default('') }}"
+        ships: "{{ rabbitry_ships | default(false) }}"
+        any_commit: "{{ rabbitry_any_commit | default(false) }}"
+        keeps_releases: "{{ rabbitry_keeps_releases | default(false) }}"
         rebuilds: "{{ rabbitry_rebuilds | default(false) }}"
         upgrades: "{{ rabbitry_upgrade | default(false) }}"
 

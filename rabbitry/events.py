@@ -38,6 +38,7 @@ class Result:
     """The result of a task on a host.
 
     Some modules report several `faults` at once; `notes` are warnings, which do not fail the task.
+    `remarks` say what the run is about to do.
     """
 
     host: str
@@ -49,6 +50,7 @@ class Result:
     log: tuple[str, ...]
     faults: tuple[Fault, ...]
     notes: tuple[Fault, ...] = ()
+    remarks: Sequence[str] = ()
 
     @property
     def is_bad(self) -> bool:

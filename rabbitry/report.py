@@ -253,6 +253,8 @@ class Progress:
         self._draw = draw or (lambda text: None)
         self._clock = clock
         self._phase: Phase | None = None
+        self._remarks: list[str] = []
+        self._printed = 0
         self.faults: list[Fault] = []
         """Those of tasks that succeeded all the same, such as a worker that had to be killed."""
 
@@ -270,11 +272,16 @@ class Progress:
                 phase.failed += event.is_bad
         if isinstance(event, Result) and not event.is_bad:
             self.faults += event.faults
+            self.remark(event.remarks)
         if isinstance(event, Result) and (self.verbose or event.is_bad):
             word = phase.change if phase and event.status == "changed" else event.status
             note(f"    {word:<11} {event.seconds:5.1f} s  {event.host}: {event.task}")
         if phase:
             self._draw(f"{phase.title}: {phase.task}" if phase.task else phase.title)
+
+    def remark(self, lines: Iterable[str]) -> None:
+        """Print these lines below that of the current phase; each comes once in a run."""
+        self._remarks += [text for text in lines if text not in self._remarks]
 
     def tell(self, text: str) -> None:
         """Show how far the current work is; only a terminal shows it."""
@@ -315,6 +322,9 @@ class Progress:
         if phase and phase.results and (self.verbose or phase.failed or not phase.is_inner):
             phase.seconds = self._clock() - phase.began
             note(paint(str(phase), MARKS[phase.mark], sys.stderr))
+        for text in self._remarks[self._printed :]:
+            note(f"  {terminal_text.one_line(text)}")
+        self._printed = len(self._remarks)
 
 
 @contextmanager

@@ -12,7 +12,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
+        with:
+          # `deploy` looks for the running commit in the history.
+          fetch-depth: 0
       - run: pipx install git+https://github.com/YOUR/rabbitry@v1.2.1
       - name: Write the ssh key
         env:
@@ -21,4 +24,12 @@ jobs:
           umask 077
           mkdir -p ~/.ssh
           printf '%s\n' "$KEY" >~/.ssh/id_ed25519
-      - run: rabbitry deploy --env prod
+      - name: Deploy, with the vault's password if the project has a vault
+        env:
+          VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
+        run: |
+          if [ -n "$VAULT_PASSWORD" ]; then
+            export ANSIBLE_VAULT_PASSWORD_FILE=~/.vault-password
+            (umask 077; printf '%s\n' "$VAULT_PASSWORD" >"$ANSIBLE_VAULT_PASSWORD_FILE")
+          fi
+          rabbitry deploy --env prod

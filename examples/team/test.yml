@@ -10,7 +10,7 @@ jobs:
     timeout-minutes: 30
     steps:
       - run: apt-get update && apt-get install -y git procps python3-venv
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: python3 -m venv /opt/tool && /opt/tool/bin/pip install git+https://github.com/YOUR/rabbitry@v1.2.1
       - run: echo /opt/tool/bin >>"$GITHUB_PATH"
       # The folder is the application's own; the stack's is beside it.

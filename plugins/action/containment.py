@@ -28,7 +28,7 @@ from ..plugin_utils.stack.compose_types import ContainedApp, ContainerFile
 CHECKOUT = Path(__file__).resolve().parents[2] / "compose"
 CERTIFICATES = Path("/usr/local/share/ca-certificates")
 HEADER = "# Written by Rabbitry from the descriptions of its services; changes made here are overwritten.\n"
-PROGRAMS, HEALTH = "bin", "health"
+PROGRAMS, HEALTH, COMMITS = "bin", "health", "commits.json"
 # The services of compose.yaml in its profile `cluster`.
 CLUSTER = ("rabbitmq-server-2", "rabbitmq-server-3")
 # Scripts that run a command in a container, for modules and users: {name: arguments of `docker compose`}.
@@ -85,7 +85,8 @@ class ActionModule(ActionBase):
             }
             mounts = {app["label"]: self.live(app) for app in given["apps"]} if given["live"] else {}
             releases = [release(app, images[app["label"]], root) for app in given["apps"]]
-            wanted = dict(texts(given, images, mounts, group, root))
+            commits = commits_of(given["apps"], images, root)
+            wanted = dict(texts(given, images, commits, mounts, group, root))
             changed = [path for path, text in wanted.items() if files.read(path) != text.encode()]
             stale = compose_files.stray(root / compose_files.FILES, set(wanted))
             contexts = {root / compose_files.IMAGES / label: recipe for label, recipe in recipes.items()}
@@ -193,17 +194,33 @@ def python_note(app: ContainedApp) -> dict[str, str]:
     return unfit_note(Python("", SYSTEM_PYTHON, unfit=wish.text), "", wish)
 
 
+def commits_of(apps: Sequence[ContainedApp], images: Mapping[str, str], root: Path) -> dict[str, str]:
+    """{image: the commit that it was first built from}. A later commit with the same files would replace the
+    containers.
+    """
+    known: dict[str, str] = json.loads(files.read(root / COMMITS) or "{}")
+    commits = {images[app["label"]]: app["image"]["commit"] for app in apps}
+    return {image: known.get(image, commit) for image, commit in commits.items() if known.get(image, commit)}
+
+
 def texts(
-    given: Mapping[str, Any], images: Mapping[str, str], mounts: Mapping[str, str], group: int, root: Path
+    given: Mapping[str, Any],
+    images: Mapping[str, str],
+    commits: Mapping[str, str],
+    mounts: Mapping[str, str],
+    group: int,
+    root: Path,
 ) -> Iterator[tuple[Path, str]]:
     """Yield (path, text) of each compose file and mounted file below `root`, but not of the images' build
     contexts. `given` are the task's arguments. Raises InvalidService and ValueError.
     """
     programs = [
-        program(app, service, images[app["label"]], given["bind"], mounts.get(app["label"], ""))
+        program(app, service, images[app["label"]], given["bind"], mounts.get(app["label"], ""), commits)
         for app in given["apps"]
         for service in app["services"]
     ]
+    if commits:
+        yield root / COMMITS, json.dumps(commits)
     mounted = {one.service.name: one.files for one in programs}
     mounted |= {name: server["files"] for name, server in given["servers"].items()}
     for name, mounted_files in mounted.items():
@@ -231,7 +248,12 @@ def texts(
 
 
 def program(
-    app: ContainedApp, definition: Mapping[str, object], image: str, bind: str, live: str
+    app: ContainedApp,
+    definition: Mapping[str, object],
+    image: str,
+    bind: str,
+    live: str,
+    commits: Mapping[str, str],
 ) -> compose_files.Program:
     """Describe the container of one worker, beat or Flower from its service `definition`. `bind` is its
     port's address and `live` the mount of its code. It gets only its own files, so no other service's
@@ -239,9 +261,9 @@ def program(
     """
     service = description.Service.from_vars(definition)
     # The record of outcomes names a release by this.
-    service = replace(
-        service, environment={**service.environment, "RABBITRY_IMAGE": image.rpartition("-")[2]}
-    )
+    variables = {"RABBITRY_IMAGE": image.rpartition("-")[2]}
+    variables |= {"RABBITRY_COMMIT": commits[image]} if image in commits else {}
+    service = replace(service, environment={**service.environment, **variables})
     port = app["ports"].get(service.name)
     return compose_files.Program(
         service=service,

@@ -12,6 +12,7 @@ import yaml
 from ansible import constants as C
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.template import trust_as_template
+from ansible.utils.display import Display
 
 from ..module_utils.arguments.preflight import ARGUMENTS
 from ..module_utils.probe.answer import HostFacts
@@ -33,6 +34,8 @@ from ..plugin_utils.preflight import (
     encryption,
     python,
     questions,
+    replacement,
+    running_releases,
     unchanged,
 )
 from ..plugin_utils.preflight.containers import judge_contained
@@ -128,6 +131,16 @@ class ActionModule(ModuleRunner):
         host, project = read_roles(inventory, fetched, facts, engine)
         host = replace(host, managed=asked.get("managed"))
         warnings = judge_host(inventory, host, project)
+        is_local = given.get("ansible_connection") == "local"
+        releases = (
+            replacement.Verdict()
+            if faults
+            else running_releases.judge(host, arguments, is_local=is_local, is_selected=inventory.selected)
+        )
+        faults += releases.faults
+        if running_releases.take_reports(host, releases.kept, lambda *call: self.run_module(*call, given)):
+            host, _ = read_roles(inventory, fetched, facts, engine)
+        host = replace(host, managed=asked.get("managed"), kept=[*host.kept, *releases.kept])
         declared, deploys = host.digest(), arguments["deploys"]
         faults += deploy.judge(facts, target.host, declared, deploys, host.apps) if deploys else []
         if faults:
@@ -135,13 +148,17 @@ class ActionModule(ModuleRunner):
 
         digest = deploy.digest_after_deploy(facts, declared, deploys) if deploys else declared
         work = host.work(digest, selected=inventory.selected, full=arguments["full"])
+        work |= {"kept": releases.kept, "replaced": releases.replaced}
+        for line in releases.remarks:
+            Display().display(f"{target.host}: {line}")
         if not engine and not self._task.check_mode and inventory.state.is_dir():
             certificates = host.certificates()
             record = unchanged.host_record(facts, asked, host.wanted, digest, host.warnings(), certificates)
             record["deploys"] = self.deploy_records(inventory, host, changed_parts(digest, declared))
             # With TLS an `up` may leave a step to the next one, so only one without work counts.
             is_last = deploys or not (arguments["upgrades"] or (certificates and work["stale"]))
-            save_record(inventory, record if is_last else None, fetched, read)
+            # The next `up` has to say again that a release is kept, or install the source.
+            save_record(inventory, record if is_last and not releases.kept else None, fetched, read)
         standing = [{"message": text, "hint": "./inv deploy"} for text in facts["standing"]]
         standing += unchanged.additions(facts, target.host)
         return {
@@ -153,13 +170,19 @@ class ActionModule(ModuleRunner):
                 *host.notes(),
                 *broker_change.limits(facts, stack, target.own_groups),
                 *standing,
+                *(warning.as_dict() for warning in releases.warnings),
             ],
-            "warnings": warnings,
+            "remarks": releases.remarks,
+            "warnings": [*warnings, *(warning.message for warning in releases.warnings)],
             "ansible_facts": host_facts(facts, work, engine),
         }
 
     def read_inventory(self, given: Vars, arguments: Vars) -> Inventory:
         """Resolve and check the `stack_*` variables, for which no fact of the host is needed."""
+        # Ansible's cache of facts may have the releases that an earlier run has kept.
+        facts = given.get("ansible_facts") or {}
+        if facts.get("rabbitry", {}).get("kept"):
+            given["ansible_facts"] = {**facts, "rabbitry": {**facts["rabbitry"], "kept": []}}
         roles = role_options(COLLECTION / "roles", load)
         resolver = gather.resolver_of(self._templar, given)
         planned = gather.planned(resolver, makes_keys=True)

@@ -58,6 +58,7 @@ class ActionModule(ActionBase):
             "identity": found.identity,
             "existing": found.existing,
             "shown": found.shown,
+            "origin": found.origin,
             "lock": found.packages.lock,
             "wanted": found.packages.wanted,
             "files": dict(found.packages.files),

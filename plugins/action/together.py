@@ -8,7 +8,7 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils.arguments.together import ARGUMENTS
 from ..plugin_utils.fault import refusal
-from ..plugin_utils.preflight import between_hosts
+from ..plugin_utils.preflight import between_hosts, replacement
 
 
 class ActionModule(ActionBase):
@@ -33,6 +33,7 @@ class ActionModule(ActionBase):
         }
         ahead = {name: tuple(host_facts["ahead"]) for name, host_facts in facts.items()}
         faults = [*between_hosts.judge_clocks(ahead), *between_hosts.judge_releases(releases)]
+        faults += replacement.judge_hosts(facts)
         switches = {name: str(given["hostvars"][name].get("stack_watch_ping") or "") for name in facts}
         notes = between_hosts.warn_of_shared_pings(switches)
         return {**result, **(refusal(faults) if faults else {}), "notes": notes, "changed": False}

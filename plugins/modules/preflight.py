@@ -33,6 +33,20 @@ options:
         source has changed since the last run on the host.
     type: str
     default: ""
+  ships:
+    description:
+      - Whether the run installs the applications' sources. A running release whose commit is not an ancestor
+        of the source's is then kept, or with O(deploys) the module fails.
+    type: bool
+    default: false
+  any_commit:
+    description: Whether the source replaces such a release all the same.
+    type: bool
+    default: false
+  keeps_releases:
+    description: Whether every running release is kept.
+    type: bool
+    default: false
   rebuilds:
     description: Whether the broker is built anew, so that its release need not be able to open the existing
       data.
@@ -65,6 +79,11 @@ notes:
   returned: always
   type: list
   elements: raw
+remarks:
+  description: Lines on the releases that are replaced, and on the files in them that git ignores.
+  returned: success
+  type: list
+  elements: str
 stale:
   description: Whether the roles must run on the host; also C(ansible_facts.rabbitry.stale).
   returned: success

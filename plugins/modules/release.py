@@ -43,6 +43,12 @@ options:
       directory.
     type: str
     default: ""
+  origin:
+    description:
+      - The result C(origin) of M(rabbitry.stack.source), which is recorded with the release. Its processes
+        get the commit as E(RABBITRY_COMMIT). Another commit with the same files restarts nothing.
+    type: dict
+    default: {}
   venv:
     description: The environment of the release, as C(venvs/<digest>) or any other path.
     type: str

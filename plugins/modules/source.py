@@ -108,6 +108,12 @@ shown:
   description: The source without its password, for messages.
   type: str
   returned: success
+origin:
+  description:
+    - Where the source comes from, with the keys C(commit), C(branch), C(uncommitted), C(ignored), C(user),
+      C(machine), C(source) and C(checksum).
+  type: dict
+  returned: success
 lock:
   description: The application's lock file, as text of a requirements file; empty when there is none.
   type: str

@@ -41,7 +41,7 @@ def explanation(result: Mapping[str, Any]) -> dict[str, Any]:
     and notes, each with message, hint and log.
 
     A note is a fault that does not stop the run, and may have only a message. Each failed item of a loop
-    becomes a fault.
+    becomes a fault. `remarks` are lines to print at once.
     """
     faults = list(result.get("faults") or ())
     for item in result.get("results") or ():
@@ -57,6 +57,7 @@ def explanation(result: Mapping[str, Any]) -> dict[str, Any]:
         "log": [str(line) for line in ([log] if isinstance(log, str) else log)][-30:],
         "faults": faults,
         "notes": notes,
+        **({"remarks": list(result["remarks"])} if result.get("remarks") else {}),
     }
 
 

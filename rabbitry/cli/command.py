@@ -27,6 +27,7 @@ from invoke.program import Program
 from invoke.tasks import Task
 
 from rabbitry import report
+from rabbitry.ansible import vault_password
 from rabbitry.cli import completion, help_text, short_options, wrong_turns
 from rabbitry.cli.words import WORDS, as_invoke_reads, own_and_passed_on, value_options, with_option_names
 from rabbitry.errors import StackError
@@ -135,7 +136,11 @@ class Command(Task[Any]):
                 raise StackError("`--dry` cannot tell what a command would do", "./inv up --check")
             check_version(ROOT)
             self._confirm_letters(options)
-            with state_access.explained(ROOT), wrong_turns.explained(self.name, options):
+            with (
+                state_access.explained(ROOT),
+                wrong_turns.explained(self.name, options),
+                vault_password.explained(),
+            ):
                 code = (self._on_stack if self.is_on_stack else self.function)(*values, **options)
         except HintedError as error:
             report.failure(error)

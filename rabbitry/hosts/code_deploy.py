@@ -21,6 +21,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls import deploy_steps
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls.deploy_steps import StepResult
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import InUse
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_owner
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.explanation import (
@@ -29,6 +30,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.explanation import 
     reworded,
 )
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fingerprint import release_digest
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import replacement
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import groups
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
 
@@ -62,7 +64,13 @@ class Outcome:
 
 
 def deploy(
-    environment: Environment, stack: Stack, run: str, progress: Progress, *, despite_failures: bool
+    environment: Environment,
+    stack: Stack,
+    run: str,
+    progress: Progress,
+    *,
+    despite_failures: bool,
+    any_commit: bool = False,
 ) -> Outcome:
     """Deploy the one application of `stack` as `run`, if only its code has changed and all hosts are as the
     last run left them. Raises StackError as the playbook does.
@@ -77,7 +85,7 @@ def deploy(
         if not change or notes is None:
             log.unlink()
             return Outcome(is_done=False)
-        steps = _Steps(environment, stack, change, run, despite_failures, progress, log)
+        steps = _Steps(environment, stack, change, run, despite_failures, any_commit, progress, log)
         try:
             is_done = steps.lock_build_and_switch()
         except KeyboardInterrupt as error:
@@ -103,6 +111,7 @@ class _Steps:
     change: CodeChange
     run: str
     despite_failures: bool
+    any_commit: bool
     progress: Progress
     log: Path
     results: list[Result] = field(default_factory=list)
@@ -119,10 +128,14 @@ class _Steps:
 
         try:
             with host_lock.renewing(lambda: self._mark(hosts, "renewed")):
-                self.progress.hear(Play("Build"))
-                lock = Call.of(deploy_steps.lock, who=who)
-                if not all(connect.at_once(hosts, lambda host: host.call(lock, DEADLINE))):
+                lock = Call.of(deploy_steps.lock, who=who, home=self.stack.app.home)
+                locked = connect.at_once(hosts, lambda host: host.call(lock, DEADLINE))
+                if not all(locked):
                     return False
+                for host, answer in zip(hosts, locked, strict=True):
+                    if answer and _in_groups([host], *APPLICATION_GROUPS):
+                        self._judge(host.host.name, answer["in_use"])
+                self.progress.hear(Play("Build"))
                 absent.begin_change(self.environment)
                 if not (built := self._build(_in_groups(hosts, *APPLICATION_GROUPS))):
                     return False
@@ -134,6 +147,21 @@ class _Steps:
                 self._mark(hosts, "free")
         self.change.remember(self.environment)
         return True
+
+    def _judge(self, host: str, in_use: InUse | None) -> None:
+        """Say what the source replaces on a host, as preflight does; StackError if it may not do that."""
+        replaced = replacement.Replacement(
+            name=self.change.records[host]["app"]["name"],
+            host=host,
+            source=self.change.source,
+            in_use=in_use,
+            is_local=self.stack.is_local,
+        )
+        verdict = replacement.judge({self.stack.app.name: replaced}, deploys=True, any_commit=self.any_commit)
+        if verdict.faults:
+            raise StackError.of(verdict.faults)
+        self.progress.remark(verdict.remarks)
+        self.results.append(Result(host, "Preflight", "ok", 0, "", "", (), (), tuple(verdict.warnings)))
 
     def _mark(self, hosts: Sequence[Connection], state: host_lock.State) -> None:
         lost = {absent.host_of(fault) for fault in events.faults(self.results)}
@@ -154,6 +182,7 @@ class _Steps:
                 **recorded,
                 "digest": release_digest(source.checksums[0], recorded),
                 "commands": recorded["commands"] if with_commands else [],
+                "origin": source.origin,
                 "switch": False,
                 "again": True,
             }

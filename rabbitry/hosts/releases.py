@@ -5,13 +5,21 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.groups import APPLICATION_GROUPS
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import HistoryAnswer
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import SHORT as SHORT
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import (
+    Origin,
+    origin_of,
+    paths,
+    sender,
+    version,
+)
 
-from rabbitry import report
+from rabbitry import report, terminal_text
 from rabbitry.ansible import playbooks
 from rabbitry.ansible.current_model import current
 from rabbitry.connections import connect
@@ -21,9 +29,7 @@ from rabbitry.report import Progress
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
-# Digits of a release's digest in tables; `rollback --to` accepts such a short digest.
-SHORT = 8
-HEAD = ("", "host", "release", "environment", "since", "by", "")
+HEAD = ("", "host", "release", "environment", "since", "by", "commit", "who", "")
 
 Release = dict[str, str]
 
@@ -41,6 +47,7 @@ class Deployment:
     run: str
     failed: str
     kept: bool
+    origin: Origin = field(default_factory=origin_of)
 
     @property
     def pair(self) -> Release:
@@ -176,13 +183,28 @@ def show(environment: Environment, stack: Stack, as_json: bool = False) -> None:
         report.document(app=stack.app.name, uses=found)
     else:
         report.table([_row(*use) for use in uses], HEAD)
+        running = (use for _, use, is_current in uses if is_current)
+        if lines := dict.fromkeys(line for use in running for line in details(use)):
+            report.foreign("\n" + "\n".join(map(terminal_text.one_line, lines)))
+
+
+def details(use: Deployment) -> list[str]:
+    """The lines that say where a release came from, and what it has beside its commit."""
+    origin = use.origin
+    facts = {
+        "came from": origin["source"],
+        "has uncommitted changes in": paths(origin["uncommitted"]),
+        "has files that git ignores:": paths(origin["ignored"]),
+    }
+    return [f"release {use.release[:SHORT]} {what} {value}" for what, value in facts.items() if value]
 
 
 def _row(host: str, use: Deployment, is_current: bool) -> tuple[str, ...]:
     when = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(use.since))
     state = "" if use.kept else "no longer on the host"
     state = f"taken back: {use.failed}" if use.failed else state
-    return "*" * is_current, host, use.release[:SHORT], use.venv[:SHORT], when, use.by, state
+    came = version(use.origin) or "-", sender(use.origin) or "-"
+    return "*" * is_current, host, use.release[:SHORT], use.venv[:SHORT], when, use.by, *came, state
 
 
 def has_temporary_worker(environment: Environment, stack: Stack) -> bool:
@@ -210,4 +232,24 @@ def print_change(before: Mapping[str, ReleaseHistory], after: Mapping[str, Relea
 
 
 def _short(history: ReleaseHistory | None) -> str:
-    return history.current.release[:SHORT] if history and history.current else "-"
+    use = history.current if history else None
+    return f"{use.release[:SHORT]} {version(use.origin)}".rstrip() if use else "-"
+
+
+def ignored_changes(before: Mapping[str, ReleaseHistory], after: Mapping[str, ReleaseHistory]) -> list[str]:
+    """A line for the files that git ignores which only the release before had, and one for the new ones."""
+    old, new = (
+        {
+            name
+            for history in histories.values()
+            if history.current
+            for name in history.current.origin["ignored"]
+        }
+        for histories in (before, after)
+    )
+    changes = {"only the release before had": old - new, "only this release has": new - old}
+    return [
+        f"files that git ignores, which {which}: {paths(sorted(names))}"
+        for which, names in changes.items()
+        if names
+    ]

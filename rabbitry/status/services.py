@@ -2,10 +2,18 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import rough
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import NO_SERVICE
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.server_sections import NO_NODE
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.servers import RedisState
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import (
+    Origin,
+    paths,
+    sender,
+    version,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
 
 from rabbitry.hosts.releases import SHORT, ReleaseHistory
@@ -50,14 +58,22 @@ def _releases(overview: Overview, now: float) -> Table:
     differing = {finding.subject for finding in overview.findings if finding.slug == "celery/releases_differ"}
     rows = [
         Row(
-            (name, host, use.release[:SHORT], rough(now - use.since), use.by),
+            (name, host, use.release[:SHORT], rough(now - use.since), use.by, *_came(use.origin)),
             f"application {name}" in differing,
         )
         for host, releases in overview.releases.items()
         for name, history in releases.items()
         if (use := ReleaseHistory.read(history).current)
     ]
-    return Table("Releases", ("application", "host", "release", "for", "by"), rows, ("for",))
+    head = ("application", "host", "release", "for", "by", "commit", "who", "ignored")
+    # Without git, and for releases of earlier versions, the last columns say nothing.
+    shown = [at for at in range(len(head)) if any(row.cells[at] for row in rows)]
+    rows = [replace(row, cells=tuple(row.cells[at] or "-" for at in shown)) for row in rows]
+    return Table("Releases", tuple(head[at] for at in shown), rows, ("for",))
+
+
+def _came(origin: Origin) -> tuple[str, str, str]:
+    return version(origin), sender(origin), paths(origin["ignored"]).replace("`", "")
 
 
 def _workers(overview: Overview) -> Table:

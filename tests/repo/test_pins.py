@@ -42,7 +42,8 @@ def test_each_locked_ansible_is_a_pin() -> None:
 
 
 def test_the_actions_run_in_the_pinned_node() -> None:
-    workflows = "".join(path.read_text() for path in (ROOT / ".github" / "workflows").iterdir())
+    paths = [*(ROOT / ".github" / "workflows").iterdir(), *(ROOT / "examples").glob("*/*.yml")]
+    workflows = "".join(path.read_text() for path in paths)
     used = set(re.findall(r"uses: (\S+)@v(\d+)", workflows))
     first = ACTIONS[pin("actions").release]
     assert used and [(name, major) for name, major in used if int(major) < first[name]] == []

@@ -13,6 +13,7 @@ ARGUMENTS: Spec = {
     'exclude': {'type': 'list', 'elements': 'str', 'default': []},
     'existing': {'type': 'str', 'default': ''},
     'package': {'type': 'str', 'default': ''},
+    'origin': {'type': 'dict', 'default': {}},
     'venv': {'type': 'str', 'default': ''},
     'module': {'type': 'str', 'default': ''},
     'queues': {'type': 'list', 'elements': 'str', 'default': []},
@@ -48,6 +49,7 @@ class ReleaseArguments(TypedDict):
     exclude: list[str]
     existing: str
     package: str
+    origin: dict[str, object]
     venv: str
     module: str
     queues: list[str]

@@ -41,6 +41,7 @@ def verify(root: Path, broker: Mapping[str, str] | None, redis_password: str = "
     run: who changes the host now, or was interrupted, as `current_run.last` returns it, or None
     passwords: digest of the passwords that the host keeps
     standing: sentences about releases that were rolled back
+    in_use: {an application's directory: the release that it runs}
     suspicions: signs of an intrusion as [{message, hint}]
     by_hand: programs that were started as root as [{message, hint, pid}]
     additions: drop-ins, packages and accounts of Redis that were added by hand, as [{message, hint}]
@@ -91,6 +92,7 @@ def verify(root: Path, broker: Mapping[str, str] | None, redis_password: str = "
         "suspicions": suspicions,
         "by_hand": root_daemons.daemons(entries),
         "standing": history.rollback_notices(entries),
+        "in_use": history.releases_in_use(entries),
         "additions": added,
         "undeclared": undeclared,
     }

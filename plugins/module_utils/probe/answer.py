@@ -5,11 +5,14 @@ This file loads on Python 3.9, which lacks `NotRequired`: keys that may be absen
 
 from __future__ import annotations
 
-from typing import TypedDict
+from typing import TYPE_CHECKING, TypedDict
 
 from ..database_login import DatabaseFault as DatabaseFault
 from ..host.machine import Disk, HostName, Memory, System
 from ..host.ports import Listener
+
+if TYPE_CHECKING:
+    from ..releases.history import InUse
 
 
 class Note(TypedDict):
@@ -67,6 +70,7 @@ class LedgerFacts(TypedDict):
     suspicions: list[ProcessNote]
     by_hand: list[ProcessNote]
     standing: list[str]
+    in_use: dict[str, InUse]
     additions: list[Note]
     undeclared: list[str]
     seal: Seal | None

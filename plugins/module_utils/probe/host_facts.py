@@ -73,6 +73,7 @@ def collect(params: ProbeRequest, check: bool = False) -> HostFacts:
         "suspicions": [],
         "by_hand": [],
         "standing": [],
+        "in_use": {},
         "additions": [],
         "undeclared": [],
         "seal": None,

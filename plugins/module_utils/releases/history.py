@@ -6,13 +6,14 @@ import json
 import socket
 import time
 from collections.abc import Iterable, Mapping
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field, replace
 from itertools import pairwise
 from pathlib import Path
 from typing import TypedDict
 
-from .. import files
+from .. import current_run, files
 from ..ledger import Entry, Ledger
+from .origin import Origin, git_state, origin_of, store, stored
 from .side_by_side import VersionedDirectory, switch
 
 KIND = "history"
@@ -50,7 +51,7 @@ class Deployment:
     since 1970.
 
     `by` is up, deploy or rollback; `run` identifies the command's run. `failed` is the reason why the pair
-    was rolled back at once, "" when it worked.
+    was rolled back at once, "" when it worked. `origin` is where the release came from.
     """
 
     release: str
@@ -59,6 +60,7 @@ class Deployment:
     by: str = "up"
     run: str = ""
     failed: str = ""
+    origin: Origin = field(default_factory=origin_of)
 
     @property
     def pair(self) -> Release:
@@ -77,6 +79,17 @@ class Use(TypedDict):
     run: str
     failed: str
     kept: bool
+    origin: Origin
+
+
+class InUse(TypedDict):
+    """The release that an application runs on a host; `refused` are the checksums of the sources that were
+    rolled back since, as in `Origin`.
+    """
+
+    release: str
+    origin: Origin
+    refused: list[str]
 
 
 class HistoryAnswer(TypedDict):
@@ -100,7 +113,8 @@ class History:
         linked = Release.linked(home)
         if linked.release and (self.current is None or self.current.pair != linked):
             since = files.status(home / "current")
-            self.uses.append(Deployment(linked.release, linked.venv, since.st_mtime if since else 0))
+            began, origin = since.st_mtime if since else 0, stored(home, linked.release)
+            self.uses.append(Deployment(linked.release, linked.venv, began, origin=origin))
 
     @property
     def current(self) -> Deployment | None:
@@ -151,13 +165,18 @@ class History:
         """Record that a release with its environment (`pair`) is in use from now on, unless it is already.
         `by` is the command (up, deploy or rollback), and `run` identifies that command's run.
         """
-        if self.current is None or self.current.pair != pair:
-            self.uses.append(Deployment(pair.release, pair.venv, round(time.time(), 3), by, run))
+        if self.current is not None and self.current.pair == pair:
+            return
+        origin = stored(self.home, pair.release)
+        if by == "rollback":
+            who = current_run.last()
+            origin |= {"user": who.get("user", ""), "machine": who.get("machine", "")}
+        self.uses.append(Deployment(pair.release, pair.venv, round(time.time(), 3), by, run, origin=origin))
 
     def fail(self, reason: str) -> None:
         """Mark the current deployment as failed and rolled back, with the reason."""
         last = max(index for index, deployment in enumerate(self.uses) if not deployment.failed)
-        self.uses[last] = Deployment(**{**asdict(self.uses[last]), "failed": reason})
+        self.uses[last] = replace(self.uses[last], failed=reason)
 
     def used(self, keep: int) -> list[Release]:
         """The last `keep` releases that were in use, with their environments, the current one first."""
@@ -176,7 +195,9 @@ class History:
 
     def write(self) -> None:
         """Write the file, readable by every account."""
-        document = {"schema": SCHEMA, "uses": [asdict(deployment) for deployment in self.uses[-KEPT:]]}
+        uses = [asdict(deployment) for deployment in self.uses[-KEPT:]]
+        # Earlier versions of Rabbitry cannot read a deployment with a further key.
+        document = {"schema": SCHEMA, "origins": [use.pop("origin") for use in uses], "uses": uses}
         files.write(self.path, (json.dumps(document, indent=1) + "\n").encode())
 
     def as_dict(self) -> HistoryAnswer:
@@ -190,6 +211,7 @@ class History:
                 run=use.run,
                 failed=use.failed,
                 kept=use.pair.is_there(self.home),
+                origin=use.origin,
             )
             for use in self.uses
         ]
@@ -209,6 +231,43 @@ def put(history: History, pair: Release, ledger: Ledger, by: str = "up", run: st
         releases.complete(pair.release, used=True)
     history.begin(pair, by, run)
     history.save(ledger)
+
+
+def record_origin(home: Path, pair: Release, origin: Origin, ledger: Ledger) -> None:
+    """Record where a release comes from. If it runs already, its deployment keeps who made it."""
+    history = History(home)
+    current = history.current
+    if current is None or current.pair != pair:
+        store(home, pair.release, origin, ledger)
+    elif has_other_commit(home, origin) or not current.origin["checksum"]:
+        origin = {**origin, "user": current.origin["user"], "machine": current.origin["machine"]}
+        store(home, pair.release, origin, ledger)
+        if history.path.exists():
+            history.uses[history.uses.index(current)] = replace(current, origin=origin)
+            history.write()
+
+
+def has_other_commit(home: Path, origin: Origin) -> bool:
+    """Whether git says something else of `origin` than it did of the deployment in use."""
+    current, state = History(home).current, git_state(origin)
+    return bool(current and state and state != git_state(current.origin))
+
+
+def in_use(home: str) -> InUse | None:
+    """The release that the application at `home` runs; None if it has no complete one."""
+    history = History(Path(home))
+    current, refused = history.current, history.refused
+    if current is None or not VersionedDirectory(history.home, "release").note(current.release):
+        return None
+    checksums = [use.origin["checksum"] for use in history.uses if use.pair in refused]
+    return {"release": current.release, "origin": current.origin, "refused": checksums}
+
+
+def releases_in_use(entries: Iterable[Entry]) -> dict[str, InUse]:
+    """{an application's directory: the release that it runs}, by the entries of this host's ledgers."""
+    links = (Path(str(entry["name"])) for entry in entries if entry["kind"] == "link")
+    homes = (str(link.parent) for link in links if link.name == "current")
+    return {home: release for home in homes if (release := in_use(home))}
 
 
 def commands_run(home: str) -> dict[str, list[str]]:
@@ -287,10 +346,8 @@ def _read(path: Path) -> list[Deployment]:
     content = files.read(path)
     try:
         document = json.loads(content or b"{}")
-        return (
-            [Deployment(**deployment) for deployment in document["uses"]]
-            if document.get("schema") == SCHEMA
-            else []
-        )
+        uses = document["uses"] if document.get("schema") == SCHEMA else []
+        origins = iter(document.get("origins", ()))
+        return [Deployment(**use, origin=origin_of(next(origins, None))) for use in uses]
     except (ValueError, KeyError, TypeError, AttributeError):
         return []  # the file is damaged; the links show what is in use

@@ -27,6 +27,7 @@ from .error import DeploymentError, ServersNeededError
 from .import_check import Imported, account, import_check, trial_words, unconsumed_queue_warnings
 from .manifest import Manifest
 from .missing_variables import import_naming_missing_variables
+from .origin import origin_of
 from .refusals import refuse_addresses
 from .shapes import Note
 from .side_by_side import VersionedDirectory, switch, target
@@ -290,16 +291,21 @@ def _install(params: ReleaseArguments, check: bool) -> dict[str, Any]:
     if result["changed"]:
         shown = masked([shlex.join(words) for words in pending], secrets_in(params["environment_file"]))
         result["diff"] = {"before": _links(*old_links), "after": _links(*target_links, *shown)}
+    is_due = result["changed"] or params["existing"] or not tried
+    result["changed"] |= bool(digest) and history.has_other_commit(home, origin_of(params.get("origin")))
     if check:
         return result
     check_programs(params["programs"], environment_of(params))
     ledger = Ledger(params["owner"])
     if params["data"]:
         make_missing(Path(params["data"]), (note or {}).get("folders", []), account(params["user"]))
-    if result["changed"] or params["existing"] or not tried:
+    if note is not None:
+        _record_origin(params, ledger)
+    if is_due:
         with releases.locked(ledger):
             if digest and note is None:
                 unpack(releases, params, ledger)
+                _record_origin(params, ledger)
             if not tried:
                 try:
                     imported, is_built = trial_run(releases, params, trial, ledger)
@@ -343,6 +349,13 @@ def _install(params: ReleaseArguments, check: bool) -> dict[str, Any]:
         releases.record(digest, ledger)
     ledger.save()
     return result
+
+
+def _record_origin(params: ReleaseArguments, ledger: Ledger) -> None:
+    if params.get("origin"):
+        home = Path(params["home"])
+        pair = history.Release(params["digest"], Path(environment_link(params) or target(home, "venv")).name)
+        history.record_origin(home, pair, origin_of(params["origin"]), ledger)
 
 
 def environment_checksum(environment_file: str) -> str:

@@ -34,6 +34,9 @@ PYTHONPATH=$(
     done
     printf %s "$PWD:$PWD/src"
 )
+rabbitry_release=$(pwd -P)
+rabbitry_commit=${rabbitry_release%/releases/*}/origins/${rabbitry_release##*/}.commit
+[ ! -r "$rabbitry_commit" ] || read -r RABBITRY_COMMIT <"$rabbitry_commit"
 if [ -n "$rabbitry_bin" ]; then
     PATH=$rabbitry_bin:${PATH#"${VIRTUAL_ENV:-none}/bin:"}
     VIRTUAL_ENV=${rabbitry_bin%/bin}
@@ -41,7 +44,7 @@ fi
 for rabbitry_limit in ${RABBITRY_OPEN_FILES:+$RABBITRY_OPEN_FILES $(ulimit -Hn) 10240}; do
     if [ "$(ulimit -Sn)" -ge "$rabbitry_limit" ] || ulimit -Sn "$rabbitry_limit"; then break; fi
 done 2>/dev/null
-unset rabbitry_limit
+unset rabbitry_limit rabbitry_release rabbitry_commit
 """
 
 

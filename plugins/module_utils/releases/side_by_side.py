@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 NOTE = ".rabbitry.json"
 # The folder in the home with what is needed to undo changes made by hand.
 REPAIR = "repair"
+# The folder in the home that says where each release came from.
+ORIGINS = "origins"
 
 
 class VersionedDirectory:
@@ -70,6 +72,8 @@ class VersionedDirectory:
         for path in (self.path(digest), self.records(digest)):
             if path.exists():
                 shutil.rmtree(path)
+        for path in (self.home / ORIGINS).glob(f"{digest}.*") if self.kind == "release" else ():
+            path.unlink()
 
     def remove(self, digest: str, ledger: Ledger) -> None:
         """Remove a subdirectory and its entry in the ledger."""

@@ -257,9 +257,11 @@ class _Gatherer:
         }
         usable["stack_apps"] = _with_url_login([*usable["stack_apps"], *entries], variables.as_stack(usable))
         failures: list[Fault] = []
+        kept = (self.given.get("ansible_facts") or {}).get("rabbitry", {}).get("kept", ())
         for decisions in (usable, usable | ONE_QUEUE):
             try:
-                return as_variable(plan(self.inputs(Decisions.of(decisions)), _current(self.given))), failures
+                made = plan(self.inputs(Decisions.of(decisions)), _current(self.given), kept)
+                return as_variable(made), failures
             except (AnsibleError, OSError, ValueError, files.Refused) as error:
                 failures = failures or [self.failure(error)]
         return None, failures

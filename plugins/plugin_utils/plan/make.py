@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, fields, is_dataclass
 from typing import Any
 
@@ -68,9 +69,9 @@ class Plan:
     described_host: DescribedHost
 
 
-def plan(inputs: Inputs, current: str = "") -> Plan:
+def plan(inputs: Inputs, current: str = "", also_kept: Sequence[str] = ()) -> Plan:
     """Compute a host's plan, the values that its roles get, for a run that is for the application `current`,
-    or for none in particular.
+    or for none in particular. `also_kept` are applications whose running releases preflight has kept.
 
     Raises ValueError for decisions that are valid one by one, but make no queue or no URL together.
     """
@@ -94,7 +95,7 @@ def plan(inputs: Inputs, current: str = "") -> Plan:
     return Plan(
         apps=apps,
         by_app={app["label"]: application_roles(servers, app, logins) for app in apps},
-        kept=list(dict.fromkeys([*kept, *bare])),
+        kept=list(dict.fromkeys([*kept, *also_kept, *bare])),
         servers_only=bare,
         rabbitmq=server_roles.rabbitmq(servers, apps, logins),
         redis=server_roles.redis(servers),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Final, TypedDict
+from typing import Final, NotRequired, TypedDict
 
 from ...module_utils.host.machine import System
 from ...module_utils.layout import LINUX
@@ -74,6 +74,9 @@ class Work(TypedDict):
     member: bool
     newer: list[dict[str, str]]
     hop: str
+    kept: NotRequired[list[str]]
+    replaced: NotRequired[list[str]]
+    """The labels of the applications whose running releases are kept, and of those that get the source."""
 
 
 def family(system: System) -> str:

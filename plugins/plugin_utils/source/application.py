@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import getpass
+import os
 import re
+import socket
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from ...module_utils.releases import archive
+from ...module_utils.releases.origin import Origin, git_state, origin_of
 from ...module_utils.virtualenv.pythons import Wish
 from ..collection import SAMPLE
 from ..fault import Fault
@@ -16,7 +20,7 @@ from ..schema.app_types import App
 from ..schema.stack_types import StackVariables
 from ..stack import celery_versions
 from ..stack.apps import variable_of
-from . import celery_series, folder, groups, location, lock, origins, project, python_wish, wheel
+from . import celery_series, folder, git_origin, groups, location, lock, origins, project, python_wish, wheel
 from .commands import Tools
 from .error import CommandError, ProjectError
 from .git import Repository
@@ -35,6 +39,8 @@ ROLE = {
     "groups": "celery_app_groups",
     "extras": "celery_app_extras",
 }
+# Uncommitted paths that a release records.
+MOST_UNCOMMITTED = 100
 FROM_FOLDER = "write the folder of the project, with its lock, instead of the archive"
 # {decision: key of an application in the stack's model}.
 KEYS = {name: name for name in ROLE} | {"set": "celery_set", "django": "django_settings"}
@@ -74,7 +80,7 @@ class Application:
     a requirement such as `shop==1.4.2`, or use the directory `existing` that they already have. `checksums`
     change with the source and its packages. `origins` are packages that must not come from the public index,
     see `lock.refuse_unlocked`. `celery_set` fits the required Celery, "" when any set does. `python` is
-    what the project asks for.
+    what the project asks for. `origin` is recorded with the release; `repository` is that of a `git+` source.
     """
 
     shown: str = ""
@@ -88,7 +94,15 @@ class Application:
     celery_set: str = ""
     python: Wish = field(default_factory=Wish)
     checksums: list[str] = field(default_factory=list)
+    origin: Origin = field(default_factory=origin_of)
+    repository: Repository | None = None
     faults: list[Fault] = field(default_factory=list)
+
+    def comes_after(self, commit: str) -> bool | None:
+        """Whether `commit` is an ancestor of the source's commit; None if its repository cannot tell."""
+        if self.repository:
+            self.repository.fetch_history()
+        return git_origin.is_ancestor(self.tree, commit) if self.tree else None
 
     @property
     def identity(self) -> str:
@@ -144,6 +158,10 @@ class _Resolved(Application):
             self._read_python()
         texts = (self.packages.lock, self.packages.wanted, self.python.text)
         self.checksums += [checksum(text) for text in texts if text]
+        self.origin |= {"user": getpass.getuser(), "machine": socket.gethostname()}
+        self.origin |= {"source": self.origin["source"] or self.shown, "checksum": checksum(self.checksums)}
+        # So a new commit with the same files is recorded on the hosts, and makes no new release.
+        self.checksums += [checksum(state)] if (state := git_state(self.origin)) else []
         if not self.faults:
             # This may ask the package index, which would only repeat a fault that is known.
             self.celery_set = celery_series.set_of(self.packages, self.package, self.tools)
@@ -188,15 +206,18 @@ class _Resolved(Application):
         if source is None:
             self._read_folder(self.decisions.sample)
         elif source.kind == "git":
-            tree, commit = Repository(source, self.tools).checkout()
+            self.repository = Repository(source, self.tools)
+            tree, commit = self.repository.checkout()
             root = tree / source.path if source.path else tree
             # A link in the repository must not lead to a folder of this machine.
             if not root.is_dir() or not root.resolve().is_relative_to(tree.resolve()):
                 message = f"there is no folder `{source.path}` at {commit[:12]}"
                 raise ProjectError(message, f"git ls-tree {commit[:12]}")
             self._read_folder(root)
+            branch = "" if commit.startswith(source.ref) else source.ref
+            self.origin |= {"commit": commit, "branch": branch, "source": source.url}
         elif source.kind == "directory":
-            self._read_folder(Path(self.decisions.locate(source.path)).expanduser())
+            self._read_working_tree(Path(self.decisions.locate(source.path)).expanduser())
         elif source.kind == "archive":
             self._read_archive(Path(self.decisions.locate(source.path)).expanduser())
         elif source.kind == "requirement":
@@ -226,13 +247,33 @@ class _Resolved(Application):
         if not self.faults:
             self.package = str(wheel.of_archive(path, self.tools))
 
-    def _read_folder(self, root: Path) -> None:
+    def _read_working_tree(self, root: Path) -> None:
+        """Read a folder of the user's, and note how its files relate to git."""
+        status = git_origin.status(root)
+        git_origin.read_head(root, status.branch)
+        self._read_folder(root, status)
+        # A name that is not in UTF-8 becomes what git's output has for it.
+        files = [_readable(entry.name) for entry in self.entries if entry.kind != "directory"]
+        deleted = [path for path in status.changed if not os.path.lexists(root / path)]
+        uncommitted = git_origin.files_at(status.changed, [*files, *deleted]) if status.commit else []
+        if self.package:
+            built = wheel.contents(Path(self.package))
+            files = [name for name in files if name.removeprefix("src/") in built]
+        self.origin |= {
+            "commit": status.commit,
+            "branch": status.branch,
+            "uncommitted": list(dict.fromkeys(uncommitted))[:MOST_UNCOMMITTED],
+            "ignored": git_origin.files_at(status.ignored, files),
+            "source": _readable(str(root.resolve())),
+        }
+
+    def _read_folder(self, root: Path, status: git_origin.Status | None = None) -> None:
         """Read the application's folder as the files of a release, or build a wheel if it must be
         installed.
         """
         decisions = self.decisions
         self.tree = root
-        self.entries = folder.read(root, decisions.exclude)
+        self.entries = folder.read(root, decisions.exclude, status)
         self.checksums.append(archive.digest(self.entries))
         files = [entry.name for entry in self.entries if entry.kind == "file"]
         pyproject = next((entry.content for entry in self.entries if entry.name == "pyproject.toml"), None)
@@ -275,6 +316,10 @@ class _Resolved(Application):
                 what = f"`{self.decisions.names[decision]}` is `{module}`"
                 message = f"{what}, which is not in {shown}; its modules: {modules}"
                 self.faults.append(Fault(message, f"ls {shown}" if "://" not in shown else "git ls-files"))
+
+
+def _readable(name: str) -> str:
+    return os.fsencode(name).decode(errors="replace")
 
 
 POETRY = "roles/celery_app/files/locks/poetry.txt"

@@ -7,17 +7,17 @@ import hashlib
 import re
 import shutil
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from .commands import Tools, program, run
 from .error import CommandError
+from .git_origin import ELSEWHERE, is_shallow
 from .location import Source
 
 COMMIT = re.compile(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")
 ABBREVIATED = re.compile(r"[0-9a-f]{7,40}")
 DONE = "checked-out"
-# These variables point git to another repository; git sets them in hooks, for example.
-ELSEWHERE = {"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY"}
 
 
 class Repository:
@@ -46,6 +46,13 @@ class Repository:
                 commit = self._fetch(tree, commit)
             record.write_text(f"{commit}\n{self.tools.run}\n", encoding="utf-8")
             return tree, commit
+
+    def fetch_history(self) -> None:
+        """Fetch the commits before the one that is checked out, if the repository gives them."""
+        with self.tools.locked(self.name) as folder, suppress(CommandError):
+            if is_shallow(tree := folder / "tree"):
+                commit, _ = _read(folder / DONE)
+                self._git("fetch", "--quiet", "--no-tags", "--unshallow", self.source.url, commit, cwd=tree)
 
     def _commit(self, checked_out: str) -> str:
         """Return the commit that the source's ref points to; "" for an abbreviated commit, which only a fetch

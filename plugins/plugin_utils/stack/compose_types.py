@@ -29,6 +29,7 @@ class Image(TypedDict):
     home: str
     account: str
     source: str
+    commit: str
     exclude: list[str]
     package: str
     packages: dict[str, str]

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import ANY_COMMIT
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
 
-from rabbitry import report
+from rabbitry import report, terminal_text
 from rabbitry.ansible import playbooks
 from rabbitry.commands.daily.rollback import KILLED
 from rabbitry.doctor import application_warnings
@@ -39,6 +40,7 @@ def deploy(
     list: bool = False,
     as_json: bool = False,
     despite_failures: bool = False,
+    any_commit: bool = False,
 ) -> None:
     """Build a release, check it, put it in use and run tasks on it.
 
@@ -49,6 +51,7 @@ def deploy(
     --list: only show which releases were in use, and when
     --json: print the list of releases as JSON
     --despite-failures: keep the release even if its tasks fail, and skip `stack_app_smoke_tasks`
+    --any-commit: do not ask if the running commit is not in the history of your source
     """
     stack = releases.choose(environment, app)
     if list or as_json:
@@ -59,7 +62,8 @@ def deploy(
     run, began, judged = new_run(), time.time(), dict[str, Judged]()
     with report.progress() as progress:
         try:
-            outcome = _put_in_use(environment, stack, run, progress, despite_failures=despite_failures)
+            put = partial(_put_in_use, environment, stack, run, progress, despite_failures=despite_failures)
+            outcome = _after_asking(put, progress, any_commit=any_commit)
             judged = trial.judged(outcome.judged)
             # The release may have brought other queues or another serializer.
             stack = Stack.load(environment.stack).only(stack.app.name)
@@ -93,17 +97,42 @@ def deploy(
         raise StackError.of(progress.faults, KILLED)
 
 
+def _after_asking(
+    put: Callable[..., code_deploy.Outcome], progress: Progress, *, any_commit: bool
+) -> code_deploy.Outcome:
+    """Call `put`. If it refuses only because the source lacks the running commit, ask and call it again."""
+    try:
+        return put(any_commit=any_commit)
+    except StackError as error:
+        if not report.can_confirm() or not all(ANY_COMMIT in fault.hint for fault in error.faults):
+            raise
+        progress.end()
+        report.note(terminal_text.one_line(error.message))
+        if not report.confirm("Replace that release?"):
+            raise StackError("nothing was changed", error.hint) from error
+    return put(any_commit=True)
+
+
 def _put_in_use(
-    environment: Environment, stack: Stack, run: str, progress: Progress, *, despite_failures: bool
+    environment: Environment,
+    stack: Stack,
+    run: str,
+    progress: Progress,
+    *,
+    despite_failures: bool,
+    any_commit: bool,
 ) -> code_deploy.Outcome:
     """Build the release and restart the services: without Ansible if only code has changed, else by the
     playbook.
     """
-    outcome = code_deploy.deploy(environment, stack, run, progress, despite_failures=despite_failures)
+    outcome = code_deploy.deploy(
+        environment, stack, run, progress, despite_failures=despite_failures, any_commit=any_commit
+    )
     if outcome.is_done:
         return outcome
     extra = {"rabbitry_app": stack.app.name, "rabbitry_run": run}
     extra |= {"rabbitry_despite_failures": "yes"} if despite_failures else {}
+    extra |= {"rabbitry_any_commit": "yes"} if any_commit else {}
     import_meanwhile()
     played = playbooks.run("deploy", environment, extra=extra, listen=progress.hear)
     return code_deploy.Outcome(is_done=True, notes=[*outcome.notes, *played.notes], judged=played.answers)

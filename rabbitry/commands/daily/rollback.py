@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from rabbitry import report
+from rabbitry import report, terminal_text
 from rabbitry.errors import StackError
 from rabbitry.hosts import releases
 from rabbitry.hosts.releases import new_run, targets
@@ -49,7 +49,10 @@ def rollback(
         if back.lost:
             raise StackError.of([*back.lost_hosts(), *progress.faults, *staying])
         prove(environment, Stack.load(environment.stack).only(stack.app.name), progress)
-    releases.print_change(before, releases.histories(environment, stack))
+    after = releases.histories(environment, stack)
+    releases.print_change(before, after)
+    for line in releases.ignored_changes(before, after):
+        report.foreign(terminal_text.one_line(line))
     again = "./inv deploy"
     report.line(f"\n`up` keeps this release until the source changes; {again} puts the source in use again.")
     report.warnings(staying)

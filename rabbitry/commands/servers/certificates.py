@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.certi
 
 from rabbitry import report
 from rabbitry.ansible.current_model import current
-from rabbitry.commands.setup.up import up
+from rabbitry.commands.setup.up import up_without_code
 from rabbitry.connections import connect
 from rabbitry.errors import StackError
 from rabbitry.servers import reach
@@ -39,7 +39,8 @@ def certificates(
 
     --json: print the certificates as JSON
     --ca: print the CA certificates that clients should trust, in PEM format
-    --renew: replace all certificates now; `up` renews them when a third of their lifetime is left
+    --renew: replace all certificates now, and keep the running release; `up` renews them when a third of
+      their lifetime is left
     --new-ca: replace the CA; this takes three runs, so that clients keep working in between
     """
     stack = current(environment)
@@ -52,16 +53,18 @@ def certificates(
         report.line(stack.tls.trusted.rstrip())
         return 0
     folder = environment.state / "secrets" / "certificates"
-    if (renew or new_ca) and not _is_there(folder, CA):
+    if new_ca and not _is_there(folder, CA):
         raise StackError(
             f"the certificates of `{environment.name}` come from `stack_tls_source`: renew them there",
-            "./inv up   # brings renewed ones to the hosts",
+            "./inv certificates --renew   # brings renewed ones to the hosts",
         )
     if renew:
         for path in (folder / "hosts").glob("*.crt"):
             path.write_text("")
-        up(environment)
+        up_without_code(environment)
         stack = current(environment)
+        if not _is_there(folder, CA):
+            report.note("The hosts have the present files of `stack_tls_source`; renew those at their CA.")
     if new_ca:
         _next_step(environment, stack, folder)
         stack = current(environment)
@@ -113,7 +116,7 @@ def _next_step(environment: Environment, stack: Stack, folder: Path) -> None:
     if _is_there(folder, FORMER):
         _refuse_former(environment, stack, Encryption(_read(folder, CA)[0], ()), again)
         _write(folder, FORMER, "", "")
-        up(environment)
+        up_without_code(environment)
         report.line("\nStep 3 of 3: the former CA is no longer trusted.\n")
     elif _is_there(folder, NEXT):
         if stack.tls is None or _read(folder, NEXT)[0] not in stack.tls.trusted:
@@ -121,11 +124,11 @@ def _next_step(environment: Environment, stack: Stack, folder: Path) -> None:
         _write(folder, FORMER, *_read(folder, CA))
         _write(folder, CA, *_read(folder, NEXT))
         _write(folder, NEXT, "", "")
-        up(environment)
+        up_without_code(environment)
         report.line(f"\nStep 2 of 3: the new CA has signed all certificates. In a few minutes: {again}\n")
     else:
         _write(folder, NEXT, "", WANTED)
-        up(environment)
+        up_without_code(environment)
         report.line(
             "\nStep 1 of 3: every client of the stack trusts the former and the new CA.\n"
             f"Clients elsewhere need both as well: ./inv certificates --ca > ca.crt\n"

@@ -63,6 +63,7 @@ def up(
     default_logins: bool = False,
     no_default_logins: bool = False,
     yes: bool = False,
+    any_commit: bool = False,
 ) -> None:
     """Set up or change the stack as the inventory declares it.
 
@@ -78,6 +79,7 @@ def up(
       password
     --no-default-logins: undo --default-logins; no data is deleted
     --yes: with --servers-only, install RabbitMQ and Redis without asking
+    --any-commit: replace the running release even if its commit is not in the history of your source
     """
     if default_logins and no_default_logins:
         raise StackError("`--default-logins` and `--no-default-logins` exclude each other", "./inv up --help")
@@ -97,6 +99,7 @@ def up(
         "rabbitry_only": limit,
         "rabbitry_upgrade": upgrade,
         "rabbitry_new_passwords": new_passwords,
+        "rabbitry_any_commit": any_commit,
     }
     extra: dict[str, object] = {name: value for name, value in options.items() if value}
     adds_rabbitmq = (
@@ -128,6 +131,16 @@ def up(
         from rabbitry.containers.watch import restart_on_change
 
         (restart_on_change if has_mounts else dev)(environment)
+
+
+def up_without_code(environment: Environment) -> None:
+    """Do what `up` does, but keep the releases that run."""
+    if _describes_no_release(environment):
+        up(environment)
+        return
+    servers.refuse_beside_dev(environment, "up", builds=True)
+    with refusals_named(environment):
+        _everything(environment, {"rabbitry_keeps_releases": True}, verbose=False)
 
 
 def _describes_no_release(environment: Environment) -> bool:

@@ -18,6 +18,7 @@
         index: "{{ celery_app_index }}"
         mirror: "{{ celery_app_python_mirror }}"
         source: "{{ __celery_app_fetched.root }}"
+        commit: "{{ __celery_app_fetched.origin.commit }}"
         exclude: "{{ celery_app_exclude }}"
         package: "{{ __celery_app_fetched.package }}"
         system_packages: "{{ celery_app_packages }}"

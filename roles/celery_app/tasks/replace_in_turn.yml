@@ -4,4 +4,5 @@
   ansible.builtin.import_tasks: replace_programs.yml
   vars:
     __celery_app_by: up
-    __celery_app_pair: "{{ __celery_app_prepared[celery_app_home].pair }}"
+    # A release that is kept was not built.
+    __celery_app_pair: "{{ __celery_app_prepared[celery_app_home].pair | default({'release': '', 'venv': ''}) }}"

@@ -8,6 +8,7 @@
       exclude: "{{ celery_app_exclude }}"
       package: "{{ [__celery_app_built.source.shown, __celery_app_built.source.identity] | join(' ') if __celery_app_built.source.package else '' }}"
       existing: "{{ __celery_app_built.source.existing }}"
+      origin: "{{ __celery_app_built.source.origin }}"
       venv: "{{ __celery_app_built.venv }}"
       module: "{{ celery_app_module }}"
       queues: "{{ celery_app_consumed }}"

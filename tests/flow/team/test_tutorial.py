@@ -2,11 +2,12 @@
 
 A block that begins with `# NAME` or `# add to NAME` is a file. The lines below a command must be in its
 output, and those of a block `text` in the chat; `…` stands for anything. Before the alert, a colleague and
-another project come to the same servers.
+another project come to the same servers; after it, the colleague and a CI job deploy.
 """
 
 from __future__ import annotations
 
+import json
 import re
 import shlex
 from collections.abc import Iterator
@@ -15,6 +16,7 @@ from dataclasses import dataclass
 import pytest
 
 from tests.flow.team.laptop import READY
+from tests.flow.team.workflow import SOURCE, play
 from tests.flow.watch import watched
 from tests.support import repository, ssh
 from tests.support.hosts import Host
@@ -33,7 +35,13 @@ BLOCK = re.compile(r"^```(\w*)\n(.*?)^```$", re.M | re.S)
 FILE = re.compile(r"# (add to )?(\S+)\n")
 SECTIONS = dict(re.findall(r"(?ms)^## ([^\n]+)\n(.*?)(?=^## |\Z)", repository.text("docs/tutorial.md")))
 TITLES = list(SECTIONS)
-SHARED = TITLES.index("A team") + 1
+SHARED, WITH_VAULT = TITLES.index("A team") + 1, TITLES.index("An alert") + 1
+NEW_TASK = """
+@app.task(queue="facts")
+def facts():
+    import os
+    return [os.environ.get("RABBITRY_COMMIT"), os.environ.get("COLOUR"), os.path.exists(".env")]
+"""
 
 
 def has(lines: str, text: str) -> bool:
@@ -174,7 +182,76 @@ def test_another_project_is_kept_off_the_servers(reader: Reader) -> None:
     assert not reader.site.controller.exists(f"{ssh.HOME}/other/shop/.rabbitry/.state/prod/secrets/app")
 
 
-@pytest.mark.parametrize("title", TITLES[SHARED:])
+@pytest.mark.parametrize("title", TITLES[SHARED:WITH_VAULT])
+def test_the_section_with_the_vault_works_as_written(reader: Reader, title: str) -> None:
+    reader.follow(SECTIONS[title])
+
+
+def test_two_colleagues_and_a_ci_job_replace_nothing_by_accident(reader: Reader) -> None:
+    laptop, me = reader.site.controller, reader.first
+    password = laptop.read(f"{ssh.HOME}/.vault-password").strip()
+
+    def push(folder: str) -> str:
+        git = ["git", "-c", "safe.directory=*", "-C", folder]
+        laptop.run([*git, "bundle", "create", "-q", "/srv/shop.bundle", "--all"])
+        return laptop.run([*git, "rev-parse", "HEAD"]).out.strip()
+
+    def runs(*facts: object) -> bool:
+        said = me.type("rabbitry call --env prod tasks.facts").text
+        return re.sub(r"\s", "", json.dumps(facts)) in re.sub(r"\s", "", said)
+
+    with Shell.of(laptop, "ann") as ann:
+        push(f"{ssh.HOME}/shop")
+        ann.type(f"{EXPORT}; cd ~/'my clone' && git checkout -q . && git pull -q")
+        assert "export ANSIBLE_VAULT_PASSWORD_FILE=" in ann.type("rabbitry up --env prod", check=False).text
+        laptop.write("/srv/vault-password", password)
+        ann.type("export ANSIBLE_VAULT_PASSWORD_FILE=/srv/vault-password")
+
+        laptop.write("/srv/block", NEW_TASK)
+        me.type("cat /srv/block >>tasks.py && echo .env >>.gitignore && touch .env && git commit -qam Facts")
+        said = me.type("rabbitry deploy --env prod", seconds=SECONDS).text
+        assert "replaces release" in said and "sends files that git ignores: `.env`" in said
+        mine = push(f"{ssh.HOME}/shop")
+
+        # Ann has not pulled. The running release has a queue that her code does not know.
+        refused = ann.type("rabbitry deploy --env prod", answers=["n"], check=False, seconds=SECONDS)
+        assert refused.rc == 1 and f"{mine[:8]}, by me@" in refused.text and "--any-commit" in refused.text
+        ann.type("echo 'stack_app_environment: {COLOUR: green}' >>.rabbitry/settings.yml")
+        assert "stays on" in ann.type("rabbitry up --env prod", seconds=SECONDS).text
+        assert runs(mine, "green", True)
+        ann.type("git commit -qam Green && git pull -q --rebase")
+        hers = push("/home/ann/my clone")
+
+    me.type("git pull -q /srv/shop.bundle HEAD && echo 'raise SystemExit' >>tasks.py")
+    me.type("rabbitry certificates --env prod --renew && git checkout -q .", seconds=SECONDS)
+    assert runs(mine, "green", True)
+
+    job = json.dumps(repository.load("examples/team/deploy.yml")["jobs"]["prod"])
+    job = json.loads(job.replace(SOURCE, reader.filled("~/rabbitry")))
+    assert job["steps"][0]["with"] == {"fetch-depth": 0}
+    laptop.run("useradd --create-home runner && /opt/uv/bin/pip install -q pipx", seconds=SECONDS)
+    home = "/home/runner"
+    laptop.run(
+        "git clone -q /srv/shop.bundle work && git -C work checkout -q --detach", user="runner", cwd=home
+    )
+    for server in reader.site.targets.values():
+        server.write("/etc/sudoers.d/deploy", f"deploy {ssh.SUDOERS['ops']}\n", mode="0440")
+    secrets = {
+        "secrets.SSH_KEY": laptop.read(f"{ssh.HOME}/.ssh/id_ed25519"),
+        "secrets.VAULT_PASSWORD": password,
+    }
+    path = f"/opt/uv/bin:{home}/.local/bin:/usr/bin:/bin"
+    said = play(laptop, job, "runner", secrets, WORK=f"{home}/work", HOME=home, PATH=path)
+    print(said)
+    assert "removes files that git ignores: `.env`" in said and password not in said
+    assert runs(hers, "green", False)
+    for command in ("status", "deploy --list"):
+        assert has(
+            f"{hers[:8]} runner@", me.type(f"COLUMNS=160 rabbitry {command} --env prod", check=False).text
+        )
+
+
+@pytest.mark.parametrize("title", TITLES[WITH_VAULT:])
 def test_the_later_section_works_as_written(reader: Reader, title: str) -> None:
     assert BLOCK.search(SECTIONS[title])
     reader.follow(SECTIONS[title])

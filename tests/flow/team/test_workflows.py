@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 
 import pytest
 
+from tests.flow.team.workflow import SOURCE, play, run
 from tests.support import ssh
-from tests.support.checkout import ENVIRONMENT, ORIGIN, Checkout
-from tests.support.docker import Result
+from tests.support.checkout import Checkout
 from tests.support.hosts import Host
 from tests.support.repository import load, text
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
-SECONDS = 600
-# What a user replaces by the address of the repository.
-SOURCE = f"git+https://github.com/YOUR/rabbitry@v{load('galaxy.yml')['version']}"
 ANSIBLE = '"$(dirname "$(readlink -f ~/.local/bin/rabbitry)")/ansible-playbook"'
 OF_PROD = """\
     stack_programs: [{name: web, command: python -m http.server --bind $BIND $PORT, port: 8000}]
@@ -43,38 +39,6 @@ class Shop(unittest.TestCase):
         self.assertEqual(shop.double.delay(4).get(timeout=30), 8)
 """,
 }
-
-
-def run(host: Host, script: str, user: str = "root", **environment: str) -> Result:
-    """Run a command of a file in the folder WORK of the environment, as the file's reader does."""
-    assert "github.com" not in script or SOURCE in script, script
-    # The clone that the packages come from is somebody else's for a user.
-    host.run("git config --system safe.directory '*'")
-    command = ["bash", "-e", "-c", script.replace(SOURCE, f"git+file://{ORIGIN}")]
-    environment = {**ENVIRONMENT, **environment}
-    return host.run(command, seconds=SECONDS, user=user, cwd=environment["WORK"], env=environment)
-
-
-def play(
-    host: Host,
-    job: Mapping[str, Any],
-    user: str = "root",
-    secrets: Mapping[str, str] | None = None,
-    **environment: str,
-) -> None:
-    """Run all shell steps of a job; those for a failure too, which then have no failure to tell of."""
-    added = f"{environment['WORK']}/../added-to-path"
-    common = {
-        **environment,
-        **job.get("env", {}),
-        "GITHUB_PATH": added,
-        "GITHUB_WORKSPACE": environment["WORK"],
-    }
-    for step in job["steps"]:
-        own = {name: (secrets or {})[value.strip("${} ")] for name, value in step.get("env", {}).items()}
-        if script := step.get("run"):
-            path = '[ ! -e "$GITHUB_PATH" ] || PATH=$(paste -sd: "$GITHUB_PATH"):$PATH'
-            run(host, f"{path}\n{script}", user, **common, **own)
 
 
 @pytest.fixture

@@ -25,7 +25,7 @@ with open(LOG, "a") as log:
 failed = os.path.exists(f"{given.get('home')}/broken") and NAME == "release"
 answer = {"failed": failed, "msg": "", "path": "/venvs/v1", "digest": "r1", "venv": "v1", "root": "/src"}
 nothing = dict.fromkeys(("package", "identity", "existing", "shown", "lock", "wanted", "leading"), "")
-print(json.dumps(answer | nothing | {"files": {}, "packages": [], "wish": {}}))
+print(json.dumps(answer | nothing | {"origin": {}, "files": {}, "packages": [], "wish": {}}))
 """
 MODULES = ("packages", "place", "source", "venv", "release", "rollout", "services")
 SITE = f"""

@@ -17,6 +17,7 @@ from ...errors import REPORTED, as_hinted
 if TYPE_CHECKING:
     from ...arguments.release import ReleaseArguments
     from ...arguments.rollout import RolloutArguments
+    from ..history import InUse
     from ..trial import Judged
 
 
@@ -40,18 +41,25 @@ class StepResult(TypedDict, total=False):
     judged: dict[str, Judged]
 
 
-def lock(who: Mapping[str, object]) -> bool:
-    """Mark the host as busy with the run `who`; False if another run is at work, or the host is out of
-    service.
+class Locked(TypedDict):
+    """What a host runs at the moment when it is locked."""
+
+    in_use: InUse | None
+
+
+def lock(who: Mapping[str, object], home: str) -> Locked | None:
+    """Mark the host as busy with the run `who`, which deploys the application at `home`; None if another run
+    is at work, or the host is out of service.
     """
     from ...services import out_of_service
+    from ..history import in_use
 
     try:
         out_of_service.read().refuse()
         current_run.begin(who, whole=False)
     except (current_run.Busy, *REPORTED):
-        return False
-    return True
+        return None
+    return {"in_use": in_use(home)}
 
 
 def build(params: ReleaseArguments, archive: str) -> StepResult:

@@ -10,6 +10,7 @@ import pytest
 import yaml
 from ansible.utils.helpers import pct_to_int
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import origin_of
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import fingerprint, run_record
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import COLLECTION
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import deploy as preflight
@@ -22,6 +23,7 @@ from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import code_deploy, unchanged
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
+from tests.unit.plugins.plugin_utils.source.projects import Clone
 from tests.unit.stack_document import document
 
 GROUPS = {"mq": ["brokers"], "web1": ["workers", "scheduler"], "web2": ["workers"]}
@@ -68,7 +70,7 @@ class Site:
     def call(self, connection: Connection, call) -> object:
         self.calls.append((call.function, connection.host.name, call.arguments))
         usual = {
-            "lock": True,
+            "lock": {"in_use": None},
             "build": {"changed": True, "digest": "new", "venv": "same", "report": REPORT},
             "switch": {"changed": True, "judged": {"tasks.add": {"ended": 1}}},
         }
@@ -77,9 +79,11 @@ class Site:
             raise answer
         return answer
 
-    def deploy(self) -> code_deploy.Outcome:
+    def deploy(self, **options: bool) -> code_deploy.Outcome:
         stack = Stack.load(self.environment.stack)
-        return code_deploy.deploy(self.environment, stack, "run-1", report.Progress(), despite_failures=False)
+        return code_deploy.deploy(
+            self.environment, stack, "run-1", report.Progress(), despite_failures=False, **options
+        )
 
     def given(self, function: str) -> list[tuple[str, dict]]:
         return [(host, given.get("params", given)) for name, host, given in self.calls if name == function]
@@ -162,7 +166,7 @@ def test_more_than_code_is_left_to_the_playbook_before_a_host_is_locked(make, ch
 
 def test_a_busy_host_is_left_to_the_playbook_before_any_build(make) -> None:
     site = make()
-    site.answers["lock", "mq"] = False
+    site.answers["lock", "mq"] = None
     assert not site.deploy().is_done and site.steps() == ["lock", "free"]
 
 
@@ -214,3 +218,18 @@ def test_the_turns_are_those_of_the_playbook(count: int) -> None:
     assert [host for turn in turns for host in turn] == hosts
     assert all(len(turn) == first for turn in turns[:1])
     assert all(len(turn) == pct_to_int(later, count) for turn in turns[1:-1])
+
+
+def test_a_newer_commit_on_a_host_is_replaced_only_on_request(make, capsys) -> None:
+    site = make()
+    commit = Clone.at(site.source).commit()
+    running = origin_of(
+        {"commit": "f" * 40, "source": "/home/ann/shop", "checksum": "x", "ignored": [".env"]}
+    )
+    site.answers["lock", "web2"] = {"in_use": {"release": "a" * 16, "origin": running, "refused": []}}
+    with pytest.raises(StackError, match=r"ffffffff.* runs on web2") as caught:
+        site.deploy()
+    assert "--any-commit" in caught.value.hint and site.steps() == ["lock", "free"]
+    assert "lacks `.env`" in site.deploy(any_commit=True).notes[-1].message
+    assert "replaces release aaaaaaaa" in capsys.readouterr().err
+    assert {given["origin"]["commit"] for _, given in site.given("build")} == {commit}

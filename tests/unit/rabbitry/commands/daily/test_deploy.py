@@ -338,3 +338,25 @@ def test_a_host_that_dies_is_one_error_and_the_others_go_back(environment, site,
 def test_a_slower_task_is_one_warning_for_all_hosts():
     notes = [Fault(f"`{task}` is slower in `main` on web{host}: …") for task in "ab" for host in range(30)]
     assert trial.once_for_each_task([*notes, Fault("other")]) == [notes[0], notes[30], Fault("other")]
+
+
+@pytest.mark.parametrize(
+    ("has_terminal", "agrees", "runs"), [(False, True, 1), (True, False, 1), (True, True, 2)]
+)
+def test_an_older_commit_is_deployed_only_after_a_yes(
+    environment: Environment, site: Site, monkeypatch: pytest.MonkeyPatch, has_terminal, agrees, runs
+) -> None:
+    extras = []
+
+    def run(playbook: str, environment: Environment, **options: Any) -> playbooks.Run:
+        extras.append(options["extra"])
+        if "rabbitry_any_commit" not in options["extra"]:
+            raise StackError("a newer release runs", "./inv deploy --any-commit")
+        return site.run(playbook, environment, **options)
+
+    monkeypatch.setattr(playbooks, "run", run)
+    monkeypatch.setattr(deploy.report, "can_confirm", lambda: has_terminal)
+    monkeypatch.setattr(deploy.report, "confirm", lambda _: agrees)
+    with pytest.raises(StackError) if runs == 1 else nullcontext():
+        deploy.deploy(environment)
+    assert len(extras) == runs and site.release("web1") == "ab"[runs - 1]

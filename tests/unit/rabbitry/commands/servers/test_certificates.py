@@ -58,7 +58,7 @@ class Site:
 @pytest.fixture
 def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Site:
     site = Site(tmp_path)
-    for name, stand_in in (("up", site.up), ("current", site.current), ("served", site.look)):
+    for name, stand_in in (("up_without_code", site.up), ("current", site.current), ("served", site.look)):
         monkeypatch.setattr(certificates, name, stand_in)
     monkeypatch.setattr(certificates.connect, "addresses", lambda *_: contextlib.nullcontext({}))
     return site
@@ -112,4 +112,15 @@ def test_a_company_s_certificates_are_renewed_elsewhere(site: Site) -> None:
     for path in site.folder.glob("ca.*"):
         path.unlink()
     with pytest.raises(StackError, match="come from `stack_tls_source`"):
-        certificates.certificates(environment(site), renew=True)
+        certificates.certificates(environment(site), new_ca=True)
+
+
+def test_a_company_s_renewed_certificates_reach_the_hosts_without_code(
+    site: Site, monkeypatch, capsys
+) -> None:
+    for path in site.folder.glob("ca.*"):
+        path.unlink()
+    runs = []
+    monkeypatch.setattr(certificates, "up_without_code", runs.append)
+    certificates.certificates(environment(site), renew=True)
+    assert len(runs) == 1 and "renew those at their CA" in capsys.readouterr().err

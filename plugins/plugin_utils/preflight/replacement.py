@@ -1,0 +1,171 @@
+"""Compares the release that a host runs with the source that would replace it, for `up` and `deploy`."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+
+from ...module_utils.releases.history import InUse
+from ...module_utils.releases.origin import ANY_COMMIT, SHORT, Origin, origin_of, paths, sender, version
+from ..fault import Fault
+from ..source import git_origin
+from ..source.application import Application
+from .facts import Work
+
+
+@dataclass(frozen=True, kw_only=True)
+class Replacement:
+    """The `source` of the application `name`, and the release `in_use` on a host, if the host has one.
+
+    `name` is "" for a stack's only application. `is_local` says that the host is this machine.
+    """
+
+    name: str
+    host: str
+    source: Application
+    in_use: InUse | None
+    is_local: bool
+
+    @property
+    def running(self) -> Origin:
+        return origin_of(self.in_use and self.in_use["origin"])
+
+    @property
+    def has_other_files(self) -> bool:
+        """Whether the source differs from the running release."""
+        if self.in_use and not self.running["checksum"]:
+            return self.in_use["release"] not in self.source.checksums[:1]
+        return self.running["checksum"] != self.source.origin["checksum"]
+
+    @property
+    def was_rolled_back(self) -> bool:
+        """Whether the source is one that `up` does not put in use again."""
+        return bool(self.in_use and self.source.origin["checksum"] in self.in_use["refused"])
+
+    @property
+    def is_own(self) -> bool:
+        """Whether this folder runs on this machine, where switching branches is everyday work."""
+        return self.is_local and self.running["source"] in ("", self.source.origin["source"])
+
+    @cached_property
+    def _is_ancestor(self) -> bool | None:
+        old, new = self.running["commit"], self.source.origin["commit"]
+        return True if self.is_own or not old or not new or old == new else self.source.comes_after(old)
+
+    @property
+    def lacks_running_commit(self) -> bool:
+        """Whether the running commit is not known to be an ancestor of the source's."""
+        return not self._is_ancestor
+
+    def refusal(self) -> Fault | None:
+        """The fault for which `deploy` does not replace the release unasked, if there is one."""
+        if not (self.has_other_files and self.lacks_running_commit):
+            return None
+        return Fault(f"{self._release} runs on {self.host}, and {self._reason}", self._hint("deploy"))
+
+    def kept_note(self) -> Fault:
+        """The warning that `up` keeps the running release."""
+        return Fault(f"{self._release} stays on {self.host}, because {self._reason}", self._hint("up"))
+
+    def remarks(self) -> list[str]:
+        """The lines that say what the source replaces, and which of its files are not in git."""
+        new, old = self.source.origin, self.running
+        lines = []
+        if self.in_use:
+            lines.append(f"replaces {self._release}" + (f" with {version(new)}" if new["commit"] else ""))
+            if old["uncommitted"] and _sender(old) != _sender(new):
+                lines.append(f"replaces changes that were not committed: {paths(old['uncommitted'])}")
+        if new["ignored"]:
+            lines.append(f"sends files that git ignores: {paths(new['ignored'])}")
+        return lines + [f"removes files that git ignores: {paths(self._lost)}"] * bool(self._lost)
+
+    def warnings(self) -> list[Fault]:
+        """A warning if the running release has files that git ignores, and the source lacks them."""
+        if not self._lost or _sender(self.running) == _sender(self.source.origin):
+            return []
+        return [
+            Fault(
+                f"the new release on {self.host} lacks {paths(self._lost)}, which git ignores, and which "
+                f"{sender(self.running)} had sent",
+                "./inv rollback   # if the application needs that; secrets belong in a vault: docs/tls.md",
+            )
+        ]
+
+    @cached_property
+    def _lost(self) -> list[str]:
+        present = {*self.source.origin["ignored"], *(entry.name for entry in self.source.entries)}
+        return [name for name in self.running["ignored"] if name not in present]
+
+    @property
+    def _release(self) -> str:
+        digest = self.in_use["release"][:SHORT] if self.in_use else ""
+        known = ", ".join(filter(None, [version(self.running), sender(self.running, "by ")]))
+        return f"release {digest}" + f" of `{self.name}`" * bool(self.name) + f" ({known})" * bool(known)
+
+    @property
+    def _reason(self) -> str:
+        own = version({**self.source.origin, "uncommitted": []})
+        if self._is_ancestor is None:
+            return f"this clone, at {own}, does not have that commit in its history"
+        return f"the source, at {own}, is older than that commit or on another branch"
+
+    def _hint(self, command: str) -> str:
+        anyway = " ".join(["./inv", command, *[self.name] * bool(self.name and command != "up"), ANY_COMMIT])
+        anyway += "   # replaces the release all the same"
+        if not self.source.tree or self.source.repository:
+            return anyway
+        git = f"git -C {shlex.quote(self.source.origin['source'])}"
+        catch_up = "fetch --unshallow" if git_origin.is_shallow(self.source.tree) else "pull"
+        return f"{git} {catch_up}   # and try again; or:\n{anyway}"
+
+
+@dataclass
+class Verdict:
+    """What a run does with the releases of one host; `kept` and `replaced` have labels of applications."""
+
+    kept: list[str] = field(default_factory=list)
+    replaced: list[str] = field(default_factory=list)
+    faults: list[Fault] = field(default_factory=list)
+    warnings: list[Fault] = field(default_factory=list)
+    remarks: list[str] = field(default_factory=list)
+
+
+def judge(
+    replacements: Mapping[str, Replacement], *, deploys: bool, any_commit: bool, keeps_all: bool = False
+) -> Verdict:
+    """Decide for each application, by its label, whether its source replaces the running release."""
+    verdict = Verdict()
+    for label, one in replacements.items():
+        if keeps_all and not one.in_use:
+            message = f"host {one.host} has no release of `{label}` yet, and this command installs no code"
+            verdict.faults.append(Fault(message, "./inv up"))
+        elif keeps_all:
+            verdict.kept.append(label)
+        elif deploys and not any_commit and (refusal := one.refusal()):
+            verdict.faults.append(refusal)
+        elif not deploys and not any_commit and one.lacks_running_commit:
+            verdict.kept.append(label)
+            verdict.warnings.append(one.kept_note())
+        elif one.has_other_files and (deploys or not one.was_rolled_back):
+            verdict.replaced.append(label)
+            verdict.warnings += one.warnings()
+            verdict.remarks += one.remarks()
+    return verdict
+
+
+def judge_hosts(work: Mapping[str, Work]) -> Iterator[Fault]:
+    """Yield a fault for each application that some hosts would keep while others get the older source."""
+    for label in dict.fromkeys(label for of_host in work.values() for label in of_host.get("kept", ())):
+        keeping = next(host for host, of_host in work.items() if label in of_host.get("kept", ()))
+        if others := [host for host, of_host in work.items() if label in of_host.get("replaced", ())]:
+            yield Fault(
+                f"{', '.join(others)} would get other code of `{label}` than {keeping}, which runs a commit "
+                "that is not in the source's history",
+                f"git pull   # and try again; or:\n./inv up {ANY_COMMIT}   # gives the source to all hosts",
+            )
+
+
+def _sender(origin: Origin) -> tuple[str, ...]:
+    return origin["user"], origin["machine"], origin["source"]

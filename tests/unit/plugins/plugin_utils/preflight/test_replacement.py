@@ -1,0 +1,126 @@
+"""Whether a source replaces the running release, and what is said of it, with real repositories."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import origin_of
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import replacement
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.replacement import Replacement, Verdict
+
+from tests.unit.plugins.plugin_utils.source.projects import Clone
+
+
+@pytest.fixture
+def ann(tmp_path: Path) -> Clone:
+    made = Clone.at(tmp_path / "ann")
+    made.commit()
+    return made
+
+
+def judge(running, source, *, is_local=False, refused=(), deploys=False, any_commit=False, **more) -> Verdict:
+    in_use = running and {"release": running.checksums[0], "origin": running.origin, "refused": refused}
+    one = Replacement(name="", host="web1", source=source, in_use=in_use, is_local=is_local)
+    return replacement.judge({"app": one}, deploys=deploys, any_commit=any_commit, **more)
+
+
+@pytest.mark.parametrize("has_fetched", [False, True])
+def test_a_clone_that_is_behind_replaces_nothing_unasked(ann: Clone, has_fetched: bool) -> None:
+    bob = ann.clone("bob")
+    commit = ann.commit("app = 2")
+    if has_fetched:
+        bob.git("fetch", "-q")
+    running, source = ann.read(), bob.read()
+    up = judge(running, source)
+    assert up.kept == ["app"] and not up.remarks and f"main@{commit[:8]}" in up.warnings[0].message
+    (fault,) = judge(running, source, deploys=True).faults
+    assert ("is older" in fault.message) == has_fetched
+    assert f"git -C {bob.path} pull" in fault.hint and "./inv deploy --any-commit" in fault.hint
+    for deploys in (False, True):
+        assert judge(running, source, deploys=deploys, any_commit=True).replaced == ["app"]
+
+
+def test_a_later_commit_says_what_it_replaces_and_which_ignored_files_go(ann: Clone) -> None:
+    bob = ann.clone("bob")
+    ann.write({".env": "", "tasks.py": "app = 'hot fix'"})
+    running, commit = ann.read(), bob.commit("app = 2")
+    assert judge(None, running).remarks == ["sends files that git ignores: `.env`"]
+    verdict = judge(running, bob.read(), deploys=True)
+    assert " +changes, by " in verdict.remarks[0] and verdict.remarks[0].endswith(f"with main@{commit[:8]}")
+    assert verdict.remarks[1:] == [
+        "replaces changes that were not committed: `tasks.py`",
+        "removes files that git ignores: `.env`",
+    ]
+    assert "lacks `.env`" in verdict.warnings[0].message
+    assert judge(running, ann.read()) == Verdict()
+
+
+def test_an_ignored_file_that_was_committed_since_is_not_lost(ann: Clone) -> None:
+    ann.write({".env": ""})
+    running = ann.read()
+    ann.git("add", "-f", ".env")
+    ann.commit("app = 2")
+    assert len(judge(running, ann.read()).remarks) == 1
+
+
+def test_a_shallow_clone_is_told_to_fetch_its_history(ann: Clone) -> None:
+    running = ann.read()
+    ann.commit("app = 2")
+    job = ann.clone("job", "--depth=1")
+    assert "fetch --unshallow" in judge(running, job.read(), deploys=True).faults[0].hint
+    job.git("fetch", "-q", "--unshallow")
+    assert judge(running, job.read(), deploys=True).replaced == ["app"]
+
+
+def test_a_git_source_gets_the_history_that_tells(ann: Clone) -> None:
+    ann.git("tag", "v1")
+    first = ann.read(f"git+file://{ann.path}@main")
+    ann.commit("app = 2")
+    ann.commit("app = 3")
+    shutil.rmtree(ann.path.with_name("state"))
+    last = ann.read(f"git+file://{ann.path}@main")
+    assert judge(first, last).replaced == ["app"]
+    assert judge(last, ann.read(f"git+file://{ann.path}@v1")).kept == ["app"]
+
+
+def test_only_the_own_folder_on_the_own_machine_may_switch_branches(ann: Clone) -> None:
+    bob = ann.clone("bob")
+    ann.commit("app = 2")
+    running = ann.read()
+    ann.git("checkout", "-q", "HEAD~")
+    assert judge(running, ann.read(), is_local=True).replaced == ["app"]
+    assert judge(running, ann.read()).kept == judge(running, bob.read(), is_local=True).kept == ["app"]
+
+
+def test_a_folder_without_git_and_an_earlier_release_are_not_compared(ann: Clone) -> None:
+    bob = ann.clone("bob")
+    ann.commit("app = 2")
+    earlier = ann.read()
+    earlier.origin = origin_of()
+    assert judge(earlier, bob.read()).replaced == ["app"] and judge(earlier, ann.read()) == Verdict()
+    shutil.rmtree(bob.path / ".git")
+    assert judge(ann.read(), bob.read()).replaced == ["app"]
+
+
+def test_up_does_not_announce_a_source_that_was_rolled_back(ann: Clone) -> None:
+    running = ann.read()
+    ann.commit("app = 2")
+    refused = [ann.read().origin["checksum"]]
+    assert judge(running, ann.read(), refused=refused) == Verdict()
+    assert judge(running, ann.read(), refused=refused, deploys=True).replaced == ["app"]
+
+
+def test_a_run_without_code_keeps_each_release_and_refuses_a_host_without_one(ann: Clone) -> None:
+    running = ann.read()
+    ann.commit("app = 2")
+    assert judge(running, ann.read(), keeps_all=True) == Verdict(kept=["app"])
+    assert judge(None, ann.read(), keeps_all=True).faults
+
+
+def test_no_host_gets_the_older_source_while_another_keeps_its_release() -> None:
+    work = {"web1": {"kept": ["app"]}, "mq": {}, "web2": {"replaced": ["blog"]}}
+    assert not list(replacement.judge_hosts(work))
+    (fault,) = replacement.judge_hosts(work | {"web3": {"replaced": ["app"]}})
+    assert fault.message.startswith("web3 would get other code of `app` than web1")
