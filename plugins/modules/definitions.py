@@ -17,8 +17,9 @@ from ..module_utils.rabbitmq.broker import Broker, BrokerError, LoginRefused
 from ..module_utils.rabbitmq.definitions import surplus, undeclared
 from ..module_utils.rabbitmq.objects import Fields, document
 from ..module_utils.rabbitmq.plugins import Plugins
-from ..module_utils.rabbitmq.prune import Pruning
+from ..module_utils.rabbitmq.prune import RULES, Pruning, unlisted
 from ..module_utils.rabbitmq.renewal import Renewal
+from ..module_utils.rabbitmq.without_login import BrokerWithoutLogin, needs_administrator
 
 DOCUMENTATION = r"""
 module: definitions
@@ -37,12 +38,26 @@ description:
 options:
   owner: {description: Name of the ledger that records the declared objects., type: str, required: true}
   url: {description: URL of the management API on this host., type: str, default: "http://127.0.0.1:15672"}
-  username: {description: Declared administrator as whom the module logs in., type: str, required: true}
+  username:
+    description: Declared administrator as whom the module logs in. If empty, the module uses O(rabbitmqctl)
+      and needs O(document); it then refuses to prune or to replace a queue.
+    type: str
+    required: true
   definitions:
     description: The declared objects; any of the lists may be left out.
     type: dict
     required: true
   prune: {description: Whether to delete undeclared objects., type: bool, default: false}
+  remove_unlisted:
+    description: Whether to delete the permissions, policies and parameters that the last run declared and
+      this one does not, unless their user or virtual host is undeclared too.
+    type: bool
+    default: false
+  nodes:
+    description: Without O(username), the nodes that must be in the cluster from the second run on.
+    type: list
+    elements: str
+    default: []
   document:
     description: File on the host with the same definitions, which is imported when the login is refused.
     type: path
@@ -89,6 +104,11 @@ kept:
   type: list
   elements: str
   returned: success
+unlisted:
+  description: With O(remove_unlisted), undeclared objects that stay and that no client has made.
+  type: list
+  elements: str
+  returned: success
 digest: {description: Checksum of the declared objects as the broker has them., type: str, returned: success}
 """
 
@@ -101,20 +121,23 @@ def run(module: AnsibleModule) -> dict[str, Any]:
     module's result. Raises BrokerError.
     """
     params, declared = module.params, module.params["definitions"]
-    broker = Broker.of(params, module.run_command)
+    broker = broker_of(module)
     plugins = Plugins(broker, params["plugins"], params["enabled_plugins"])
     ledger = Ledger(params["owner"], Path(params["ledgers"]))
     recorded = ledger.find("plugins", "rabbitmq")
     if module.check_mode:
         return predict(module, broker, declared, plugins, ledger)
     exported, other_changes = read(broker, params, plugins)
-    if plugins.declared:
+    if isinstance(broker, BrokerWithoutLogin):
+        # The node has started with the file of plugins, and only logs a plugin that it lacks.
+        other_changes += ["plugins"] if plugins.declared and plugins.set()[0] else []
+    elif plugins.declared:
         plugin_changes, running = plugins.converge(recorded)
         ledger.record("plugins", "rabbitmq", url=params["url"], declared=plugins.declared, running=running)
         other_changes += plugin_changes
     changes = definitions.compare(declared, exported)
-    renewal = refuse(broker, changes, ledger, exported)
-    pruning = Pruning(broker, surplus(declared, exported) if params["prune"] else (), exported)
+    renewal = refuse(broker, params, changes, ledger, exported)
+    pruning, staying = deletions(broker, params, ledger, exported)
     pruning.carry_out(document(declared))
     if renewal.changes:
         renewal.carry_out(document(declared))
@@ -128,7 +151,39 @@ def run(module: AnsibleModule) -> dict[str, Any]:
             message = f"RabbitMQ {version} accepted the definitions, but did not change the {first}"
             raise BrokerError(f"{message}: it has {first.before} instead of {first.after}")
     digest = record(ledger, params["url"], declared, exported)
-    return {**outcome(declared, exported, changes, other_changes, pruning), "digest": digest}
+    return {
+        **outcome(declared, exported, changes, other_changes, pruning),
+        "unlisted": staying,
+        "digest": digest,
+    }
+
+
+def broker_of(module: AnsibleModule) -> Broker:
+    """The broker, reached as the declared administrator or, without one, by rabbitmqctl."""
+    params = module.params
+    if params["username"] or not params["document"]:
+        return Broker.of(params, module.run_command)
+    return BrokerWithoutLogin(
+        params["url"], module.run_command, params["rabbitmqctl"], params["definitions"], params["document"]
+    )
+
+
+def deletions(
+    broker: Broker, params: dict[str, Any], ledger: Ledger, exported: Fields
+) -> tuple[Pruning, list[str]]:
+    """Decide which undeclared objects are deleted, and describe those that stay although no client makes
+    them. Raises BrokerError.
+    """
+    spare = surplus(params["definitions"], exported)
+    if params["prune"] and spare and not params["username"]:
+        raise needs_administrator(f"`rabbitmq_prune` for the {spare[0]}")
+    if params["prune"] or not params["remove_unlisted"]:
+        return Pruning(broker, spare if params["prune"] else (), exported), []
+    former = unlisted(spare, ledger.find("definitions", "rabbitmq"))
+    rules = [change for change in former if change.kind in RULES]
+    staying = [change for change in spare if change.kind in (*RULES, "vhosts") or change in former]
+    names = [str(change) for change in staying if change not in rules and change.kind != "users"]
+    return Pruning(broker, (), exported, rules), names
 
 
 def predict(
@@ -141,7 +196,8 @@ def predict(
     try:
         exported = broker.read(0)
         recorded = ledger.find("plugins", "rabbitmq")
-        other_changes = plugins.differences(plugins.running(), recorded) if plugins.declared else []
+        if plugins.declared and module.params["username"]:
+            other_changes = plugins.differences(plugins.running(), recorded)
     except LoginRefused:
         login = f"login of user `{broker.username}`"
         diff = {"before": f"{login}: refused\n", "after": f"{login}: as declared\n"}
@@ -149,16 +205,27 @@ def predict(
     except BrokerError:
         exported = {}
     changes = definitions.compare(declared, exported)
-    refuse(broker, changes, ledger, exported)
-    pruning = Pruning(broker, surplus(declared, exported) if module.params["prune"] else (), exported)
-    return outcome(declared, exported, changes, other_changes, pruning)
+    refuse(broker, module.params, changes, ledger, exported)
+    pruning, staying = deletions(broker, module.params, ledger, exported)
+    return {**outcome(declared, exported, changes, other_changes, pruning), "unlisted": staying}
 
 
-def refuse(broker: Broker, changes: list[definitions.Change], ledger: Ledger, exported: Fields) -> Renewal:
+def refuse(
+    broker: Broker,
+    params: dict[str, Any],
+    changes: list[definitions.Change],
+    ledger: Ledger,
+    exported: Fields,
+) -> Renewal:
     """Check that RabbitMQ can make these changes, and return the Renewal of the queues that must be replaced
     for them. Raises BrokerError for any other conflict.
     """
-    renewal = Renewal(broker, changes, ledger.find("definitions", "rabbitmq"), exported)
+    known = ledger.find("definitions", "rabbitmq")
+    if isinstance(broker, BrokerWithoutLogin):
+        if known and exported and len(params["nodes"]) > 1:
+            broker.refuse_other_cluster(params["nodes"])
+        known = None
+    renewal = Renewal(broker, changes, known, exported)
     other_changes = [change for change in changes if change not in renewal.changes]
     broker.refuse_conflicts(other_changes, exported, renewal.stay)
     return renewal
@@ -168,7 +235,9 @@ def read(broker: Broker, params: dict[str, Any], plugins: Plugins) -> tuple[Fiel
     """Read RabbitMQ's definitions, first repairing the login or enabling plugins if needed. Returns (the
     definitions, the repairs that were made).
     """
-    seconds = min(params["timeout"], PATIENCE) if plugins.declared else params["timeout"]
+    seconds = (
+        min(params["timeout"], PATIENCE) if plugins.declared and params["username"] else params["timeout"]
+    )
     try:
         return broker.read_after_start(seconds), []
     except LoginRefused:
@@ -179,7 +248,7 @@ def read(broker: Broker, params: dict[str, Any], plugins: Plugins) -> tuple[Fiel
         return broker.read(params["timeout"]), [f"document `{params['document']}`"]
     except BrokerError:
         # The management plugin, which provides the API, may be disabled.
-        if not plugins.declared:
+        if not (plugins.declared and params["username"]):
             raise
         plugin_changes = ["plugins"] if plugins.set()[0] else []
         return broker.read_after_start(params["timeout"]), plugin_changes
@@ -221,6 +290,8 @@ def main() -> None:
         result = run(module)
         for user in (name for name in result["undeclared"] if name.startswith("user ")):
             module.warn(f"the {user} is not declared and can log in to RabbitMQ; it was not deleted")
+        for name in result.get("unlisted", ()):
+            module.warn(f"RabbitMQ has the undeclared {name}, which only `rabbitmq_prune` deletes")
         for name_and_reason in result.get("kept", ()):
             module.warn(f"did not delete the undeclared {name_and_reason}")
         module.exit_json(**result)

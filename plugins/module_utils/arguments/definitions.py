@@ -10,6 +10,8 @@ ARGUMENTS: Spec = {
     'username': {'type': 'str', 'required': True},
     'definitions': {'type': 'dict', 'required': True},
     'prune': {'type': 'bool', 'default': False},
+    'remove_unlisted': {'type': 'bool', 'default': False},
+    'nodes': {'type': 'list', 'elements': 'str', 'default': []},
     'document': {'type': 'path'},
     'rabbitmqctl': {'type': 'path', 'default': '/usr/sbin/rabbitmqctl'},
     'plugins': {'type': 'list', 'elements': 'str', 'default': []},

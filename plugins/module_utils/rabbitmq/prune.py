@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from typing import Any
 from urllib.parse import quote
 
+from ..ledger import Entry
 from .broker import Broker, binding_paths
 from .definitions import Change
 from .objects import OPERATOR, Fields, Identity
@@ -15,16 +16,27 @@ from .queue_totals import COUNT_AGE, queues
 BINDINGS = "/api/bindings"
 CONSUMERS = "/api/consumers"
 CONNECTIONS = "/api/connections"
+# They hold no data and no client makes them.
+RULES = ("permissions", "topic_permissions", "policies", "parameters")
+
+
+def unlisted(spare: Iterable[Change], known: Entry | None) -> list[Change]:
+    """Return those of the undeclared objects `spare` that the run with the ledger entry `known` declared."""
+    names = known.get("names", {}) if known else {}
+    before = {(kind, tuple(one)) for kind, identities in names.items() for one in identities}
+    return [change for change in spare if (change.kind, change.identity) in before]
 
 
 class Pruning:
     """Decides which of the undeclared objects ``spare`` (see `definitions.surplus`) can be deleted.
 
     ``changes`` are the deletions, which `carry_out` makes; ``kept`` describes the other objects with the
-    reason. Raises BrokerError.
+    reason. ``rules`` are deleted without a look at the broker. Raises BrokerError.
     """
 
-    def __init__(self, broker: Broker, spare: Iterable[Change], exported: Fields) -> None:
+    def __init__(
+        self, broker: Broker, spare: Iterable[Change], exported: Fields, rules: Iterable[Change] = ()
+    ) -> None:
         self._broker = broker
         spare = list(spare)
         # The API shows the contents of a virtual host only to users with permissions on it.
@@ -45,7 +57,7 @@ class Pruning:
             for change in spare
         ]
         self.kept = [f"{change}, which {why}" for change, why in reasons if why]
-        self.changes = [change for change, why in reasons if not why]
+        self.changes = [*rules, *(change for change, why in reasons if not why)]
         if any(change.kind == "exchanges" for change in self.changes):
             self._keep_used_exchanges()
 

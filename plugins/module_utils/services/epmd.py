@@ -23,6 +23,14 @@ def end_unused(address: str) -> None:
             _ask(address, KILL)
 
 
+def has_node(address: str) -> bool:
+    """Whether an epmd answers at `host:port`, and a node is registered there."""
+    try:
+        return len(_ask(address, NAMES)) > PORT_BYTES
+    except OSError:
+        return False
+
+
 def _ask(address: str, request: bytes) -> bytes:
     host, _, port = address.rpartition(":")
     with socket.create_connection((host, int(port)), timeout=SECONDS) as connection:

@@ -27,6 +27,8 @@ rabbitmq_package_source: "{{ stack_rabbitmq_source }}"
 rabbitmq_distribution_bind: "{{ rabbitry_plan.ports.rabbitmq_distribution_bind }}"
 rabbitmq_metrics_bind: "{{ rabbitry_plan.ports.rabbitmq_metrics_bind }}"
 rabbitmq_anonymous_login: "{{ rabbitry_plan.ports.rabbitmq_anonymous_login }}"
+# A stack reports what was taken out of its inventory, and deletes it only with `stack_prune`.
+rabbitmq_remove_unlisted: "{{ stack_prune }}"
 
 # The role redis.
 redis_default_login: "{{ stack_default_logins }}"

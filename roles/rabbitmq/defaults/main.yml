@@ -53,6 +53,7 @@ rabbitmq_client_bindings: []
 rabbitmq_policies: []
 rabbitmq_operator_policies: []
 rabbitmq_parameters: []
+rabbitmq_remove_unlisted: true
 rabbitmq_prune: false
 rabbitmq_start_timeout: 120
 rabbitmq_reach: ""

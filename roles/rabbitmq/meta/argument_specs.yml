@@ -79,7 +79,7 @@ argument_specs:
       rabbitmq_guest_only_on_loopback:
         type: bool
         default: true
-        description: Whether a user `guest` may log in over loopback only, which excludes the port that Docker publishes for a container.
+        description: Internal. Whether a user `guest` may log in over loopback only, which excludes the port that Docker publishes for a container.
       rabbitmq_cluster_nodes:
         type: list
         elements: str
@@ -109,7 +109,7 @@ argument_specs:
       rabbitmq_former_node:
         type: str
         default: ""
-        description: The node that leaves the cluster for good, for the entries forget and quit of this role.
+        description: Internal. The node that leaves the cluster for good, for the entries forget and quit of this role.
       rabbitmq_data_dir:
         type: str
         default: ""
@@ -158,7 +158,7 @@ argument_specs:
       rabbitmq_admin_user:
         type: str
         default: ""
-        description: Declared user with the tag administrator, by which definitions are compared; without it they are only loaded at the first boot.
+        description: Declared user with the tag administrator; needed to prune, to replace a queue and to restart a cluster's nodes in turn.
       rabbitmq_vhosts:
         type: list
         elements: dict
@@ -268,7 +268,7 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Bindings that clients make themselves, with the same keys; they and their source exchanges are neither reported nor deleted.
+        description: Internal. Bindings that clients make themselves, with the same keys; they and their source exchanges are neither reported nor deleted.
       rabbitmq_policies:
         type: list
         elements: dict
@@ -284,6 +284,10 @@ argument_specs:
         elements: dict
         default: []
         description: Other parameters, such as shovels and federation upstreams, each with vhost, component, name and value.
+      rabbitmq_remove_unlisted:
+        description: Whether a permission, policy or parameter that you take out of these lists is deleted in the broker.
+        type: bool
+        default: true
       rabbitmq_prune:
         type: bool
         default: false
@@ -296,28 +300,28 @@ argument_specs:
         description: Seconds until the broker must be ready.
       rabbitmq_reach:
         description: >-
-          Where the role reaches the broker, if that is not the address that it listens on; a container's is published
+          Internal. Where the role reaches the broker, if that is not the address that it listens on; a container's is published
           at another.
         type: str
         default: ""
       rabbitmq_ctl:
-        description: The program rabbitmqctl, when it is not the platform's own.
+        description: Internal. The program rabbitmqctl, when it is not the platform's own.
         type: path
         default: ""
       rabbitmq_ledger_dir:
-        description: Where the role keeps what it knows of the broker, when that is not the host's own ledger.
+        description: Internal. Where the role keeps what it knows of the broker, when that is not the host's own ledger.
         type: path
         default: ""
       rabbitmq_wait:
         description: >-
-          Whether to wait for the broker and declare its objects. If false, only a broker that was already running
+          Internal. Whether to wait for the broker and declare its objects. If false, only a broker that was already running
           gets them at once; otherwise the caller runs the entry point accounts later.
         type: bool
         default: true
       rabbitmq_aside:
         type: str
         default: ""
-        description: Ending of the name under which tasks/move_data_aside.yml keeps the node's data, beside where it was.
+        description: Internal. Ending of the name under which tasks/move_data_aside.yml keeps the node's data, beside where it was.
       rabbitmq_newer_packages:
         type: list
         elements: str
@@ -326,8 +330,8 @@ argument_specs:
       rabbitmq_drain_timeout:
         type: int
         default: -1
-        description: Seconds in which tasks/wait_until_drained.yml wants the queues to be empty; negative when messages are none of its business.
+        description: Internal. Seconds in which tasks/wait_until_drained.yml wants the queues to be empty; negative when messages are none of its business.
       rabbitmq_restored_export:
         type: str
         default: ""
-        description: File on the controller with exported definitions; tasks/restore.yml restores the undeclared ones.
+        description: Internal. File on the controller with exported definitions; tasks/restore.yml restores the undeclared ones.

@@ -6,6 +6,8 @@
     username: "{{ rabbitmq_admin_user }}"
     definitions: "{{ __rabbitmq_definitions }}"
     prune: "{{ rabbitmq_prune }}"
+    remove_unlisted: "{{ rabbitmq_remove_unlisted }}"
+    nodes: "{{ rabbitmq_cluster_nodes }}"
     document: "{{ __rabbitmq_document.path }}"
     rabbitmqctl: "{{ rabbitmq_ctl or __rabbitmq_ctl }}"
     plugins: "{{ __rabbitmq_live_plugins }}"
@@ -15,4 +17,3 @@
   register: __rabbitmq_declared
   # All nodes of a cluster have the same objects: the first host declares them, and the others find them.
   throttle: 1
-  when: rabbitmq_admin_user | length > 0
