@@ -34,6 +34,8 @@ def render(service: Service, servers: Sequence[str] = ()) -> dict[str, Any]:
             f"compose has no `restart_delay`: {service.restart_delay:g}, Docker chooses the delay itself",
             "leave it out",
         )
+    if service.unit_options and service.name.startswith("stack-worker"):
+        raise InvalidService(service.name, "compose has no unit for its `unit_options`", "leave them out")
     if service.log_files:
         raise InvalidService(
             service.name,

@@ -76,6 +76,8 @@ FORMULA = re.compile(r"[a-z0-9][a-z0-9+@._-]*\Z")
 VARIABLE = re.compile(r"[A-Za-z_][A-Za-z0-9_]*\Z")
 UMASK = re.compile(r"0[0-7]{3}\Z")
 ADDRESS = re.compile(r"(\[[0-9A-Fa-f:.]+\]|[^\s:/]+):([0-9]{1,5})\Z")
+# A backslash at the end would join the next line.
+UNIT_LINE = re.compile(r"[A-Za-z][A-Za-z0-9_-]* *=[^\x00-\x1f\x7f]*(?<!\\)\Z")
 RESTART = ("always", "on-failure", "never")
 SIGNALS = ("TERM", "INT", "QUIT", "HUP", "USR1", "USR2", "KILL")
 LISTS = ("command", "after", "runtime_dirs", "wait_for", "watch", "log_files")
@@ -237,6 +239,18 @@ def _problems(service: Service) -> Iterator[str]:
     ):
         if CONTROL.search(line):
             yield f"{line!r} contains a control character"
+
+
+def unit_problems(unit_options: Mapping[str, Any]) -> Iterator[str]:
+    """Yield what is wrong with the further lines of a systemd unit, which are given by section."""
+    for section, lines in unit_options.items():
+        if section not in ("Unit", "Service", "Install"):
+            yield f"`unit_options` has `{section}`, not Unit, Service or Install"
+        elif not isinstance(lines, list | tuple):
+            yield f"`unit_options.{section}` must be a list, not {lines!r}"
+        else:
+            broken = (line for line in lines if not UNIT_LINE.match(str(line)))
+            yield from (f"`unit_options.{section}` has {line!r}, not one line Key=value" for line in broken)
 
 
 def launch_options(service: Service) -> list[str]:

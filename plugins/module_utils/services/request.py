@@ -75,7 +75,7 @@ def _apply_description(arguments: Mapping[str, Any], control: Control, check: bo
         raise Failure("`owner` is needed with `services`", hint="owner: celery_worker")
     services = [Service.from_vars(given) for given in arguments["services"]]
     _refuse_repeated(services)
-    _refuse_memory_limits(services, control)
+    _refuse_unsupported(services, control)
     if (unit := arguments["sandbox"]) and control.kind == "systemd":
         services = [
             sandbox.relax(service, unit["options"], unit["relaxed"])
@@ -155,11 +155,15 @@ def _with_dependencies(names: Sequence[str], known: Mapping[str, Service]) -> li
     return with_dependencies
 
 
-def _refuse_memory_limits(services: Sequence[Service], control: Control) -> None:
+def _refuse_unsupported(services: Sequence[Service], control: Control) -> None:
     for service in services:
         if service.memory_limit and not control.limits_memory():
             problem = f"{control.kind} cannot enforce its `memory_limit`"
             raise InvalidService(service.name, problem, "remove `memory_limit`")
+        # Those of other services are the roles' own, for the systems that have systemd.
+        if service.unit_options and service.name.startswith("stack-worker") and control.kind != "systemd":
+            problem = f"{control.kind} has no unit for its `unit_options`"
+            raise InvalidService(service.name, problem, "remove `unit_options`")
 
 
 def _refuse_unknown_accounts(services: Sequence[Service]) -> None:

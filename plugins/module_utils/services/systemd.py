@@ -10,7 +10,7 @@ from pathlib import Path
 from ..placement import selinux
 from . import oom, order
 from .control import Control, State, SupervisorError, process_start, run, waiting
-from .description import CONTROL, LAUNCH, InvalidService, Service, launch_options
+from .description import CONTROL, LAUNCH, InvalidService, Service, launch_options, unit_problems
 
 HEADER = "# Written by Rabbitry; changes made here are overwritten.\n"
 PLAIN = re.compile(r"[A-Za-z0-9_@:,./=+-]+\Z")
@@ -66,14 +66,9 @@ def render(service: Service) -> str:
     sections = {"Unit": _unit(service), "Service": _service(service)}
     if not service.unit:
         sections["Install"] = ["WantedBy=multi-user.target"]
+    for problem in unit_problems(service.unit_options):
+        raise InvalidService(service.name, problem)
     for name, lines in service.unit_options.items():
-        if name not in ("Unit", "Service", "Install"):
-            raise InvalidService(service.name, f"`unit_options` has `{name}`, not Unit, Service or Install")
-        broken = [line for line in lines if "=" not in line or CONTROL.search(line)]
-        if broken:
-            raise InvalidService(
-                service.name, f"`unit_options.{name}` has {broken[0]!r}, not one line Key=value"
-            )
         sections.setdefault(name, []).extend(lines)
     return HEADER + "\n".join("\n".join([f"[{name}]", *lines, ""]) for name, lines in sections.items())
 

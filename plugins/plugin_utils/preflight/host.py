@@ -64,6 +64,8 @@ class Wanted:
     cookie: str = ""
     # The workers and programs with a `memory_limit`, as messages name them.
     limited: tuple[tuple[str, str], ...] = ()
+    # The same for `unit_options`.
+    with_units: tuple[tuple[str, str], ...] = ()
     # For hints: the command that adds `{line}` to the stack's variables ("": there is none), the folder of
     # the passwords, the command that runs another one on the host ("": it is this machine), and the address
     # by which other hosts of the stack reach it ("": there are none).
@@ -120,6 +122,14 @@ def judge(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault], list[str]]:
         seen["memory"], wanted.groups, wanted.processes or seen["cpus"], is_new, wanted.host
     )
     faults += disk_and_memory.judge_limits(seen, wanted.limited, wanted.host)
+    faults += [
+        Fault(
+            f"host {wanted.host} has {seen['supervisor']}, and no unit for the `unit_options` of `{name}`",
+            f"remove `unit_options` from the {kind} `{name}`",
+        )
+        for kind, name in wanted.with_units
+        if seen["supervisor"] != "systemd"
+    ]
     return faults, notes + firewall_notes(seen["package_manager"], wanted.ports, wanted.host)
 
 

@@ -235,14 +235,15 @@ def host_needs(stack: StackVariables, role_values: Mapping[str, Any], target: Ta
         upgrades=target.upgrades,
         disk_limit=size(limit) if limit is not None else 0,
         processes=sum(counts) if all(counts) else 0,
-        limited=tuple(memory_limited_names(apps, target)),
+        limited=tuple(names_with("memory_limit", apps, target)),
+        with_units=tuple(names_with("unit_options", apps, target)),
         nodes=int(stack["stack_broker_nodes"] or 1),
         cookie="" if role_values.get("rabbitmq_replace_cookie") else str(stack["stack_erlang_cookie"] or ""),
     )
 
 
-def memory_limited_names(apps: Sequence[App], target: TargetHost) -> Iterator[tuple[str, str]]:
-    """The kind and the name of each worker and program of this host that has a `memory_limit`."""
+def names_with(key: str, apps: Sequence[App], target: TargetHost) -> Iterator[tuple[str, str]]:
+    """The kind and the name of each worker and program of this host that has the `key`."""
     for app in apps:
         workers = app["workers"] or [] if "workers" in target.own_groups else []
         programs = [
@@ -251,7 +252,7 @@ def memory_limited_names(apps: Sequence[App], target: TargetHost) -> Iterator[tu
             if celery_programs.is_here(program, target.host, target.groups)
         ]
         for kind, entries in (("worker", workers), ("program", programs)):
-            yield from ((kind, str(entry.get("name"))) for entry in entries if entry.get("memory_limit"))
+            yield from ((kind, str(entry.get("name"))) for entry in entries if entry.get(key))
 
 
 def deciding_variables(values: Mapping[str, object]) -> dict[str, object]:

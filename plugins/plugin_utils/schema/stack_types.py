@@ -38,6 +38,8 @@ class WorkerKeys(TypedDict, total=False):
     memory_limit: str
     log_level: str
     quiet: bool
+    arguments: list[str]
+    unit_options: dict[str, list[str]]
 
 
 class Program(TypedDict, total=False):

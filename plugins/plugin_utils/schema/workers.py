@@ -52,6 +52,16 @@ WORKER = {
     ),
     "log_level": Option("the worker's log level", choices=LEVELS, example="INFO"),
     "quiet": Option("whether the worker omits heartbeats, gossip and mingle", type="bool", example="true"),
+    "arguments": list_of(
+        "further arguments of `celery worker`, each one word; no shell reads them",
+        Option("an argument", scalars=True, empty=True, example="--prefetch-multiplier=1"),
+    ),
+    "unit_options": Option(
+        "further lines of the worker's systemd unit, by section; refused on a host without systemd",
+        type="dict",
+        shape="dict[str, list[str]]",
+        example="{Service: [Nice=5]}",
+    ),
 }
 
 PROGRAM = {

@@ -8,6 +8,7 @@ from typing import Any
 from urllib.parse import quote
 
 from ...module_utils.model_settings import POOLS_WITH
+from ...module_utils.services.description import unit_problems
 from ..fault import Fault
 from ..schema.app_types import Program, Worker
 from ..sizes import is_size, size
@@ -19,6 +20,7 @@ AUTOSCALE = re.compile(r"\s*[0-9]+\s*,\s*[0-9]+\s*")
 POOLS = ("prefork", "threads", "gevent", "eventlet", "solo")
 
 KEYS = {"name", "queues", "concurrency", "pool", "log_level", "memory_limit", "quiet", *POOLS_WITH}
+KEYS |= {"arguments", "unit_options"}
 # Keys that the plan adds: further queues, and whether the application sets `broker_heartbeat` itself.
 KEYS |= {"also", "keeps_heartbeat"}
 
@@ -28,6 +30,18 @@ KEYS |= {"also", "keeps_heartbeat"}
 WITHOUT_HEARTBEAT = ("gevent", "eventlet", "solo")
 # What providers ask for that count messages: a worker then sends none while it is idle.
 QUIET = ("--without-heartbeat", "--without-gossip", "--without-mingle")
+# Options of `celery worker` that the stack gives itself or cannot work with, and what to use in their place.
+TAKEN = {
+    ("--hostname", "-n"): "the worker's `name`",
+    ("--queues", "-Q", "--exclude-queues", "-X"): "the worker's `queues`",
+    ("--pool", "-P"): "the worker's `pool`",
+    ("--concurrency", "-c"): "the worker's `concurrency`",
+    ("--loglevel", "-l"): "the worker's `log_level`",
+    ("--include", "-I"): "Celery's setting `imports`",
+    ("--beat", "-B"): "the stack's beat",
+    ("--detach", "-D"): "nothing: the worker is a service",
+    **{(f"--{key.replace('_', '-')}",): f"the worker's `{key}`" for key in POOLS_WITH},
+}
 
 
 def celery_worker_services(
@@ -84,6 +98,7 @@ def celery_worker_services(
             # A solo worker cannot renew its ready file while it runs a task.
             "fresh": longest_task + STOPPING if worker.get("pool") == "solo" else None,
             "watch": watched(home),
+            **({"unit_options": worker["unit_options"]} if worker.get("unit_options") else {}),
         }
         for worker in workers
         for service in ["-".join(part for part in ("stack-worker", app, worker["name"]) if part)]
@@ -150,6 +165,7 @@ def misfits(worker: Worker, longest_task: int | None) -> Iterator[Fault]:
         if most < fewest or most < 1:
             message = f"the worker `{name}` scales from {fewest} to {most} processes: the most comes first"
             yield Fault(message, f'write `autoscale: "{max(most, fewest, 1)},{min(most, fewest)}"`')
+    yield from _further_faults(worker)
     hard, soft = worker.get("time_limit") or 0, worker.get("soft_time_limit") or 0
     if longest_task and hard > longest_task:
         message = f"the worker `{name}` lets a task run {hard} s: `stack_longest_task` is {longest_task} s"
@@ -159,6 +175,22 @@ def misfits(worker: Worker, longest_task: int | None) -> Iterator[Fault]:
         message = f"the worker `{name}` has the soft time limit {soft} s, not below {limit}"
         below = soft_limit(hard or longest_task or soft)
         yield Fault(message, f"write `soft_time_limit: {below}` for the worker `{name}`")
+
+
+def _further_faults(worker: Worker) -> Iterator[Fault]:
+    """Yield a fault for each of a worker's `arguments` and `unit_options` that cannot be used."""
+    name, words = worker.get("name") or "?", worker.get("arguments") or []
+    if isinstance(words, str):
+        message = f"the worker `{name}` has `arguments` as one text, not as a list"
+        yield Fault(message, f"write `arguments: {words.split()}`")
+        words = []
+    for word in map(str, words):
+        option = word.partition("=")[0] if word.startswith("--") else word[:2]
+        for instead in (instead for names, instead in TAKEN.items() if option in names):
+            message = f"the worker `{name}` has `{option}` in its `arguments`: in its place use {instead}"
+            yield Fault(message, f"remove `{option}` from the `arguments` of the worker `{name}`")
+    for problem in unit_problems(worker.get("unit_options") or {}):
+        yield Fault(f"the worker `{name}`: {problem}", "write it as `unit_options: {Service: [Nice=5]}`")
 
 
 def parse_autoscale(autoscale: object) -> tuple[int, int]:
@@ -206,4 +238,9 @@ def arguments(worker: Worker, time_limit: int) -> list[str]:
     words += ["-l", str(worker.get("log_level") or "INFO").upper(), "-I", "rabbitry_probe"]
     words += [f"{option}={value}" for option, value in options(worker, time_limit).items() if value]
     words += QUIET if worker.get("quiet") else ()
-    return words + (["--", "broker_heartbeat=0"] if without_heartbeat(worker) else [])
+    words += map(str, worker.get("arguments") or ())
+    if not without_heartbeat(worker):
+        return words
+    # Settings follow `--`, and of two for the same name the last one counts.
+    at = words.index("--") if "--" in words else len(words)
+    return [*words[:at], "--", "broker_heartbeat=0", *words[at + 1 :]]

@@ -84,7 +84,7 @@ def test_a_memory_limit_is_enforced_or_refused():
     assert f"\nMemoryMax={2**32}\n" in systemd.render(limited)
     assert compose_service.render(limited)["deploy"]["resources"]["limits"] == {"memory": str(2**32)}
     with pytest.raises(InvalidService, match="supervisord cannot enforce its `memory_limit`"):
-        request._refuse_memory_limits([limited], supervisord.Supervisord())
+        request._refuse_unsupported([limited], supervisord.Supervisord())
 
 
 @pytest.mark.parametrize(
@@ -100,3 +100,12 @@ def test_the_memory_controller_is_looked_for(tmp_path, path, text, expected):
     (tmp_path / path).parent.mkdir(exist_ok=True)
     (tmp_path / path).write_text(text)
     assert oom.has_memory_controller(tmp_path) is expected
+
+
+def test_only_a_workers_unit_lines_are_refused_without_systemd():
+    lines = {"Service": ("Nice=5",)}
+    request._refuse_unsupported([service("stack-backup", unit_options=lines)], supervisord.Supervisord())
+    with pytest.raises(InvalidService, match="supervisord has no unit for its `unit_options`"):
+        request._refuse_unsupported(
+            [service("stack-worker-a", unit_options=lines)], supervisord.Supervisord()
+        )

@@ -33,6 +33,13 @@ def test_a_healthy_host_has_no_fault_and_no_note() -> None:
     assert judge(SEEN, WANTED) == ([], [])
 
 
+def test_a_workers_unit_lines_need_systemd() -> None:
+    wanted = replace(WANTED, with_units=(("worker", "images"),))
+    assert judge({**SEEN, "supervisor": "systemd"}, wanted)[0] == []
+    (fault,) = judge({**SEEN, "supervisor": "supervisord"}, wanted)[0]
+    assert fault.message == "host web1 has supervisord, and no unit for the `unit_options` of `images`"
+
+
 def test_debian_testing_has_a_name_and_no_number() -> None:
     forky = {"id": "debian", "version": "", "codename": "forky", "name": "Debian GNU/Linux forky/sid"}
     assert judge({**SEEN, "os": system_with({"system": "Linux", **forky})}, WANTED) == ([], [])

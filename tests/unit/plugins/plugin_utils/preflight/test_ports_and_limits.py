@@ -37,7 +37,7 @@ def test_each_limit_of_this_host_is_refused_where_it_would_be_ignored():
         "workers": [{"name": "big", "memory_limit": "2GB"}, {"name": "small"}],
         "programs": [web, {**web, "name": "far", "hosts": ["web2"]}],
     }
-    limited = list(questions.memory_limited_names([app], TARGET))
+    limited = list(questions.names_with("memory_limit", [app], TARGET))
     assert limited == [("worker", "big"), ("program", "web")]
     assert not list(judge_limits({"supervisor": "systemd", "limits_memory": True}, limited, "web1"))
     faults = judge_limits({"supervisor": "launchd", "limits_memory": False}, limited, "web1")

@@ -99,6 +99,14 @@ def test_autoscale_may_have_a_blank_and_leaves_green_pools_a_place() -> None:
         ({"autoscale": "4,1", "concurrency": 2}, "has both `concurrency` and `autoscale`"),
         ({"queues": []}, "consumes no queue"),
         ({"concurency": 2}, "unknown key `concurency`"),
+        ({"arguments": ["-Qmails"]}, "has `-Q` in its `arguments`: in its place use the worker's `queues`"),
+        ({"arguments": ["--time-limit=5"]}, "use the worker's `time_limit`"),
+        ({"arguments": ["--include", "shop.more"]}, "use Celery's setting `imports`"),
+        ({"arguments": "-O fair"}, "has `arguments` as one text"),
+        ({"unit_options": {"Service": ["Nice=5\nUser=root"]}}, "not one line Key=value"),
+        ({"unit_options": {"Service": ["Nice=5\\"]}}, "not one line Key=value"),
+        ({"unit_options": {"Service": "Nice=5"}}, "`unit_options.Service` must be a list"),
+        ({"unit_options": {"Nice": [5]}}, "has `Nice`, not Unit, Service or Install"),
         ({"name": "a b"}, "worker `a b`: its name must be"),
     ],
 )
@@ -118,3 +126,14 @@ def test_a_quiet_worker_has_the_options_for_a_broker_that_counts_messages() -> N
     (quiet,) = services({"name": "default", "queues": ["default"], "quiet": True, "pool": "solo"})
     options = quiet["command"][: quiet["command"].index("--")]
     assert options[-3:] == ["--without-heartbeat", "--without-gossip", "--without-mingle"]
+
+
+def test_further_arguments_stay_words_and_settings_stay_last() -> None:
+    assert command(arguments=["--statedb=a b$c", "-O", "fair"])[-3:] == ["--statedb=a b$c", "-O", "fair"]
+    assert command(pool="solo", arguments=["-E"])[-3:] == ["-E", "--", "broker_heartbeat=0"]
+    assert command(pool="solo", arguments=["-E", "--", "a=1"])[-4:] == [
+        "-E",
+        "--",
+        "broker_heartbeat=0",
+        "a=1",
+    ]
