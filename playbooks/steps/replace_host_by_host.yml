@@ -50,6 +50,7 @@
     - name: Run the beat of each application
       ansible.builtin.include_role:
         name: rabbitry.stack.celery_beat
+        tasks_from: services
       loop: "{{ wiring_released_apps }}"
       loop_control: *loop
       vars: *app
@@ -58,6 +59,7 @@
     - name: Run the Flower of each application
       ansible.builtin.include_role:
         name: rabbitry.stack.flower
+        tasks_from: services
       loop: "{{ wiring_released_apps }}"
       loop_control: *loop
       vars: *app

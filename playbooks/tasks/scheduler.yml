@@ -2,8 +2,7 @@
 - name: Run the beat of each application
   ansible.builtin.include_role:
     name: rabbitry.stack.celery_beat
-    # Preflight has checked its variables.
-    rolespec_validate: false
+    tasks_from: services
   loop: "{{ wiring_released_apps }}"
   loop_control:
     loop_var: rabbitry_each_app

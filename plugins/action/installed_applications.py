@@ -17,11 +17,17 @@ class ActionModule(ModuleRunner):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         arguments = dict(self._task.args)
-        state = str(arguments["directory"])
+        state = str(arguments.get("directory") or "")
+        if not state:
+            return {
+                **result,
+                **self.run_module("rabbitry.stack.installed_applications", arguments, task_vars),
+            }
         if application_facts.knows_defaults(state, arguments.get("labels") or [ONLY]):
             return {**result, "skipped": True}
         answer = self.run_module("rabbitry.stack.installed_applications", arguments, task_vars)
         for name, found in answer.pop("applications", {}).items():
+            found.pop("module", None)
             if "names" in found:
                 declared = found.pop("names"), found.pop("queue_type")
                 found["queues"] = application_facts.queues_of_earlier_release(*declared)

@@ -37,6 +37,7 @@ from ..plugin_utils.stack import (
     prometheus,
     rabbitmq_entries,
     rabbitmq_vendor,
+    role_alone,
     urls,
 )
 from ..plugin_utils.tags import shared_tag
@@ -90,6 +91,8 @@ FILTERS: dict[str, Callable[..., Any]] = {
         prometheus.prometheus_files,
         rabbitmq_vendor.rabbitmq_vendor,
         refit.plan_differences,
+        role_alone.celery_app_defaults,
+        role_alone.celery_fitted_workers,
         stable_path,
         unasked,
         wiring.certificate_files,

@@ -11,9 +11,9 @@ description:
     the environment's state where that lacks them, as in a new clone, and asks no host otherwise.
 options:
   directory:
-    description: The environment's state on the controller.
+    description: The environment's state on the controller; if empty, the facts are returned and not saved.
     type: str
-    required: true
+    default: ""
   labels:
     description: The names of the applications in the inventory; empty for a stack with one.
     type: list

@@ -39,7 +39,12 @@ WIDER = {
 PINNED = re.compile(r"_(version|set)$")
 # Defaults that gave a wrong result: name, released default and correction. CHANGELOG.md has a row for each.
 # `redis` replaced a result backend of the application's own; `auto` differs only for such an application.
-CORRECTED = [("stack_app_results", "redis", "auto")]
+# The role celery_worker ran no task that a plain application sent; a host that has these values keeps them.
+CORRECTED = [
+    ("stack_app_results", "redis", "auto"),
+    ("celery_worker_workers", [{"name": "default", "queues": ["default"]}], [{"name": "default"}]),
+    ("celery_worker_longest_task", 300, 0),
+]
 
 GONE = "is gone: keep the old name working, beside the new one"
 NARROWER = "go on accepting what it accepted"

@@ -117,3 +117,16 @@ def test_readme_begins_with_a_play_that_has_all_that_the_role_needs(role: str) -
     assert sorted(set(play.get("vars", {})) - known) == []
     needed = {name for name, option in options(role).items() if option.get("required")}
     assert sorted(needed - set(play.get("vars", {}))) == []
+    assert ("celery_app" in used) == ({"celery_app_source", "celery_app_module"} <= set(play.get("vars", {})))
+
+
+@pytest.mark.parametrize("role", roles())
+def test_no_text_counts_as_true(role: str) -> None:
+    """`-e` and an INI inventory give `false` as a text, which the check of a role's arguments accepts."""
+    switches = "|".join(name for name, option in options(role).items() if option.get("type") == "bool")
+    # Alone between braces it goes to a module, which converts it.
+    unconverted = re.compile(
+        rf"^(?! *#).*(?<![\w`])(?:{switches or '$^'})\b(?!:|`| \| bool|(?= }}}}\"$)).*", re.M
+    )
+    paths = yaml_of(role, "tasks", "templates", "defaults", "vars")
+    assert [line for path in paths for line in unconverted.findall(text(path))] == []

@@ -5,7 +5,7 @@
 from ..argument_specs import Spec
 
 ARGUMENTS: Spec = {
-    'directory': {'type': 'str', 'required': True},
+    'directory': {'type': 'str', 'default': ''},
     'labels': {'type': 'list', 'elements': 'str', 'default': []},
     'project': {'type': 'str', 'default': ''},
 }

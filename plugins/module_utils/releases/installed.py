@@ -1,4 +1,4 @@
-"""Tells how the applications of this host were set up, for a checkout whose state does not know it."""
+"""Tells how this host's applications were set up, for a role alone or a checkout that does not know it."""
 
 from __future__ import annotations
 
@@ -12,11 +12,15 @@ from ..services.environment_file import variables_in
 from .shapes import Note
 from .side_by_side import VersionedDirectory, target
 
+# In the application's home: the module and the report of code that is no release, from the role celery_app.
+EXISTING = "existing.json"
+
 
 class InstalledApplication(TypedDict, total=False):
     """How an application was set up on this host."""
 
     defaults: str
+    module: str
     has_quorum: bool
     limits_dead_letters: bool
     report: dict[str, Any]
@@ -45,6 +49,12 @@ def application(variables: dict[str, str]) -> InstalledApplication:
     lib = Path(variables.get("PYTHONPATH", "").partition(":")[0])
     release = Path(target(lib.parent, "current")).name
     note: Note = (VersionedDirectory(lib.parent, "release").note(release) if release else None) or {}
+    if tried := note.get("tried"):
+        found["module"] = tried[-1][1]
+    if not note:
+        with contextlib.suppress(OSError, ValueError, KeyError):
+            existing = json.loads((lib.parent / EXISTING).read_text(encoding="utf-8"))
+            found["module"], note = existing["module"], {"report": existing["report"]}
     if "report" in note:
         return {**found, "report": note["report"], "queues": note["report"].get("queues", {})}
     if "queues" in note:

@@ -19,13 +19,13 @@ celery_app_broker_url: amqp://127.0.0.1:5672//
 celery_app_result_backend: redis://127.0.0.1:6379/0
 celery_app_trusted_ca: ""
 celery_app_trusted_ca_file: ""
-celery_app_settings: "{{ ['default'] | rabbitry.stack.celery_settings(celery_set=celery_app_set) }}"
-celery_app_own_queues: false
+celery_app_settings: {}
+celery_app_own_queues: "{{ __celery_app_defaults.defaults == 'celery' }}"
 celery_app_defaults: {}
 celery_app_task_log: true
 celery_app_task_outcomes: true
 celery_app_keep_failed_arguments: false
-celery_app_consumed: "{{ celery_app_settings.queues }}"
+celery_app_consumed: "{{ [] if celery_app_own_queues | bool else __celery_app_settings.queues }}"
 celery_app_facts: {}
 celery_app_pools: [prefork]
 celery_app_beat: false

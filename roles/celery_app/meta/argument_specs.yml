@@ -80,7 +80,7 @@ argument_specs:
         description: Directory on the machine that runs Ansible for what is fetched and built there.
         type: path
       celery_app_uv:
-        description: The program uv on the host; empty for the one on PATH, or one that is installed into the home.
+        description: Internal. The program uv on the host; empty for the one on PATH, or one that is installed into the home.
         type: str
         default: ""
       celery_app_broker_url:
@@ -100,16 +100,18 @@ argument_specs:
         type: str
         default: ""
       celery_app_settings:
-        description: What the filter celery_settings makes of the decisions; read on the host by `stack_settings`.
+        description: >-
+          A result of the filter celery_settings, which the application can import as `stack_settings`. With it the application gets
+          the stack's defaults in place of Celery's.
         type: dict
+        default: {}
       celery_app_own_queues:
-        description: Whether workers consume all queues that the application declares; the queues then get the stack's queue type.
+        description: Internal. Whether the application names its queues itself, and not `celery_app_settings`; true with Celery's defaults.
         type: bool
-        default: false
       celery_app_defaults:
         description: >-
-          What the application gets of these settings unasked: the arguments `defaults`, `queue_type`, `acknowledge` and
-          `scheduler` of the filter `celery_loader_variables`.
+          What the application gets for settings that it leaves open: `defaults` (`celery` or `stack`; by default as it was set up),
+          `acknowledge` (`early` or `late`), `queue_type` and `scheduler`.
         type: dict
         default: {}
       celery_app_task_log:
@@ -125,12 +127,12 @@ argument_specs:
         type: bool
         default: false
       celery_app_consumed:
-        description: Queues that workers consume; when the application sends tasks to another one, a note says so. Empty for no notes.
+        description: Internal. Queues that workers consume; when the application sends tasks to another one, a note says so. Empty for no notes.
         type: list
         elements: str
       celery_app_facts:
         description: >-
-          Where the report of the import is saved on the machine that runs Ansible: `directory` and the application's `label`;
+          Internal. Where the report of the import is saved on the machine that runs Ansible: `directory` and the application's `label`;
           empty for nowhere.
         type: dict
         default: {}
@@ -148,7 +150,7 @@ argument_specs:
         type: int
         default: 65536
       celery_app_programs:
-        description: Commands of services beside the workers, `gunicorn shop.wsgi` say; a release that lacks their programs is refused.
+        description: Internal. Commands of services beside the workers, `gunicorn shop.wsgi` say; a release that lacks their programs is refused.
         type: list
         elements: raw
         default: []
@@ -193,33 +195,34 @@ argument_specs:
         type: int
         default: 3
       celery_app_deploy_deadline:
-        description: Seconds from its start in which a worker of a new release must consume its queues.
+        description: Internal. Seconds from its start in which a worker of a new release must consume its queues.
         type: int
         default: 60
       celery_app_smoke_tasks:
-        description: Tasks that must succeed in a new release, each `{name, args, kwargs, queue, timeout}`; only `name` is required.
+        description: Internal. Tasks that must succeed in a new release, each `{name, args, kwargs, queue, timeout}`; only `name` is required.
         type: list
         elements: dict
         default: []
       celery_app_keep_failed_in_deploy:
-        description: Whether workers keep the messages of the tasks that fail under a release on trial; only with `celery_app_run`.
+        description: Internal. Whether workers keep the messages of the tasks that fail under a release on trial; only with `celery_app_run`.
         type: bool
         default: true
       celery_app_despite_failures:
-        description: Whether a deployment keeps a release whose tasks fail.
+        description: Internal. Whether a deployment keeps a release whose tasks fail.
         type: bool
         default: false
       celery_app_pair:
-        description: A release on the host and its environment, `{release, venv}` by their digests, to be put in use; empty for what the source gives.
+        description: >-
+          Internal. A release on the host and its environment, `{release, venv}` by their digests, to be put in use; empty for what the source gives.
         type: dict
         default: {}
       celery_app_later:
-        description: Hosts whose programs are replaced after those of this one; named when this one does not come back.
+        description: Internal. Hosts whose programs are replaced after those of this one; named when this one does not come back.
         type: list
         elements: str
         default: []
       celery_app_run:
-        description: A name by which one deployment is known on all of its hosts.
+        description: Internal. A name by which one deployment is known on all of its hosts.
         type: str
         default: ""
       celery_app_django_settings:

@@ -1,7 +1,7 @@
 # Entry point for `site`: builds the release before the servers are changed, so that nothing is changed for a release that
 # cannot be imported. If the release has commands, tasks/run_release_commands.yml runs them later and puts it in use.
 - name: Application is built before the servers
-  ansible.builtin.import_tasks: main.yml
+  ansible.builtin.import_tasks: set_up.yml
   vars:
     __celery_app_commands: []
     __celery_app_switch: "{{ celery_app_release_commands | length == 0 and __celery_app_at_once }}"

@@ -1,6 +1,6 @@
 # Entry point: builds a release while the old one runs. tasks/replace_programs.yml puts it in use.
 - name: Application is built and not yet in use
-  ansible.builtin.import_tasks: main.yml
+  ansible.builtin.import_tasks: set_up.yml
   vars:
     __celery_app_switch: false
     __celery_app_again: true

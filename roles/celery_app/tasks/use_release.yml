@@ -31,7 +31,7 @@
       keep: "{{ celery_app_keep_releases }}"
   vars:
     # Another host stands in while the first one is left out of the run.
-    __celery_app_runs_commands: "{{ celery_app_release_first or __celery_app_stands_in | default(false) }}"
+    __celery_app_runs_commands: "{{ celery_app_release_first | bool or __celery_app_stands_in | default(false) }}"
   block:
     # With several hosts, no host uses a release that cannot be imported on another host, or whose commands have failed.
     - name: Release can be imported on every host

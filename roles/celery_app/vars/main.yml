@@ -55,11 +55,17 @@ __celery_app_mac_environment: "{{ {'OBJC_DISABLE_INITIALIZE_FORK_SAFETY': 'YES'}
 __celery_app_path: "{{ ([celery_app_home ~ '/lib'] + (celery_app_environment.PYTHONPATH | default('', true) | string).split(':')
   + [celery_app_home ~ '/current', celery_app_home ~ '/current/src']) | select | unique | join(':') }}"
 
+__celery_app_settings: "{{ celery_app_settings or ['default'] | rabbitry.stack.celery_settings(celery_set=celery_app_set) }}"
+
+__celery_app_defaults: >-
+  {{ celery_app_defaults | rabbitry.stack.celery_app_defaults(__celery_app_installed.applications | default(none),
+    app=celery_app_name, has_settings=celery_app_settings | length > 0) }}
+
 # What the application leaves open, rabbitry_loader.py takes from these.
-__celery_app_loader: "{{ celery_app_settings | rabbitry.stack.celery_loader_variables(**celery_app_defaults) }}"
+__celery_app_loader: "{{ __celery_app_settings | rabbitry.stack.celery_loader_variables(**__celery_app_defaults) }}"
 
 __celery_app_environment:
-  RABBITRY_OWN_QUEUES: "{{ 'yes' if celery_app_own_queues else '' }}"
+  RABBITRY_OWN_QUEUES: "{{ 'yes' if celery_app_own_queues | bool else '' }}"
   RABBITRY_TASK_LOG: "{{ 'yes' if celery_app_task_log | bool else 'no' }}"
   RABBITRY_TASK_OUTCOMES: "{{ 'yes' if celery_app_task_outcomes | bool else 'no' }}"
   RABBITRY_KEEP_FAILED_ARGUMENTS: "{{ 'yes' if celery_app_keep_failed_arguments | bool else 'no' }}"
@@ -88,7 +94,7 @@ __celery_app_environment_text: "{{ __celery_app_variables
   | rabbitry.stack.process_environment(celery_app_home ~ '/venv', __celery_app_layout.prefix) | rabbitry.stack.environment_file }}"
 
 __celery_app_commands: "{{ celery_app_release_commands }}"
-__celery_app_in_steps: "{{ celery_app_release_shared and __celery_app_commands | length > 0 }}"
+__celery_app_in_steps: "{{ celery_app_release_shared | bool and __celery_app_commands | length > 0 }}"
 # What a release is made of, and its environment.
 __celery_app_built: {source: "{{ __celery_app_fetched }}", venv: "{{ __celery_app_venv.path }}"}
 
@@ -138,6 +144,6 @@ __celery_app_own_files: "{{ celery_app_home | rabbitry.stack.celery_library + [_
 # Settings may carry passwords of the user's own.
 __celery_app_settings_file:
   path: "{{ celery_app_home }}/lib/stack_settings.json"
-  content: "{{ celery_app_settings | to_nice_json(indent=2) ~ '\n' }}"
+  content: "{{ __celery_app_settings | to_nice_json(indent=2) ~ '\n' }}"
   mode: "0640"
   group: "{{ celery_app_group }}"

@@ -23,9 +23,8 @@ argument_specs:
         type: str
         default: celery
       celery_beat_module:
-        description: The Celery application, as `celery -A` takes it.
+        description: The Celery application, as `celery -A` takes it; by default the one that the role celery_app has put on the host.
         type: str
-        default: sample
       celery_beat_environment_file:
         description: File with the variables of the application.
         type: path
@@ -51,6 +50,6 @@ argument_specs:
         elements: str
         default: []
       celery_beat_control_dir:
-        description: Where the programs `exec` and `restart` are that take a service's name, when beat is in a container.
+        description: Internal. Where the programs `exec` and `restart` are that take a service's name, when beat is in a container.
         type: str
         default: ""

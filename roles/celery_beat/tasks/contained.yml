@@ -2,5 +2,5 @@
 - name: Describe beat
   ansible.builtin.set_fact:
     celery_beat_contained:
-      services: "{{ [__celery_beat_service] if celery_beat_enabled else [] }}"
-      volumes: "{{ {__celery_beat_service.name: celery_beat_schedule_dir} if celery_beat_enabled else {} }}"
+      services: "{{ [__celery_beat_service] if celery_beat_enabled | bool else [] }}"
+      volumes: "{{ {__celery_beat_service.name: celery_beat_schedule_dir} if celery_beat_enabled | bool else {} }}"

@@ -17,7 +17,7 @@ __celery_beat_directory:
       user: "{{ celery_beat_user }}"
       group: "{{ celery_beat_group }}"
 
-__celery_beat_redbeat: "{{ {'RABBITRY_BEAT_FAILOVER': 'yes'} if celery_beat_failover else {} }}"
+__celery_beat_redbeat: "{{ {'RABBITRY_BEAT_FAILOVER': 'yes'} if celery_beat_failover | bool else {} }}"
 
 __celery_beat_service:
   name: "{{ __celery_beat_name }}"

@@ -19,9 +19,8 @@ argument_specs:
         type: str
         default: celery
       celery_worker_module:
-        description: The Celery application, as `celery -A` takes it.
+        description: The Celery application, as `celery -A` takes it; by default the one that the role celery_app has put on the host.
         type: str
-        default: sample
       celery_worker_environment_file:
         description: File with the variables of the application.
         type: path
@@ -34,23 +33,21 @@ argument_specs:
         elements: dict
         default:
           - name: default
-            queues: [default]
         options:
           name:
             description: Name of the worker, which its node has before the `@`.
             type: str
             required: true
           queues:
-            description: Queues that it consumes.
+            description: Queues that it consumes; by default all of the application's that no other worker of this host names.
             type: list
             elements: str
-            required: true
           also:
-            description: Further queues that it consumes, which are a broadcast's or Celery's default one.
+            description: Internal. Further queues that it consumes, which are a broadcast's or Celery's default one.
             type: list
             elements: str
           keeps_heartbeat:
-            description: Whether the application's `broker_heartbeat` counts also with the pools gevent, eventlet and solo.
+            description: Internal. Whether the application's `broker_heartbeat` counts also with the pools gevent, eventlet and solo.
             type: bool
           concurrency:
             description: Tasks at the same time; as the application's settings say when not given or 0.
@@ -84,6 +81,13 @@ argument_specs:
             description: How much is logged, `INFO` when not given.
             type: str
             choices: [DEBUG, INFO, WARNING, ERROR, CRITICAL]
+          arguments:
+            description: Further arguments of `celery worker`, each one word, as `[--prefetch-multiplier=1]`.
+            type: list
+            elements: str
+          unit_options:
+            description: "Further lines of its systemd unit by section, as `{Service: [Nice=5]}`; refused on a host without systemd."
+            type: dict
       celery_worker_programs:
         description: >-
           Other programs of the application's release; each is the service stack-program-<name>, and one taken out is removed.
@@ -121,20 +125,21 @@ argument_specs:
         type: str
         default: 127.0.0.1
       celery_worker_longest_task:
-        description: Seconds that the longest task may run; a worker that is stopped gets so long to finish.
+        description: >-
+          Seconds that the longest task may run; a worker that is stopped gets so long to finish. With 0 no task is limited, and a worker
+          gets 300 seconds, or the application's longest limit.
         type: int
-        default: 300
+        default: 0
       celery_worker_time_limit:
-        description: Seconds after which a task without a limit of its own is killed; 0 for none.
+        description: Seconds after which a task without a limit of its own is killed; 0 for none. By default `celery_worker_longest_task`.
         type: int
-        default: 300
       celery_worker_wait_for:
         description: Addresses `host:port` that must answer before a worker starts.
         type: list
         elements: str
         default: []
       celery_worker_exact_keys:
-        description: Routing keys that also end a longer one, as `mails` ends `bulk.mails`; workers bind them exactly.
+        description: Internal. Routing keys that also end a longer one, as `mails` ends `bulk.mails`; workers bind them exactly.
         type: list
         elements: str
         default: []

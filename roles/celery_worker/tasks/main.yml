@@ -1,8 +1,6 @@
+- name: Read how the application was set up
+  rabbitry.stack.installed_applications:
+  register: __celery_worker_installed
+
 - name: Workers run
-  ansible.builtin.import_role:
-    name: rabbitry.stack.service
-    # The module `services` checks these variables itself, with better messages.
-    rolespec_validate: false
-  vars:
-    service_owner: "celery_worker{{ __celery_worker_suffix }}"
-    service_definitions: "{{ __celery_worker_services }}"
+  ansible.builtin.import_tasks: services.yml

@@ -3,7 +3,7 @@ flower_app: ""
 flower_home: "{{ __flower_layout.home ~ ('/apps/' ~ flower_app if flower_app else '') }}"
 flower_user: "{{ __flower_layout.user or 'celery' ~ __flower_suffix }}"
 flower_group: "{{ __flower_layout.group or 'celery' ~ __flower_suffix }}"
-flower_module: sample
+flower_module: "{{ __flower_installed.applications[flower_app].module | default('sample') }}"
 flower_environment_file: "{{ __flower_layout.configuration }}/celery{{ __flower_suffix }}.env"
 flower_bind: 127.0.0.1
 flower_port: 5555

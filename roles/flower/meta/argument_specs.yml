@@ -23,9 +23,8 @@ argument_specs:
         type: str
         default: celery
       flower_module:
-        description: The Celery application, as `celery -A` takes it.
+        description: The Celery application, as `celery -A` takes it; by default the one that the role celery_app has put on the host.
         type: str
-        default: sample
       flower_environment_file:
         description: File with the variables of the application.
         type: path
@@ -39,7 +38,7 @@ argument_specs:
         type: int
         default: 5555
       flower_reach:
-        description: Where the role reaches Flower, if that is not the address that it listens on; a certificate may be for a name only.
+        description: Internal. Where the role reaches Flower, if that is not the address that it listens on; a certificate may be for a name only.
         type: str
         default: ""
       flower_url_prefix:

@@ -9,7 +9,7 @@ __flower_state_dir: "{{ __flower_layout.state }}/flower{{ __flower_suffix }}"
 __flower_config: >-
   {{ flower_port | int | rabbitry.stack.flower_config(
     bind=flower_bind, user_name=flower_user_name, password=flower_password,
-    database=(__flower_state_dir ~ '/flower.db') if flower_persist else '',
+    database=(__flower_state_dir ~ '/flower.db') if flower_persist | bool else '',
     broker_api=flower_broker_api, broker_api_user=flower_broker_api_user,
     broker_api_password=flower_broker_api_password, url_prefix=flower_url_prefix,
     certificate=__flower_certificate_path if flower_certificate else '', ca_file=flower_ca_file, task_events=flower_task_events | bool,

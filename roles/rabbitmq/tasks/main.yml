@@ -9,7 +9,7 @@
     - name: Refuse data of another cluster
       rabbitry.stack.cookie:
         value: "{{ rabbitmq_cookie }}"
-      when: rabbitmq_cookie | length > 0 and not rabbitmq_replace_cookie
+      when: rabbitmq_cookie | length > 0 and not rabbitmq_replace_cookie | bool
 
     - name: Stop RabbitMQ if it gets another release
       ansible.builtin.include_tasks: stop_for_upgrade.yml
@@ -29,5 +29,5 @@
 - name: Declare accounts and queues
   ansible.builtin.import_tasks: declare_objects.yml
   # A starting broker loads them from its definitions file. A running one needs them before services that use them restart.
-  when: rabbitmq_wait or 'rabbitmq-server' not in __service_result.started + __service_result.restarted
+  when: rabbitmq_wait | bool or 'rabbitmq-server' not in __service_result.started + __service_result.restarted
   tags: [accounts]

@@ -32,10 +32,10 @@ __rabbitmq_address: "{{ rabbitmq_reach or rabbitmq_bind }}"
 # An address that every interface stands for cannot be connected to.
 __rabbitmq_host: "{{ {'0.0.0.0': '127.0.0.1', '::': '::1'}[__rabbitmq_address] | default(__rabbitmq_address) }}"
 __rabbitmq_url_host: "{{ '[' ~ __rabbitmq_host ~ ']' if ':' in __rabbitmq_host else __rabbitmq_host }}"
-__rabbitmq_api: "{{ 'https' if rabbitmq_tls else 'http' }}://{{ __rabbitmq_url_host }}:{{ rabbitmq_management_port }}"
+__rabbitmq_api: "{{ 'https' if rabbitmq_tls | bool else 'http' }}://{{ __rabbitmq_url_host }}:{{ rabbitmq_management_port }}"
 # Where TLS is spoken; 0 is nowhere.
-__rabbitmq_tls_port: "{{ (rabbitmq_port if rabbitmq_tls else rabbitmq_tls_port) | int }}"
-__rabbitmq_management_tls_port: "{{ (rabbitmq_management_port if rabbitmq_tls else rabbitmq_management_tls_port) | int }}"
+__rabbitmq_tls_port: "{{ (rabbitmq_port if rabbitmq_tls | bool else rabbitmq_tls_port) | int }}"
+__rabbitmq_management_tls_port: "{{ (rabbitmq_management_port if rabbitmq_tls | bool else rabbitmq_management_tls_port) | int }}"
 __rabbitmq_certificate_path: "{{ (ansible_facts | default({}) | rabbitry.stack.layout).configuration }}/certificates/rabbitmq"
 # RabbitMQ reads them again by itself.
 __rabbitmq_certificate_files: >-
@@ -53,7 +53,7 @@ __rabbitmq_files:
     group: root
   - "{{ __rabbitmq_enabled_plugins }}"
 # Commands such as rabbitmqctl need the same options as the nodes.
-__rabbitmq_between_nodes: "{{ rabbitmq_cluster_tls and rabbitmq_cluster_nodes | length > 1 }}"
+__rabbitmq_between_nodes: "{{ rabbitmq_cluster_tls | bool and rabbitmq_cluster_nodes | length > 1 }}"
 __rabbitmq_node_tls_config: "{{ __rabbitmq_config_dir }}/inter_node_tls.config"
 __rabbitmq_node_tls: "{{ ' -proto_dist inet_tls -ssl_dist_optfile ' ~ __rabbitmq_node_tls_config if __rabbitmq_between_nodes else '' }}"
 __rabbitmq_node_tls_files:
@@ -159,14 +159,14 @@ __rabbitmq_cookie_files: >-
   {{ [{'path': __rabbitmq_cookie_file, 'content': rabbitmq_cookie, 'mode': '0400', 'user': __rabbitmq_user,
     'group': __rabbitmq_group}] if rabbitmq_cookie else [] }}
 # A node of a running cluster hands over what it leads before it is stopped, by either of two tasks.
-__rabbitmq_in_turn: "{{ rabbitmq_wait and rabbitmq_admin_user | length > 0 and rabbitmq_cluster_nodes | length > 1 }}"
+__rabbitmq_in_turn: "{{ rabbitmq_wait | bool and rabbitmq_admin_user | length > 0 and rabbitmq_cluster_nodes | length > 1 }}"
 __rabbitmq_was_away: >-
   {{ [__rabbitmq_left | default({'skipped': true}), __rabbitmq_parted | default({'skipped': true})]
     | reject('skipped') | length > 0 }}
 # The module `member`'s arguments for the cluster and for this node's API.
 __rabbitmq_member:
   nodes: "{{ rabbitmq_cluster_nodes }}"
-  group_size: "{{ rabbitmq_cluster_nodes | length | rabbitry.stack.group_size(rabbitmq_quorum_group_size) }}"
+  group_size: "{{ rabbitmq_cluster_nodes | length | rabbitry.stack.group_size(rabbitmq_quorum_group_size | int) }}"
   url: "{{ __rabbitmq_api }}"
   username: "{{ rabbitmq_admin_user }}"
   password: "{{ rabbitmq_users | selectattr('name', 'eq', rabbitmq_admin_user) | map(attribute='password') | first | default('') }}"

@@ -5,4 +5,4 @@
   ansible.builtin.import_tasks: settings.yml
   vars:
     __redis_changing_over: true
-  when: redis_former_password not in ['', redis_password] or redis_default_login_changes
+  when: redis_former_password not in ['', redis_password] or redis_default_login_changes | bool

@@ -24,10 +24,10 @@
 
 - name: Repair failed saves
   ansible.builtin.import_tasks: repair_saving.yml
-  when: redis_wait
+  when: redis_wait | bool
   tags: [saving]
 
 - name: Apply settings to the running server
   ansible.builtin.import_tasks: settings.yml
-  when: redis_wait and redis_former_password in ['', redis_password] and not redis_default_login_changes
+  when: redis_wait | bool and redis_former_password in ['', redis_password] and not redis_default_login_changes | bool
   tags: [settings]

@@ -49,8 +49,8 @@ __redis_secret_file:
   mode: "0640"
   user: root
   group: "{{ __redis_group }}"
-__redis_tls_port: "{{ (redis_port if redis_tls else redis_tls_port) | int }}"
-__redis_sentinel_tls_port: "{{ (redis_sentinel_port if redis_tls else redis_sentinel_tls_port) | int }}"
+__redis_tls_port: "{{ (redis_port if redis_tls | bool else redis_tls_port) | int }}"
+__redis_sentinel_tls_port: "{{ (redis_sentinel_port if redis_tls | bool else redis_sentinel_tls_port) | int }}"
 __redis_certificate_path: "{{ (ansible_facts | default({}) | rabbitry.stack.layout).configuration }}/certificates/redis"
 __redis_certificate_files: >-
   {{ redis_certificate | rabbitry.stack.certificate_files(__redis_certificate_path, __redis_user, __redis_group) }}

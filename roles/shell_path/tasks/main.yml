@@ -16,7 +16,7 @@
     state: "{{ shell_path_state }}"
     directories: "{{ shell_path_directories + shell_path_more_directories }}"
     front: "{{ shell_path_front }}"
-    file: "{{ __shell_path_file if shell_path_system else '' }}"
+    file: "{{ __shell_path_file if shell_path_system | bool else '' }}"
     file_format: "{{ __shell_path_file_format }}"
     file_group: "{{ __shell_path_file_group }}"
     users: "{{ shell_path_users }}"
