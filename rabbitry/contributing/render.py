@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Mapping
 from dataclasses import fields
 from itertools import groupby
@@ -45,10 +46,9 @@ and Amazon Linux 2023 like RHEL 9. Derived distributions are not tested.
 Under WSL, the entry for the installed Linux distribution applies. WSL shuts down soon after you close its
 last terminal, which also stops the workers, beat, alerts and daily backups.
 """
-OWN_MODULES = """\
-The role describes its packages, files and services as data, and the collection's modules apply them in a few
-tasks, where `apt`, `template` and `systemd` would need one task of half a second each. These modules also
-record what they install, so that `destroy` can remove it and a run can see that nothing has changed."""
+# The description of a variable begins with this word if only Rabbitry's own playbooks set it.
+INTERNAL = "Internal. "
+INTERNAL_HEAD = "### Internal variables\n\nRabbitry's own playbooks set these. Leave them out of your play."
 HEAD = "| Variable | Type | Default | What it is |\n| --- | --- | --- | --- |"
 
 
@@ -85,9 +85,14 @@ def outdated(root: Path = ROOT) -> dict[Path, str]:
     }
 
 
-def block(options: Mapping[str, Mapping[str, Any]]) -> str:
-    """The table of a role's variables in the order of its argument_specs, with nested options below them."""
-    return "\n".join([HEAD, *_rows(options, "")])
+def block(options: Mapping[str, Mapping[str, Any]], examples: str = "") -> str:
+    """The tables of a role's variables: first those that its `examples` set, and the internal ones apart."""
+    shown = set(re.findall(r"^ *(\w+):", examples, re.M))
+    ordered = dict(sorted(options.items(), key=lambda item: item[0] not in shown))
+    rows = _rows(ordered, "")
+    internal = [row.replace(f"| {INTERNAL}", "| ") for row in rows if f"| {INTERNAL}" in row]
+    table = "\n".join([HEAD, *(row for row in rows if f"| {INTERNAL}" not in row)])
+    return "\n".join([table, "", INTERNAL_HEAD, "", HEAD, *internal]) if internal else table
 
 
 def releases(table: Mapping[str, Any]) -> str:
@@ -147,7 +152,7 @@ def _rendered(readme: Path) -> str:
         )
     specs = yaml.safe_load((readme.parent / "meta" / "argument_specs.yml").read_text(encoding="utf-8"))
     options = specs["argument_specs"]["main"].get("options", {})
-    return _with_block(readme, f"{block(options)}\n\n{OWN_MODULES}")
+    return _with_block(readme, block(options, readme.read_text(encoding="utf-8").partition(START)[0]))
 
 
 def _with_block(page: Path, text: str) -> str:

@@ -41,16 +41,16 @@ argument_specs:
         type: dict
         default: {}
       backup_owners:
-        description: For each application its `name`, its Redis database `db`, and its `vhost` and `user` in RabbitMQ; `restore` goes by them.
+        description: Internal. For each application its `name`, its Redis database `db`, and its `vhost` and `user` in RabbitMQ; `restore` goes by them.
         type: list
         elements: dict
         default: []
       backup_only_data:
-        description: Whether another host saves RabbitMQ and Redis; a backup here is then named after this host, and made only if there is data.
+        description: Internal. Whether another host saves RabbitMQ and Redis; a backup here is then named after this host, and made only if there is data.
         type: bool
         default: false
       backup_app_hosts:
-        description: All hosts of the applications, by which `restore` finds the new host for a data directory.
+        description: Internal. All hosts of the applications, by which `restore` finds the new host for a data directory.
         type: list
         elements: str
         default: []
@@ -59,7 +59,7 @@ argument_specs:
         type: str
         default: local
       backup_inventory:
-        description: The environment's inventory, as a path in the folder of Rabbitry.
+        description: Internal. The environment's inventory, as a path in the folder of Rabbitry.
         type: str
         default: ""
       backup_broker_host:

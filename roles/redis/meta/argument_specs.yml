@@ -42,7 +42,7 @@ argument_specs:
         default: ""
         no_log: true
         description: >-
-          The password before `redis_password`: the running Redis gets the new one without a restart, and accepts
+          Internal. The password before `redis_password`: the running Redis gets the new one without a restart, and accepts
           both until the entry point settings is run.
       redis_default_login:
         type: bool
@@ -53,7 +53,8 @@ argument_specs:
       redis_default_login_changes:
         type: bool
         default: false
-        description: Whether `redis_default_login` had the other value in the last run; both logins then work until the entry point `settings` runs.
+        description: >-
+          Internal. Whether `redis_default_login` had the other value in the last run; both logins then work until the entry point `settings` runs.
       redis_data_dir:
         type: str
         default: ""
@@ -112,16 +113,16 @@ argument_specs:
       redis_reach:
         type: str
         default: ""
-        description: Where the role reaches the server, if that is not the address that it listens on.
+        description: Internal. Where the role reaches the server, if that is not the address that it listens on.
       redis_restart:
         type: list
         elements: str
         default: []
-        description: The command that restarts the server, when no supervisor of the host does.
+        description: Internal. The command that restarts the server, when no supervisor of the host does.
       redis_ledger_dir:
         type: path
         default: ""
-        description: Where the role keeps what it knows of the server, when that is not the host's own ledger.
+        description: Internal. Where the role keeps what it knows of the server, when that is not the host's own ledger.
       redis_newer_packages:
         type: list
         elements: str
@@ -130,4 +131,4 @@ argument_specs:
       redis_wait:
         type: bool
         default: true
-        description: Whether to wait until Redis answers; otherwise the caller does so later.
+        description: Internal. Whether to wait until Redis answers; otherwise the caller does so later.

@@ -38,11 +38,11 @@ argument_specs:
         type: int
         default: 9672
       watch_program:
-        description: The program that starts each command in an alert.
+        description: Internal. The program that starts each command in an alert.
         type: str
         default: ./inv
       watch_option:
-        description: Options added to each command in an alert, such as ` --env shop`.
+        description: Internal. Options added to each command in an alert, such as ` --env shop`.
         type: str
         default: ""
       watch_python:

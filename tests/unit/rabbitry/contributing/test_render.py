@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import yaml
 
-from rabbitry.contributing.render import END, OWN_MODULES, START, block, outdated, render
+from rabbitry.contributing.render import END, START, block, outdated, render
 from rabbitry.errors import StackError
 
 OPTIONS: dict[str, dict[str, Any]] = {
@@ -45,13 +45,21 @@ def test_rows_follow_the_spec() -> None:
     ]
 
 
+def test_what_the_examples_set_is_first_and_what_is_internal_is_apart() -> None:
+    options = {"redis_wait": {"description": "Internal. Whether to wait."}, **OPTIONS}
+    usual, internal = block(options, "  vars:\n    redis_users: []\n").split("### Internal variables")
+    names = [row.split("`")[1] for row in usual.splitlines() if row.startswith("| `")]
+    assert names == ["redis_users", "redis_users", "redis_port", "redis_password", "redis_mode"]
+    assert internal.endswith("| --- |\n| `redis_wait` | str |  | Whether to wait. |")
+
+
 def test_only_the_block_is_written(role: Path) -> None:
     assert render(check=True, root=role.parents[1]) == 1
     assert "old" in (role / "README.md").read_text()
     assert render(root=role.parents[1]) == 0
     text = (role / "README.md").read_text()
     assert text.startswith(f"# redis\n\nBy hand.\n\n{START}\n| Variable")
-    assert text.endswith(f"Its name. |\n\n{OWN_MODULES}\n{END}\nBelow.\n")
+    assert text.endswith(f"Its name. |\n{END}\nBelow.\n")
     assert outdated(role.parents[1]) == {}
     assert render(check=True, root=role.parents[1]) == 0
 
