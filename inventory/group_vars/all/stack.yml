@@ -212,7 +212,7 @@ stack_app_results: auto
 stack_app_defaults: ""
 # Beat's scheduler, like `celery beat -S`; if empty, your Celery settings decide.
 stack_app_scheduler: ""
-# Where the application is installed; on Linux, the default is /opt/rabbitry. On macOS it is var/rabbitry below Homebrew's prefix.
+# Where the application is installed; on Linux, the default is /opt/rabbitry. On macOS it is `$(brew --prefix)/var/rabbitry`.
 stack_home: ""
 # Which pinned set of Celery packages to use; if empty, the set that fits your lock file. `"5.6"` is for Celery 5.6 and older. One
 # of `5.6`, `5.7`.

@@ -275,7 +275,7 @@ APPLICATION = {
         type="path",
         form="absolute path",
         example="/opt/rabbitry",
-        more="On macOS it is var/rabbitry below Homebrew's prefix.",
+        more="On macOS it is `$(brew --prefix)/var/rabbitry`.",
     ),
     "stack_celery_set": Setting(
         "which pinned set of Celery packages to use; if empty, the set that fits your lock file",
