@@ -246,7 +246,8 @@ def application(role: Path) -> dict[str, Any]:
     environment = {name for more in APPLICATIONS for name in resolve("__celery_app_variables", more)}
     with tempfile.TemporaryDirectory() as folder:
         library = shutil.copytree(role / "files/lib", Path(folder, "lib"))
-        (library / "stack_settings.json").write_text(json.dumps(resolve("celery_app_settings", {})), "utf-8")
+        settings = resolve("celery_app_settings or __celery_app_settings", {})
+        (library / "stack_settings.json").write_text(json.dumps(settings), "utf-8")
         sys.path.insert(0, str(library))
         modules = {name: importlib.import_module(name) for name in ("stack_settings", "stack_django")}
     return {
