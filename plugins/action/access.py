@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import asdict
 from typing import Any
 
+from ansible import constants as C
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils import reads
 from ..plugin_utils.fault import Fault
 from ..plugin_utils.preflight import ssh_access
 
@@ -22,7 +25,8 @@ Vars = dict[str, Any]
 
 class ActionModule(ActionBase):
     """Tests that Ansible can log in to a host and become root; a failed login is no error, and nothing
-    changes. With the argument `test` false it only returns the settings for that, as `login`.
+    changes. With the argument `test` false it only returns the settings for that, as `login`, with `read` and
+    `unused` of `read_for_login`.
 
     `lost` are ssh commands that are known not to reach their hosts; these are not tried again.
 
@@ -39,7 +43,7 @@ class ActionModule(ActionBase):
         host_access = self.host_access(given)
         is_tested = self._task.args.get("test", True)
         if not is_tested:
-            result["login"] = asdict(self.login(host_access, given))
+            result |= {"login": asdict(self.login(host_access, given)), **self.read_for_login(given)}
         state, fault = self.test(host_access) if is_tested else ("untested", None)
         access = {
             "name": host_access.host,
@@ -85,6 +89,18 @@ class ActionModule(ActionBase):
             password=password,
             is_local=connection.transport == "local",
         )
+
+    def read_for_login(self, given: Vars) -> Vars:
+        """Return what is `read` for the variables of the login, and the `stack_*` ones that are `unused`."""
+        read = reads.Reads()
+        # Ansible has resolved them before this action began, so they are resolved once more.
+        for name in [name for name in given if name.startswith("ansible_") and name != "ansible_facts"]:
+            with suppress(AnsibleError):
+                self._templar.template(given[name])
+        return {
+            "read": read.result(without=[C.ANSIBLE_HOME, C.DEFAULT_LOCAL_TMP]),
+            "unused": read.unused(name for name in given if name.startswith("stack_")),
+        }
 
     def host_access(self, given: Vars) -> ssh_access.HostAccess:
         """How Ansible logs in to the host, by the inventory, its configuration and the environment."""

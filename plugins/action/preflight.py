@@ -17,7 +17,7 @@ from ansible.utils.display import Display
 from ..module_utils.arguments.preflight import ARGUMENTS
 from ..module_utils.probe.answer import HostFacts
 from ..module_utils.probe.request import ProbeRequest
-from ..plugin_utils import dry_state, files_read, passwords
+from ..plugin_utils import dry_state, passwords, reads
 from ..plugin_utils.collection import COLLECTION, resolve_inventory_path, role_options
 from ..plugin_utils.fault import Fault, refusal
 from ..plugin_utils.fingerprint import changed_parts
@@ -109,7 +109,7 @@ class ActionModule(ModuleRunner):
         """Check the inventory, then the host's facts. Raises AnsibleActionFail for wrong arguments."""
         result: Vars = super().run(tmp, task_vars)
         _, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
-        read = files_read.Reads()
+        read = reads.Reads()
         inventory = self.read_inventory(dict(task_vars or {}), arguments)
         given, stack, target, faults = inventory.given, inventory.stack, inventory.target, inventory.faults
         with read.of_sources():
@@ -119,7 +119,8 @@ class ActionModule(ModuleRunner):
         asked = questions.probe_arguments(stack, target, user, fetched, inventory.planned_apps)
         absent = inventory.hosts if arguments["alone"] else given.get("rabbitry_without", ())
         asked["peers"] = [peer for peer in asked["peers"] if peer["name"] not in absent]
-        answer = self.probe(asked, given)
+        with read.paused():
+            answer = self.probe(asked, given)
         if answer.get("failed"):
             message, hint = answer.get("msg", "the probe failed"), answer.get("hint", "./inv up -v")
             fault = self.python_fault(answer, inventory) or Fault(str(message), str(hint))
@@ -132,13 +133,19 @@ class ActionModule(ModuleRunner):
         host = replace(host, managed=asked.get("managed"))
         warnings = judge_host(inventory, host, project)
         is_local = given.get("ansible_connection") == "local"
-        releases = (
-            replacement.Verdict()
-            if faults
-            else running_releases.judge(host, arguments, is_local=is_local, is_selected=inventory.selected)
-        )
+        with read.paused():
+            releases = (
+                replacement.Verdict()
+                if faults
+                else running_releases.judge(
+                    host, arguments, is_local=is_local, is_selected=inventory.selected
+                )
+            )
+            has_reports = running_releases.take_reports(
+                host, releases.kept, lambda *call: self.run_module(*call, given)
+            )
         faults += releases.faults
-        if running_releases.take_reports(host, releases.kept, lambda *call: self.run_module(*call, given)):
+        if has_reports:
             host, _ = read_roles(inventory, fetched, facts, engine)
         host = replace(host, managed=asked.get("managed"), kept=[*host.kept, *releases.kept])
         declared, deploys = host.digest(), arguments["deploys"]
@@ -333,14 +340,12 @@ def read_roles(
 
 
 def save_record(
-    inventory: Inventory, record: HostRecord | None, fetched: dict[str, Application], read: files_read.Reads
+    inventory: Inventory, record: HostRecord | None, fetched: dict[str, Application], read: reads.Reads
 ) -> None:
-    """Save the host's record for later commands, with the sources and the other paths that were read."""
-    # The run itself writes to these folders.
-    written = [inventory.state, C.ANSIBLE_HOME, C.DEFAULT_LOCAL_TMP]
-    paths = (files_read.inputs(found, written) for found in (read.others, read.for_sources))
+    """Save the host's record for later commands, with the sources and all else that was read."""
+    found = read.result(without=[C.ANSIBLE_HOME, C.DEFAULT_LOCAL_TMP], state=inventory.state)
     taken = [application for label, application in fetched.items() if label not in inventory.kept]
-    unchanged.save(inventory.state, C.DEFAULT_LOCAL_TMP, inventory.target.host, record, taken, *paths)
+    unchanged.save(inventory.state, C.DEFAULT_LOCAL_TMP, inventory.target.host, record, taken, found)
 
 
 def with_places(wanted: Wanted, inventory: Inventory) -> Wanted:

@@ -13,9 +13,10 @@ from ..module_utils import files
 if TYPE_CHECKING:
     from ..module_utils.arguments.release import ReleaseArguments
     from ..module_utils.arguments.rollout import RolloutArguments
+    from .reads import Read
     from .schema.app_types import App
 
-NAME, SCHEMA = "last-up.json", 3
+NAME, SCHEMA = "last-up.json", 4
 
 # The keys for the digests of a successful run's inputs: of `up`, of `topology`, and of `up` or `deploy`
 # without the applications' sources.
@@ -62,9 +63,8 @@ class RunRecord(TypedDict, total=False):
     hosts: dict[str, HostRecord]
     sources: list[str]
     """The folders of the applications."""
-    read: list[str]
-    """The paths that preflight has read for anything but the sources."""
-    read_for_sources: list[str]
+    read: Read
+    """What preflight has read on the controller."""
     inputs: str
     broker_inputs: str
     deploy_inputs: str

@@ -1,43 +1,25 @@
-"""Digests of an inventory, by which a command knows without Ansible that an earlier answer still holds."""
+"""Digests of an inventory and of what a run has read, by which a command knows that its answer holds."""
 
 from __future__ import annotations
 
 import hashlib
 import os
-import re
-from collections.abc import Mapping
+import stat
+from collections.abc import Collection, Iterable
 from contextlib import suppress
 from pathlib import Path
-from typing import NamedTuple
 
 import yaml
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive import IGNORED_DIRECTORIES
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import reads
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.reads import Read
 
-from rabbitry.ansible.inventory import source_files
+from rabbitry.ansible.inventory import source_files, variables
 from rabbitry.ansible.inventory_files import LOADER
 from rabbitry.ansible.yaml_limits import first_excess
 from rabbitry.stack.environment import Environment
 
-# Names of environment variables in an inventory, and those that Ansible reads itself.
-VARIABLE = re.compile(r"\b[A-Z][A-Z0-9_]{2,}\b")
-# What an inventory reads from elsewhere: the time, whether a path exists, all lookups but these three, and
-# the hosts of another project's plugin.
-ELSEWHERE = re.compile(
-    r"\bnow *\("
-    r"|\bis +(?:not +)?(?:ansible\.builtin\.)?(?:file|directory|exists|link|mount) *(?:}}|\)|else|and|or)"
-    r"|\b(?:lookup|query|q) *\( *['\"](?!(?:ansible\.builtin\.)?(?:env|password|vars)\b)"
-    r"|^[ {\"']*plugin[\"']? *:(?![ \"']*rabbitry\.stack\.)",
-    re.MULTILINE,
-)
-DECISION = re.compile(r"\bstack_\w+")
-# Whether a task becomes root follows from this decision, by a variable that is in no file of the inventory.
-FOR_LOGINS = "stack_runs_on"
-
-
-class Digest(NamedTuple):
-    """The digest of an inventory. Unless it `is_lasting`, the same files may mean something else tomorrow."""
-
-    value: str
-    is_lasting: bool
+MOST_FILES = 20_000
 
 
 def files(environment: Environment) -> list[Path]:
@@ -45,54 +27,73 @@ def files(environment: Environment) -> list[Path]:
     return sorted({*environment.inventory_files, *filter(Path.is_file, source_files(environment))})
 
 
-def of_all(environment: Environment) -> Digest:
-    """The digest of the whole inventory."""
-    return _digest(_texts(environment))
+def is_lasting(environment: Environment, read: Read, began: float = 0.0) -> bool:
+    """Whether an equal digest means an equal result of the run that has `read` this.
+
+    Not if the inventory is a script or uses what cannot be recorded, if a path that the run has tested is
+    something else now, or if the inventory was edited after the run `began`.
+    """
+    paths = files(environment)
+    if read["unrecorded"] or any(os.access(path, os.X_OK) for path in paths):
+        return False
+    if began and any(path.stat().st_ctime >= began for path in paths):
+        return False
+    return all(reads.kind(path) == found for path, found in read["tested"].items())
 
 
-def of_logins(environment: Environment) -> Digest:
-    """The digest of the inventory without those `stack_*` variables on which no login can depend."""
-    texts, decisions = _texts(environment), dict[str, list[tuple[Path, yaml.Node]]]()
-    sources = source_files(environment)
-    for path, text in list(texts.items()):
-        # In a file of hosts such a name is a group's.
-        is_of_variables = path not in sources and path.parent not in sources
-        if is_of_variables and (pairs := _variables(text)) is not None:
-            texts[path] = ""
-            for key, value in pairs:
-                if DECISION.fullmatch(str(key.value)):
-                    decisions.setdefault(key.value, []).append((path, value))
-                else:
-                    texts[path] += yaml.serialize(key) + yaml.serialize(value)
-    while used := decisions.keys() & {FOR_LOGINS, *DECISION.findall("\n".join(texts.values()))}:
-        for name in sorted(used):
-            for path, value in decisions.pop(name):
-                texts[path] += f"{name}: {yaml.serialize(value)}"
-    return _digest({path: text for path, text in texts.items() if text})
-
-
-def _texts(environment: Environment) -> dict[Path, str]:
-    texts = {}
+def of_inventory(environment: Environment, read: Read, unused: Collection[str] = ()) -> str:
+    """The digest of the inventory's files without the variables `unused`, and of the environment variables
+    that Ansible or the run has `read`.
+    """
+    sources, whole = source_files(environment), ""
     for path in files(environment):
         # Ansible reports a file that it needs and cannot read; this may be another environment's.
         with suppress(OSError):
-            texts[path] = path.read_text(encoding="utf-8", errors="replace")
-    return texts
+            text = path.read_text(encoding="utf-8", errors="surrogateescape")
+            # In a file of hosts such a name is a group's.
+            if unused and path not in sources and path.parent not in sources:
+                text = _without(text, unused)
+            whole += f"{path}\0{text}\0" if text or not unused else ""
+    given = variables(environment)
+    names = {*read["environment"], *(name for name in given if name.startswith("ANSIBLE_"))}
+    whole += repr([(name, given.get(name)) for name in sorted(names)])
+    return hashlib.sha256(whole.encode(errors="surrogateescape")).hexdigest()
 
 
-def _variables(text: str) -> list[tuple[yaml.Node, yaml.Node]] | None:
-    """The names and values in a file of variables; None for any other text, such as an encrypted one."""
-    with suppress(yaml.YAMLError):
+def of_paths(paths: Iterable[Path], began: float = 0.0) -> str:
+    """The digest of files and folders; "" if they are too many, or a file was changed after `began`."""
+    total, seen = hashlib.sha256(), set()
+    for path in paths:
+        if path in seen:
+            continue
+        seen.add(path)
+        state, changed = _state_of(path)
+        if len(seen) > MOST_FILES or (began and changed >= began):
+            return ""
+        total.update(f"{path}\0{state!r}\n".encode(errors="surrogateescape"))
+    return total.hexdigest()
+
+
+def _state_of(path: Path) -> tuple[object, float]:
+    """Return a cheap fingerprint of the file or folder at `path`, and the time of a file's last change."""
+    try:
+        status = path.stat()
+        if stat.S_ISDIR(status.st_mode):
+            return sorted({inner.name for inner in path.iterdir()}.difference(IGNORED_DIRECTORIES)), 0.0
+    except OSError as error:
+        return (error.errno, path.is_symlink() and path.readlink()), 0.0
+    if not stat.S_ISREG(status.st_mode):
+        return None, 0.0
+    # Unlike the time of modification, ctime cannot be kept by `cp -p`; a link may lead to another inode.
+    return (status.st_ino, status.st_size, status.st_ctime_ns), status.st_ctime
+
+
+def _without(text: str, unused: Collection[str]) -> str:
+    """A file of variables without those that are `unused`. Any other text, such as a vault, stays whole."""
+    with suppress(yaml.YAMLError, UnicodeError):
         if not first_excess(text, LOADER):
             root = yaml.compose(text, Loader=LOADER)
-            return [] if root is None else list(root.value) if isinstance(root, yaml.MappingNode) else None
-    return None
-
-
-def _digest(texts: Mapping[Path, str]) -> Digest:
-    """The digest of these files, and of the environment variables that they or Ansible may read."""
-    whole = "".join(f"{path}\0{text}\0" for path, text in texts.items())
-    names = {name for name in os.environ if name.startswith("ANSIBLE_")} | set(VARIABLE.findall(whole))
-    whole += repr([(name, os.environ.get(name)) for name in sorted(names)])
-    is_lasting = not any(os.access(path, os.X_OK) or ELSEWHERE.search(text) for path, text in texts.items())
-    return Digest(hashlib.sha256(whole.encode(errors="surrogateescape")).hexdigest(), is_lasting)
+            if root is None or isinstance(root, yaml.MappingNode):
+                kept = (pair for pair in (root.value if root else ()) if str(pair[0].value) not in unused)
+                return "".join(yaml.serialize(key) + yaml.serialize(value) for key, value in kept)
+    return text

@@ -1,4 +1,4 @@
-"""How the inventory logs in to each host. Ansible's answer to that holds until the inventory changes.
+"""How the inventory logs in to each host. Ansible's answer holds until what it has read for that changes.
 
 The answer is kept in the environment's state, unless the inventory has a password for sudo.
 """
@@ -6,17 +6,20 @@ The answer is kept in the environment's state, unless the inventory has a passwo
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+import time
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
+from typing import NamedTuple
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files, projects
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import reads
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ssh_access import Login
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.reads import Read
 
-from rabbitry.ansible import process, run_log, ssh_access
+from rabbitry.ansible import inventory_digest, process, run_log, ssh_access
 from rabbitry.ansible.inventory import is_in_containers, without_hosts
-from rabbitry.ansible.inventory_digest import Digest, of_logins
 from rabbitry.ansible.inventory_files import check_files
 from rabbitry.ansible.process import Request
 from rabbitry.ansible.ssh_access import HostAccess
@@ -27,35 +30,50 @@ from rabbitry.stack.environment import Environment
 
 PLAYBOOK = "logins"
 
-# What Ansible has answered to this process, by the state directory and the digest of the inventory.
-_answered: dict[tuple[Path, Digest], dict[str, Login]] = {}
+
+class _Answer(NamedTuple):
+    """Ansible's `logins`, what it has `read` for them, the `stack_*` variables that are `unused` by them,
+    and the `digest` of the rest.
+    """
+
+    logins: dict[str, Login]
+    read: Read
+    unused: list[str]
+    digest: str
 
 
-def inventory_digest(environment: Environment) -> Digest:
+# What Ansible has answered to this process, by the state directory.
+_answered: dict[Path, _Answer] = {}
+
+
+def _digest(environment: Environment, read: Read, unused: Sequence[str]) -> str:
     """The digest of all that decides the logins."""
-    digest = of_logins(environment)
+    inventory = inventory_digest.of_inventory(environment, read, unused)
+    opened = inventory_digest.of_paths(map(Path, read["opened"]))
     # The inventory plugin `defaults` gives ssh a project's file of host keys, if there is one.
     has_keys = (environment.root / projects.HOST_KEYS).is_file()
-    return digest._replace(value=f"{digest.value} {version()} {is_in_containers(environment)} {has_keys}")
+    return f"{inventory} {opened} {version()} {is_in_containers(environment)} {has_keys}"
 
 
 def known(environment: Environment) -> dict[str, Login]:
     """Return the logins by host name; {} if only Ansible can tell them."""
-    digest = inventory_digest(environment)
+    answer = _answered.get(environment.state)
+    if answer and answer.digest == _digest(environment, answer.read, answer.unused):
+        return answer.logins
     with suppress(OSError, ValueError, KeyError, TypeError):
         saved = json.loads((environment.state / ssh_access.FILE).read_bytes())
-        if digest.is_lasting and saved["inventory"] == digest.value:
+        is_same = saved["inventory"] == _digest(environment, saved["read"], saved["unused"])
+        if is_same and inventory_digest.is_lasting(environment, saved["read"]):
             return {host["name"]: Login(**host["login"]) for host in saved["hosts"]}
-    return _answered.get((environment.state, digest), {})
+    return {}
 
 
 def read(environment: Environment) -> dict[str, Login]:
     """Return the logins by host name, without connecting to any host."""
     if found := known(environment):
         return found
-    digest = inventory_digest(environment)
-    _ask(environment, digest, Request(playbooks=[PLAYBOOK]))
-    return _answered[environment.state, digest]
+    _ask(environment, Request(playbooks=[PLAYBOOK]))
+    return _answered[environment.state].logins
 
 
 def test_access(environment: Environment, secret: str | None) -> dict[str, HostAccess]:
@@ -65,7 +83,7 @@ def test_access(environment: Environment, secret: str | None) -> dict[str, HostA
     lost = absent.lost(environment)
     extra = {"rabbitry_tests_logins": True, "rabbitry_lost": list(lost)}
     request = Request(playbooks=[PLAYBOOK], extra=extra, secret=secret)
-    found = _ask(environment, inventory_digest(environment), request)
+    found = _ask(environment, request)
     return {name: replace(access, fault=lost.get(access.ssh, access.fault)) for name, access in found.items()}
 
 
@@ -75,28 +93,38 @@ def tested_before(request: Request) -> Request:
     return replace(request, playbooks=[PLAYBOOK, *request.playbooks], extra=extra)
 
 
-def keep(environment: Environment, digest: Digest, answer: Logins) -> dict[str, HostAccess]:
-    """Keep the playbook's `answer` for the inventory with this `digest`; returns its results by host name."""
+def keep(environment: Environment, began: float, answer: Logins) -> dict[str, HostAccess]:
+    """Keep the `answer` of a playbook that `began` at this time; returns its results by host name."""
     logins = {host["access"]["name"]: Login(**host["login"]) for host in answer.hosts}
-    _answered[environment.state, digest] = logins
-    has_password = any(login.password for login in logins.values())
+    read = reads.merged([host["read"] for host in answer.hosts])
+    unused = sorted(set.intersection(*(set(host["unused"]) for host in answer.hosts)))
+    digest = _digest(environment, read, unused)
+    _answered[environment.state] = _Answer(logins, read, unused, digest)
+    is_lasting = (
+        not any(login.password for login in logins.values())
+        and inventory_digest.is_lasting(environment, read, began)
+        and inventory_digest.of_paths(map(Path, read["opened"]), began)
+    )
     hosts = [{**host["access"], "login": {**host["login"], "password": ""}} for host in answer.hosts]
     document: Mapping[str, object] = {
         "schema": 1,
-        "inventory": "" if has_password else digest.value,
+        "inventory": digest if is_lasting else "",
+        "read": read,
+        "unused": unused,
         "hosts": hosts,
     }
     files.write(environment.state / ssh_access.FILE, f"{json.dumps(document, indent=2)}\n".encode(), 0o600)
     return ssh_access.by_host(hosts)
 
 
-def _ask(environment: Environment, digest: Digest, request: Request) -> dict[str, HostAccess]:
+def _ask(environment: Environment, request: Request) -> dict[str, HostAccess]:
     check_files(environment)
     events: list[Event] = []
+    began = time.time()
     with run_log.reading(environment, PLAYBOOK) as (log, _):
         process.play(environment, request, log, None, events.append)
     log.unlink(missing_ok=True)
     answer = next((event for event in events if isinstance(event, Logins)), None)
     if answer is None:
         raise without_hosts(environment)
-    return keep(environment, digest, answer)
+    return keep(environment, began, answer)

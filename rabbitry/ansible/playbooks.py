@@ -126,7 +126,7 @@ def _play(
     `is_here` says that the stack is on this machine alone, if no such test tells.
     """
     *before, playbook = request.playbooks
-    inventory = logins.inventory_digest(environment) if before else None
+    started = time.time()
     results: list[Result] = []
     answers: dict[str, Any] = {}
     began, has_logins, has_begun = time.monotonic(), not before, not before
@@ -134,8 +134,8 @@ def _play(
     def hear(event: Event) -> None:
         nonlocal has_logins, has_begun, is_here
         has_begun |= has_logins and isinstance(event, Play)
-        if isinstance(event, Logins) and inventory and not has_logins:
-            ssh_access.offer(environment, logins.keep(environment, inventory, event))
+        if isinstance(event, Logins) and not has_logins:
+            ssh_access.offer(environment, logins.keep(environment, started, event))
             is_here = all(host["login"]["is_local"] for host in event.hosts)
         has_logins |= isinstance(event, Answers)
         if not has_begun or isinstance(event, Logins):

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import hashlib
 import os
-import stat
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import chain
@@ -46,7 +45,6 @@ ABOVE = (
     ".gitignore",
     ".git/info/exclude",
 )
-MOST_FILES = 20_000
 
 
 class Part(NamedTuple):
@@ -168,44 +166,24 @@ def inputs(environment: Environment, recorded: RunRecord, key: Inputs, before: f
     That is what the run has `recorded` as read, and what Ansible reads before its first task.
     With `before` it is "" too when a file was changed after that time.
     """
-    inventory = inventory_digest.of_all(environment)
-    changes = (path.stat().st_ctime for path in inventory_digest.files(environment))
-    if not inventory.is_lasting or (before and max(changes, default=0) >= before):
+    read, state = recorded["read"], environment.state
+    if not inventory_digest.is_lasting(environment, read, before):
         return ""
-    total = hashlib.sha256(inventory.value.encode())
-    total.update(environment.app().encode())
-    known = [environment.in_use, environment.state / "applications.json"]
-    known += sorted((environment.state / projects.DIRECTORY).glob("*"))
-    for path in (*sorted((environment.state / "secrets").rglob("*")), *known):
-        total.update(path.read_bytes() if path.is_file() else b"")
-    paths = chain(_files([PRODUCT / part for part in PARTS]), map(Path, recorded["read"]))
+    paths = chain(_files([PRODUCT / part for part in PARTS]), map(Path, read["opened"]))
     if key != "deploy_inputs":
         sources = [*map(Path, recorded["sources"])]
-        paths = chain(paths, _files(sources), _above(sources), map(Path, recorded["read_for_sources"]))
-    seen = set()
-    for path in paths:
-        if path in seen:
-            continue
-        seen.add(path)
-        state, changed = _state_of(path)
-        if len(seen) > MOST_FILES or (before and changed >= before):
-            return ""
-        total.update(f"{path}\0{state!r}\n".encode(errors="surrogateescape"))
+        paths = chain(paths, _files(sources), _above(sources), map(Path, read["for_sources"]))
+    if not (of_paths := inventory_digest.of_paths(paths, before)):
+        return ""
+    # So a command that records another digest for a host drops all inputs that it does not renew.
+    hosts = sorted((name, host["digest"]) for name, host in recorded["hosts"].items())
+    inventory = inventory_digest.of_inventory(environment, read)
+    total = hashlib.sha256(repr((inventory, of_paths, hosts, environment.app())).encode())
+    # The run itself writes these, so their content counts and not their time.
+    stored = {*map(Path, read["stored"]), environment.in_use, state / "applications.json"}
+    for path in sorted({*stored, *(state / "secrets").rglob("*"), *(state / projects.DIRECTORY).glob("*")}):
+        total.update(hashlib.sha256(path.read_bytes()).digest() if path.is_file() else b"-")
     return total.hexdigest()
-
-
-def _state_of(path: Path) -> tuple[object, float]:
-    """Return a cheap fingerprint of the file or folder at `path`, and the time of a file's last change."""
-    try:
-        status = path.stat()
-        if stat.S_ISDIR(status.st_mode):
-            return sorted({inner.name for inner in path.iterdir()}.difference(IGNORED_DIRECTORIES)), 0.0
-    except OSError as error:
-        return (error.errno, path.is_symlink() and path.readlink()), 0.0
-    if not stat.S_ISREG(status.st_mode):
-        return None, 0.0
-    # Unlike the time of modification, ctime cannot be kept by `cp -p`; a link may lead to another inode.
-    return (status.st_ino, status.st_size, status.st_ctime_ns), status.st_ctime
 
 
 def _files(roots: Sequence[Path]) -> Iterator[Path]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import difflib
 import hashlib
 import json
+import os
 import re
 import shlex
 from dataclasses import dataclass, replace
@@ -85,11 +86,11 @@ class Environment:
         """The inventory, and the files with its variables and with those of the command's project."""
         place = self.inventory if self.inventory.is_dir() else self.inventory.parent
         folders = [place / "group_vars", place / "host_vars", *([place] if place == self.inventory else [])]
-        # `rglob` does not follow links, and group_vars/all may be one, so search each entry on its own.
-        entries = [entry for folder in folders for entry in folder.glob("*")]
-        found = [path for entry in entries for path in (entry, *entry.rglob("*")) if path.is_file()]
-        files = [self.inventory, *([self.settings] if self.settings else [])]
-        return sorted({*found, *(path for path in files if path.is_file())})
+        # Ansible follows links to folders, and `rglob` does not.
+        walks = (step for folder in folders for step in os.walk(folder, followlinks=True))
+        found = [Path(folder, name) for folder, _, names in walks for name in names]
+        files = {*found, self.inventory, *([self.settings] if self.settings else [])}
+        return sorted(path for path in files if path.is_file())
 
     @property
     def edited(self) -> float:

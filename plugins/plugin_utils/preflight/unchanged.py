@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 
 from ...module_utils.probe.answer import HostFacts
 from ...module_utils.probe.request import ProbeRequest
-from .. import run_record
+from .. import reads, run_record
 from ..locked_folder import locked
 from ..run_record import HostRecord, RunRecord
 from . import between_hosts
@@ -69,11 +69,10 @@ def save(
     host: str,
     record: HostRecord | None,
     sources: Sequence[Application],
-    read: Iterable[str] = (),
-    read_for_sources: Iterable[str] = (),
+    read: reads.Read,
 ) -> None:
     """Add a host's `record` to those of the same `run` of Ansible in `state`/last-up.json, with the
-    applications' `sources` and the paths that were read for its digest.
+    applications' `sources` and what was `read` for its digest.
 
     Without a record for each host the next `up` runs Ansible. None is kept when an application comes from
     elsewhere than a directory of this machine, because only Ansible finds out whether that has changed.
@@ -87,8 +86,7 @@ def save(
             "run": run,
             "hosts": {name: kept for name, kept in hosts.items() if kept},
             "sources": sorted({*before.get("sources", ()), *(str(app.tree) for app in sources if app.tree)}),
-            "read": sorted({*before.get("read", ()), *read}),
-            "read_for_sources": sorted({*before.get("read_for_sources", ()), *read_for_sources}),
+            "read": reads.merged([before.get("read", read), read]),
         }
         run_record.write(state, document)
 

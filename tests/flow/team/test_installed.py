@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 import pytest
 
-from tests.support.checkout import ORIGIN, Checkout
+from tests.support.checkout import ENVIRONMENT, ORIGIN, Checkout
 from tests.support.hosts import Host
 from tests.support.released.tool import PASSWORD, Tool, wheel
+from tests.support.wait import wait_until
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long, pytest.mark.steps]
 
 UP = 300
+RUN = "/var/lib/rabbitry/ledger/seal.run.json"
 
 
 @pytest.fixture(scope="module")
@@ -50,6 +53,21 @@ class TestWheel:
     def test_a_second_up_changes_nothing(self, by_root: Tool) -> None:
         by_root("up", seconds=UP)
         assert by_root.changed() == 0
+
+    def test_two_folders_of_one_installation_lock_each_other_out(self, by_root: Tool) -> None:
+        host, second = by_root.host, replace(by_root, home="/root/second")
+        host.run(["mkdir", second.home])
+        host.run(["cp", "-a", by_root.team, second.team])
+        host.run(["rm", "-r", f"{second.team}/.state"])
+        line = f"exec setsid {by_root.program} up --full >/tmp/first.log 2>&1 & echo $!"
+        group = host.run(line, cwd=by_root.team, env=ENVIRONMENT).out.strip()
+        wait_until(lambda: host.exists(RUN), 90, "the first folder's run has begun")
+        host.run(f"kill -KILL -{group}")
+        busy = second("up", "--full", check=False)
+        assert busy.rc == 1 and f"in `{by_root.team}`; nothing was changed" in busy.err, busy
+        assert f"{by_root.team}/.state/local" in host.read(RUN)
+        by_root("up", seconds=UP)
+        assert not host.exists(RUN)
 
     def test_the_stack_is_looked_after(self, by_root: Tool) -> None:
         assert by_root("doctor", below="docs").rc == 0

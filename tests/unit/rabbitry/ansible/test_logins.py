@@ -3,20 +3,31 @@
 from __future__ import annotations
 
 import json
+import os
 import shutil
 import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import reads
 
 from rabbitry.ansible import inventory_digest, logins, playbooks, process, run_log, ssh_access, ssh_login
 from rabbitry.errors import StackError
 from rabbitry.events import Play
 from rabbitry.stack.environment import ROOT, Environment
+from tests.unit.looked_up import WAYS, Project, encrypted, inline_vault, write
 from tests.unit.rabbitry.test_events import PLAYBOOK, environment  # noqa: F401
 
 HERE = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
+USER = "ansible_user"
+VARS_PLUGIN = """
+from ansible.plugins.vars import BaseVarsPlugin
+
+class VarsModule(BaseVarsPlugin):
+    def get_vars(self, loader, path, entities):
+        return {"ansible_user": "me"}
+"""
 
 
 @pytest.fixture
@@ -68,23 +79,22 @@ def test_a_password_of_the_inventory_is_not_stored(environment: Environment, sta
     assert logins.known(environment) == {}
 
 
-def digest(folder: Path, text: str, name: str = "group_vars/all.yml") -> inventory_digest.Digest:
-    (folder / "group_vars").mkdir(exist_ok=True)
-    (folder / "far.yml").write_text("all: {}")
-    (folder / name).write_text(text)
-    return inventory_digest.of_logins(Environment("far", folder / "far.yml", folder))
+def digest(folder: Path, text: str, name: str = "group_vars/all.yml") -> str:
+    write(folder / "far.yml", "all: {}")
+    write(folder / name, text)
+    environment = Environment("far", folder / "far.yml", folder)  # noqa: F811
+    return inventory_digest.of_inventory(environment, reads.merged([]), ["stack_prefetch", "stack_a"])
 
 
 @pytest.mark.parametrize(
     ("text", "counts"),
     [
         ("stack_prefetch: X\nansible_user: me", False),
-        ('{"stack_workers": [{"concurrency": "X"}]}', False),
+        ('{"stack_a": [{"concurrency": "X"}]}', False),
         ("ansible_user: me # X", False),
         ("ansible_user: X", True),
         ("stack_runs_on: X", True),
-        ("stack_a: X\nstack_address: '{{ stack_a }}'\nansible_host: '{{ stack_address }}'", True),
-        ("stack_address: &address X\nansible_ssh_args: [*address]", True),
+        ("stack_a: &address X\nansible_ssh_args: [*address]", True),
         ("$ANSIBLE_VAULT;1.1;AES256\nX", True),
         ("stack_prefetch: [X", True),
     ],
@@ -98,21 +108,80 @@ def test_a_group_that_is_called_like_a_decision_counts(tmp_path: Path) -> None:
     assert len({digest(tmp_path, f"stack_a: {{hosts: {{{host}: }}}}", "far.yml") for host in "ab"}) == 2
 
 
-def test_an_environment_variable_that_the_inventory_names_counts(tmp_path: Path, monkeypatch) -> None:
-    text = "ansible_user: \"{{ lookup('env', 'WHO') }}\""
-    before = digest(tmp_path, text)
-    monkeypatch.setenv("WHO", "you")
-    assert before.is_lasting and digest(tmp_path, text) != before
+def test_variables_in_a_linked_folder_count(tmp_path: Path) -> None:
+    for folder in ("shared", "group_vars/all"):
+        (tmp_path / folder).mkdir(parents=True)
+    (tmp_path / "group_vars/all/shared").symlink_to(tmp_path / "shared")
+    assert len({digest(tmp_path, f"ansible_user: {user}", "shared/login.yml") for user in "ab"}) == 2
+
+
+def test_each_way_to_a_value_is_recorded_or_starts_ansible(tmp_path: Path, monkeypatch) -> None:
+    project = Project(tmp_path, monkeypatch)
+    paths = {name: tmp_path / f"values/key{number}" for number, name in enumerate(WAYS)}
+    for name, path in paths.items():
+        WAYS[name].change(path, "old")
+        encrypted(
+            tmp_path / f"inventory/host_vars/{path.name}.yml", json.dumps({USER: WAYS[name].template(path)})
+        )
+    write(
+        project.environment.inventory,
+        json.dumps({"workers": {"hosts": {p.name: {} for p in paths.values()}}}),
+    )
+    # ansible-core 2.22 masks each value of a vault wherever it shows it.
+    secrets = (f"ansible_{word}: {inline_vault(word)}" for word in ("values", "key0"))
+    write(project.variables / "workers.yml", "\n".join(secrets))
+    read = {host["access"]["name"]: host["read"] for host in project.play()[0].hosts}
+
+    def state(name: str) -> object:
+        own = read[paths[name].name]
+        return inventory_digest.is_lasting(project.environment, own) and logins._digest(
+            project.environment, own, []
+        )
+
+    assert {name for name in WAYS if state(name)} == {name for name, way in WAYS.items() if way.is_recorded}
+    for name, path in paths.items():
+        if before := state(name):
+            WAYS[name].change(path, "new")
+            assert state(name) != before, name
 
 
 @pytest.mark.parametrize(
-    ("name", "text", "is_lasting"),
+    ("user", "changed", "is_kept"),
     [
-        ("far.yml", "plugin: amazon.aws.aws_ec2", False),
-        ("far.yml", "plugin: 'rabbitry.stack.defaults'", True),
-        ("group_vars/all.yml", "ansible_host: \"{{ lookup('pipe', 'address') }}\"", False),
-        ("group_vars/all.yml", "stack_vhost: \"{{ lookup('pipe', 'name') }}\"", True),
+        ("{{ stack_user }}", "stack_vhost", True),
+        ("{{ stack_user }}", "stack_user", False),
+        ("{{ lookup('vars', 'stack_' ~ 'user') }}", "stack_user", False),
     ],
 )
-def test_logins_from_elsewhere_do_not_last(tmp_path: Path, name: str, text: str, is_lasting: bool) -> None:
-    assert digest(tmp_path, text, name).is_lasting is is_lasting
+def test_a_decision_counts_if_a_vault_uses_it_for_the_login(
+    tmp_path: Path, monkeypatch, user: str, changed: str, is_kept: bool
+) -> None:
+    project = Project(tmp_path, monkeypatch)
+    write(project.environment.inventory, "workers: {hosts: {web1: }}")
+    encrypted(project.variables / "workers/vault.yml", json.dumps({USER: user}))
+    write(project.variables / "workers/plain.yml", f"{changed}: old")
+    project.play()
+    assert logins.known(project.environment)
+    write(project.variables / "workers/plain.yml", f"{changed}: new")
+    assert bool(logins.known(project.environment)) is is_kept
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        (
+            "local.yml",
+            "plugin: generator\nhosts: {name: '{{ a }}', parents: [name: workers]}\nlayers: {a: [web1]}",
+        ),
+        ("local.yml", """#!/bin/sh\necho '{"workers": ["web1"], "_meta": {"hostvars": {}}}'"""),
+        ("../vars_plugins/own.py", VARS_PLUGIN),
+    ],
+    ids=["inventory plugin", "script", "vars plugin"],
+)
+def test_logins_from_a_program_do_not_last(tmp_path: Path, monkeypatch, name: str, text: str) -> None:
+    project = Project(tmp_path, monkeypatch)
+    os.environ["ANSIBLE_VARS_PLUGINS"] = str(tmp_path / "vars_plugins")
+    write(project.environment.inventory, "workers: {hosts: {web1: }}")
+    write(tmp_path / "inventory" / name, text)
+    project.environment.inventory.chmod(0o755 if text.startswith("#!") else 0o644)
+    assert project.play()[0].hosts and not logins.known(project.environment)

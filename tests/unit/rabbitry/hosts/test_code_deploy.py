@@ -11,7 +11,7 @@ import yaml
 from ansible.utils.helpers import pct_to_int
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import origin_of
-from ansible_collections.rabbitry.stack.plugins.plugin_utils import fingerprint, run_record
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import fingerprint, reads, run_record
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import COLLECTION
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import deploy as preflight
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application import sources
@@ -63,7 +63,7 @@ class Site:
             return {"digest": f"application:app=old variables={name}", "deploys": {"app": record}}
 
         hosts = {name: host(name) for name in groups}
-        run_record.write(state, {"hosts": hosts, "sources": [], "read": [], "read_for_sources": []})
+        run_record.write(state, {"hosts": hosts, "sources": [], "read": reads.merged([])})
         unchanged.remember(self.environment, time.time() + 10, unchanged.HOST)
         (self.source / "tasks.py").write_text("app = 2")
 

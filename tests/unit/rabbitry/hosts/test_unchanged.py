@@ -54,10 +54,16 @@ def environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Environment:
     (team / "key").symlink_to("keys/first")
     recorded = {
         "schema": run_record.SCHEMA,
-        "hosts": {host["name"]: {"asked": {}} for host in document()["hosts"]},
+        "hosts": {host["name"]: {"asked": {}, "digest": "a"} for host in document()["hosts"]},
         "sources": [str(team / "projects/shop")],
-        "read": [str(team / name) for name in ("key", "looked-for.txt", "projects/shop/.env")],
-        "read_for_sources": [str(team / "wheels")],
+        "read": {
+            "opened": [str(team / name) for name in ("key", "looked-for.txt", "projects/shop/.env")],
+            "for_sources": [str(team / "wheels")],
+            "tested": {str(team / "flag"): ""},
+            "stored": [str(found.state / "token")],
+            "environment": ["SHOP_VHOST"],
+            "unrecorded": [],
+        },
     }
     (found.state / run_record.NAME).write_text(json.dumps(recorded))
     assert not unchanged.are_inputs_unchanged(found, HOST)
@@ -88,6 +94,8 @@ def test_nothing_has_changed(environment: Environment) -> None:
         lambda team: (team / "keys/first").unlink(),
         lambda team: (team / "wheels/a-2-py3-none-any.whl").touch(),
         lambda team: (team / "looked-for.txt").touch(),
+        lambda team: (team / "flag").touch(),
+        lambda team: (team / ".state/local/token").touch(),
         lambda team: (team / ".gitignore").write_text("*.csv"),
         lambda team: os.environ.update(SHOP_VHOST="other"),
         lambda team: os.environ.update(ANSIBLE_TIMEOUT="7"),
@@ -99,21 +107,14 @@ def test_each_input_counts(environment: Environment, change: Callable[[Path], ob
     assert not unchanged.are_inputs_unchanged(environment, HOST)
 
 
-@pytest.mark.parametrize(
-    "text",
-    [
-        "{{ lookup('file', '/etc/x') }}",
-        '{{ query("pipe", "date") }}',
-        "{{ now() }}",
-        "{{ 1 if '/x' is file else 2 }}",
-    ],
-)
-def test_an_inventory_that_reads_from_elsewhere_is_left_to_ansible(
-    environment: Environment, text: str
-) -> None:
-    (environment.root / "inventory/group_vars/local.yml").write_text(f"x: {text!r}")
+def test_a_run_that_has_read_what_is_not_recorded_is_left_to_ansible(environment: Environment) -> None:
+    recorded = run_record.read(environment.state)
+    recorded["read"]["unrecorded"] = ["lookup pipe"]
+    run_record.write(environment.state, recorded)
     unchanged.remember(environment, time.time() + SOON, HOST)
-    assert not unchanged.are_inputs_unchanged(environment, HOST)
+    assert not any(
+        unchanged.are_inputs_unchanged(environment, part) for part in (HOST, BROKER, ALL_BUT_SOURCES)
+    )
 
 
 @pytest.mark.parametrize("edited", ["inventory/group_vars/local.yml", "projects/shop/tasks.py", "key"])

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import reads, run_record
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import authority
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import unchanged
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application import Application
@@ -26,7 +26,7 @@ def recorded(
 ) -> dict[str, Any]:
     """The records of all hosts, after preflight has added that of `host`."""
     record = unchanged.host_record(seen, {"disks": [], "_ansible_debug": False}, WANTED, DIGEST, **more)
-    unchanged.save(state, run, host, record, sources)
+    unchanged.save(state, run, host, record, sources, reads.merged([]))
     return run_record.read(state)["hosts"]
 
 
