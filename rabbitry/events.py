@@ -8,6 +8,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import NOT_REACHED
+
 from rabbitry.errors import Fault
 
 Status = Literal["ok", "changed", "failed", "skipped", "unreachable"]
@@ -65,7 +67,7 @@ class Result:
         if self.hint:
             return (Fault(self.msg, self.hint, self.log),)
         if self.status == "unreachable":
-            message = f"host {self.host} cannot be reached: {self.msg}"
+            message = NOT_REACHED.format(self.host, self.msg)
             return (Fault(message, f"ssh {self.host} true", self.log),)
         return (Fault(f"`{self.task}` failed on {self.host}: {self.msg.strip()}", "", self.log),)
 
@@ -139,5 +141,8 @@ def _for_all(hosts: Mapping[Fault, str]) -> Fault:
 
 def _fault(data: Mapping[str, Any]) -> Fault:
     return Fault(
-        str(data.get("message", "")), str(data.get("hint") or ""), tuple(map(str, data.get("log") or ()))
+        str(data.get("message", "")),
+        str(data.get("hint") or ""),
+        tuple(map(str, data.get("log") or ())),
+        str(data.get("subject") or ""),
     )

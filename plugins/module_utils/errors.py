@@ -12,12 +12,14 @@ class Fault:
     """A problem to report to the user: `message` names the thing, its value and its host, and `hint` is a
     shell command that helps.
 
-    `log` are the last lines of the failed service or program, oldest first.
+    `log` are the last lines of the failed service or program, oldest first. Of several warnings with
+    the same `subject`, such as those of each worker about one task, one is enough.
     """
 
     message: str
     hint: str = ""
     log: tuple[str, ...] = ()
+    subject: str = ""
 
     def as_dict(self) -> dict[str, Any]:
         """The fault as a dictionary for module results and events: {message, hint}, and `log` if it

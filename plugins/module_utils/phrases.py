@@ -10,4 +10,5 @@ NO_PYTHON = "is not there"
 NOT_RUNNING = "is not running"
 UNREADABLE = "cannot be read"
 NO_PROGRAM = "is neither in the application's environment nor on host"
-UNREACHABLE = "cannot be reached"
+# With a host and a reason.
+NOT_REACHED = "host {} cannot be reached: {}"

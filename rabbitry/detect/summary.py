@@ -34,7 +34,7 @@ ASKED = {
 }
 
 
-def summary(project: Project, path: str, omissions: Path) -> Iterator[Row]:
+def summary(project: Project, path: str, omissions: Path, *, asks_database: bool = True) -> Iterator[Row]:
     """The rows (label, text) about a project: one "found", a "note" for what may not work, and an "edit" for
     what the user must add to the inventory file `path`. A row "left out" names the file `omissions`.
     """
@@ -48,7 +48,7 @@ def summary(project: Project, path: str, omissions: Path) -> Iterator[Row]:
         what = f"{', '.join(some)} and details" if some else "details"
         yield "left out", f"{what} of your deployment files, listed in {os.path.relpath(omissions)}"
     yield from (("note", note) for note in _notes(project))
-    yield from (("edit", f"{path}: {edit}") for edit in _edits(project))
+    yield from (("edit", f"{path}: {edit}") for edit in _edits(project, asks_database))
 
 
 def write_left_out(project: Project, omissions: Path) -> None:
@@ -112,14 +112,14 @@ def _notes(project: Project) -> Iterator[str]:
         yield f"under a condition, or when a function runs, the code needs {names}"
 
 
-def _edits(project: Project) -> Iterator[str]:
+def _edits(project: Project, asks_database: bool) -> Iterator[str]:
     if not project.modules:
         yield f"no Celery application was found, a line such as `{LIKE[0]}`; name its module"
     if project.own_command:
         own = left_out.title(project.own_command)
         what = f"workers run `celery` itself, not `{own.text}` ({own.where})"
         yield f"{what}; name in stack_app_module a module that does the same start-up"
-    if project.database:
+    if project.database and asks_database:
         yield "your database's address in stack_app_database_url (docs/database.md)"
     yield from (what.format(names) for kind, what in ASKED.items() if (names := _named(project, kind)))
     for variable, condition, commands in (

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import re
 import shlex
 from collections.abc import Iterable, Iterator, Mapping
 
@@ -20,7 +19,6 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
 MOST_LINES = 20
-OF_TASK = re.compile(r"`.*` (is slower|was not judged) in ")
 
 
 def judged(by_host: Mapping[str, Mapping[str, Judged]]) -> dict[str, Judged]:
@@ -61,8 +59,7 @@ def once_for_each_task(notes: Iterable[Fault]) -> list[Fault]:
     """
     first: dict[object, Fault] = {}
     for note in notes:
-        found = OF_TASK.match(note.message)
-        first.setdefault(found[0] if found else note, note)
+        first.setdefault(note.subject or note, note)
     return list(first.values())
 
 

@@ -9,6 +9,7 @@ from typing import Any
 from .. import current_run, passwords, seal
 from ..ledger import Entry, Ledger, LedgerError, load_all
 from ..ledger_entry import Difference
+from ..phrases import NOT_RUNNING
 from ..rabbitmq import declared
 from ..redis import persistence
 from ..redis.client import Refused
@@ -147,7 +148,7 @@ def service_drift(pairs: Sequence[tuple[str, Entry]], root: Path) -> tuple[list[
     for name, state in service_states.items():
         why = ""
         if not state["running"] and state["state"] != resting.STATE:
-            why = f"the service {name} is not running"
+            why = f"the service {name} {NOT_RUNNING}"
             why += f" ({state['state']})" if state["state"] != "stopped" else ""
         elif not state["enabled"]:
             why = f"the service {name} does not start at boot"

@@ -188,11 +188,13 @@ class Trial:
         where = _where(service)
         for task, (before, now) in verdict.slowdowns(look).items():
             message = f"`{task}` is slower {where}: a run takes {_seconds(now)} (before: {_seconds(before)})"
-            self.notes.append({"message": message, "hint": "./inv rollback   # if that is not meant"})
+            hint = "./inv rollback   # if that is not meant"
+            self.notes.append({"message": message, "hint": hint, "subject": f"slower {task}"})
         if verdict.outages:
             message = f"{listed(sorted(verdict.outages))} was not judged {where}: "
             message += "its runs fail or do not end, but so do those of the old release"
-            self.notes.append({"message": message, "hint": "./inv tasks --failed"})
+            subject = f"outages {sorted(verdict.outages)}"
+            self.notes.append({"message": message, "hint": "./inv tasks --failed", "subject": subject})
         for doubt in verdict.doubts[:1]:
             message = f"{_sentence(doubt, service, verdict, look)}: too few for a verdict"
             self.notes.append({"message": message, "hint": "./inv tasks --failed   # or: ./inv rollback"})

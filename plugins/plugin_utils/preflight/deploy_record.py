@@ -5,7 +5,7 @@ They are read from the role's tasks, which stay the one place that says how vari
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, cast
@@ -22,12 +22,19 @@ from ..source.application import KEYS, ROLE, Application
 from . import deploy
 
 # The arguments that a task takes from the tasks before it, or from the run.
-OF_RELEASE_RUN = {"source", "package", "existing", "venv", "packages", "facts", "before_servers", "again"}
-OF_RELEASE_RUN |= {"origin"}
+OF_RELEASE_RUN = {"source", "package", "existing", "venv", "packages", "facts", "before_servers"}
+OF_RELEASE_RUN |= {"again", "origin"}
 OF_ROLLOUT_RUN = {"release", "venv", "part", "by", "run", "later"}
 COMMANDS = {"commands": "{{ celery_app_release_commands if celery_app_release_first else [] }}"}
 # Many templates use them, so they are resolved first.
 COMMON = ["__celery_app_layout", "__celery_app_suffix"]
+
+
+def module_arguments(tasks: Sequence[Vars], module: str) -> dict[str, str]:
+    """Return the arguments of a module in the one task that calls it, or that has its `module_defaults`."""
+    given = (task.get("module_defaults", {}).get(module) or task.get(module) for task in tasks)
+    (arguments,) = filter(None, given)
+    return dict(arguments)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -60,8 +67,8 @@ class Recorder:
             copied = copy_resolved(wanted, values)
             return copied | {name: template(self.trust(wanted[name])) for name in wanted.keys() - copied}
 
-        release = self._file("tasks/use_release")[0]["module_defaults"]["rabbitry.stack.release"] | COMMANDS
-        rollout = self._file("tasks/replace_programs")[0]["rabbitry.stack.rollout"]
+        release = module_arguments(self._file("tasks/use_release"), "rabbitry.stack.release") | COMMANDS
+        rollout = module_arguments(self._file("tasks/replace_programs"), "rabbitry.stack.rollout")
         requirements = app["requirements"] and self.locate(app["requirements"])
         own = {"source": str(source.root), "requirements": requirements}
         names = (name for name in values if name.startswith("celery_app_"))

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
+from ...module_utils.phrases import NO_PROGRAM
 from ...module_utils.releases.failure import DISTRIBUTIONS, TO_REQUIREMENTS
 from ...module_utils.virtualenv import requirements
 from ...module_utils.virtualenv.requirements import normalised
@@ -17,7 +18,7 @@ GROUPS, EXTRAS = "groups", "extras"
 NOUNS = {GROUPS: "dependency group", EXTRAS: "extra"}
 # Groups that are named last when several have a package.
 FOR_DEVELOPERS = re.compile(r"dev|test|lint|doc(?!ker)|typing|all")
-MISSING = re.compile(r"No module named '(?P<module>[\w.]+)'|the program `(?P<program>[^`]+)` is neither")
+MISSING = re.compile(rf"No module named '(?P<module>[\w.]+)'|`(?P<program>[^`]+)` {NO_PROGRAM}")
 
 
 class Part(NamedTuple):

@@ -114,8 +114,8 @@ def _write_settings(environment: Environment, project: Project, decided: dict[st
     else:
         content = own_settings.completed(settings, decided).encode()
         write_left_out(project, omissions := environment.root / ".state" / LEFT_OUT)
-        found = summary(project, shown, omissions)
-        rows = [("wrote", shown), *(row for row in found if f"address in {DATABASE}" not in row[1])]
+        # The database's address belongs to the environment's file.
+        rows = [("wrote", shown), *summary(project, shown, omissions, asks_database=False)]
         if any(entry.kind == Kind.NEEDED and is_secret(entry.name) for entry in project.environment):
             rows.append(("note", "passwords and keys go into a vault, not into these files (docs/tls.md)"))
         if own := sorted(own_settings.stated(settings)):

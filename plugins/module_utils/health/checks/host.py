@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 
 from ...host.ports import Listener
 from ...model import Stack
+from ...phrases import NOT_RUNNING
 from ...probe.answer import Drift
 from ..changes import by_subject
 from ..evidence import Evidence
@@ -125,7 +126,7 @@ def _is_unfinished(evidence: Evidence) -> bool:
 
 
 def _is_stopped(change: Drift) -> bool:
-    return bool(change["kind"] == "service" and "is not running" in change["why"])
+    return bool(change["kind"] == "service" and NOT_RUNNING in change["why"])
 
 
 def _is_starting(change: Drift, evidence: Evidence) -> bool:

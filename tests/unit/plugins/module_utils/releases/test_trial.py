@@ -158,6 +158,7 @@ def test_a_slower_release_stays_with_both_times(stream):
     stream.each = lambda: {"succeeded": 5, "runs": 5, "ran": 2_500_000}
     stream.deploy()
     assert stream.trial.notes[0]["message"].endswith("a run takes 500 ms (before: 50 ms)")
+    assert stream.trial.notes[0]["subject"] == "slower shop.work"
 
 
 def test_old_workers_that_write_only_the_counters_show_an_outage_too(stream):
