@@ -5,15 +5,14 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.groups import APPLICATION_GROUPS
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import Deployment as Recorded
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import HistoryAnswer
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import SHORT as SHORT
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import (
-    Origin,
-    origin_of,
     paths,
     sender,
     version,
@@ -34,24 +33,11 @@ HEAD = ("", "host", "release", "environment", "since", "by", "commit", "who", ""
 Release = dict[str, str]
 
 
-@dataclass(frozen=True)
-class Deployment:
-    """One deployment on a host: a release with its virtual environment. `kept` is true while both are still
-    on the host.
-    """
+@dataclass(frozen=True, kw_only=True)
+class Deployment(Recorded):
+    """One deployment on a host; `kept` is true while its release and virtual environment are still there."""
 
-    release: str
-    venv: str
-    since: float
-    by: str
-    run: str
-    failed: str
     kept: bool
-    origin: Origin = field(default_factory=origin_of)
-
-    @property
-    def pair(self) -> Release:
-        return {"release": self.release, "venv": self.venv}
 
 
 @dataclass(frozen=True)
@@ -75,7 +61,7 @@ class ReleaseHistory:
         """Return the last deployed release whose digest begins with `digest`, with its virtual environment;
         None if the host does not have one.
         """
-        pairs = [use.pair for use in self.uses if use.release.startswith(digest) and use.kept]
+        pairs = [asdict(use.pair) for use in self.uses if use.release.startswith(digest) and use.kept]
         return pairs[-1] if digest and pairs else None
 
 
@@ -101,7 +87,7 @@ def targets(histories: Mapping[str, ReleaseHistory], to: str) -> tuple[dict[str,
                 else "has no release from before this one"
             )
             faults.append(Fault(f"host {host} {reason}", "./inv rollback --list"))
-        elif history.current is None or history.current.pair != pair:
+        elif history.current is None or asdict(history.current.pair) != pair:
             pairs[host] = pair
     return pairs, faults
 
@@ -112,7 +98,7 @@ def _latest_before(histories: Mapping[str, ReleaseHistory]) -> str:
     """
     came = [
         (
-            next((use.since for use in history.uses if use.pair == history.before), 0.0),
+            next((use.since for use in history.uses if asdict(use.pair) == history.before), 0.0),
             history.before["release"],
         )
         for history in histories.values()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass, field
 from operator import methodcaller
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
@@ -38,7 +38,7 @@ class WayBack:
         """Roll each host back to the release and virtual environment that `pairs` has for it. The other hosts
         in `histories`, the deployments by host name, keep theirs.
         """
-        every = {host: history.current.pair for host, history in histories.items() if history.current}
+        every = {host: asdict(history.current.pair) for host, history in histories.items() if history.current}
         every |= pairs
         if every and self._fit(*next(iter((pairs or every).items()))):
             # Their workers restart if they have other settings now.

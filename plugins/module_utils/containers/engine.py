@@ -24,7 +24,7 @@ class PublishedPort(TypedDict):
     running: bool
 
 
-class Docker(TypedDict):
+class Engine(TypedDict):
     """Docker's versions, limits and compose projects."""
 
     # Versions, "" for what is missing or does not answer, and Docker's error message.
@@ -41,11 +41,11 @@ class Docker(TypedDict):
     values: dict[str, str]
 
 
-def describe_docker() -> Docker:
+def describe_docker() -> Engine:
     """Read the versions, limits and compose projects of Docker on this machine. An error of Docker is not
     raised, but returned in `fault`.
     """
-    answer = Docker(
+    answer = Engine(
         client="",
         engine="",
         compose="",

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from ..probe.answer import Drift
+from ..ledger_entry import Difference
 from .finding import Finding
 
 CHANGED = "host/changed_by_hand"
@@ -30,7 +30,7 @@ ROLES = {
 PATH = re.compile(r"`(/[^`]+/[^`]+)`")
 
 
-def by_subject(changes: Iterable[Drift]) -> dict[str, list[str]]:
+def by_subject(changes: Iterable[Difference]) -> dict[str, list[str]]:
     """The sentences of the changes, by the subject of their finding: a directory, or else their role."""
     subjects: dict[str, str] = {}
     for change in changes:

@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from typing import TypedDict
 
 from ..host.ports import Listener
-from ..probe.answer import Drift, Note
+from ..ledger_entry import Difference
+from ..probe.answer import Note
 
 
 class RunMark(TypedDict, total=False):
@@ -26,7 +27,7 @@ class FactsSection(TypedDict, total=False):
     """The facts of a host. A stack in containers has only `drift` and `additions`."""
 
     listeners: Sequence[Listener]
-    drift: Sequence[Drift]
+    drift: Sequence[Difference]
     additions: Sequence[Note]
     by_hand: Sequence[Note]
     suspicions: Sequence[Note]

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, TypedDict
 from ..database_login import DatabaseFault as DatabaseFault
 from ..host.machine import Disk, HostName, Memory, System
 from ..host.ports import Listener
+from ..ledger_entry import Difference
 
 if TYPE_CHECKING:
     from ..releases.history import InUse
@@ -26,17 +27,6 @@ class ProcessNote(Note, total=False):
     """A message with a hint for the user; `pid` is set when it is about one process."""
 
     pid: int
-
-
-class Drift(TypedDict):
-    """One way in which the host differs from what the role `owner` has recorded in its ledger, such as an
-    edited file.
-    """
-
-    owner: str
-    kind: str
-    name: str
-    why: str
 
 
 class Seal(TypedDict):
@@ -66,7 +56,7 @@ class LedgerFacts(TypedDict):
     accounts: list[str]
     recorded: dict[str, str]
     vendor: bool
-    drift: list[Drift]
+    drift: list[Difference]
     suspicions: list[ProcessNote]
     by_hand: list[ProcessNote]
     standing: list[str]

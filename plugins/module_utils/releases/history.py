@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from itertools import pairwise
 from pathlib import Path
-from typing import TypedDict
+from typing import TypedDict, cast
 
 from .. import current_run, files
 from ..ledger import Entry, Ledger
@@ -202,19 +202,7 @@ class History:
 
     def as_dict(self) -> HistoryAnswer:
         """The history as JSON."""
-        uses = [
-            Use(
-                release=use.release,
-                venv=use.venv,
-                since=use.since,
-                by=use.by,
-                run=use.run,
-                failed=use.failed,
-                kept=use.pair.is_there(self.home),
-                origin=use.origin,
-            )
-            for use in self.uses
-        ]
+        uses = [cast(Use, {**asdict(use), "kept": use.pair.is_there(self.home)}) for use in self.uses]
         before = self.before
         return {"uses": uses, "before": asdict(before) if before else None}
 

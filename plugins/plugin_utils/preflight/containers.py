@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from ...module_utils.containers.engine import Engine
 from ...module_utils.host.machine import System
 from ...module_utils.host.ports import Listener
 from ...module_utils.probe.answer import HostFacts
@@ -14,7 +15,6 @@ from ..stack import broker_image
 from ..stack.apps import variable_of
 from .application import existing_directory
 from .derivatives import base_distribution
-from .facts import Engine
 from .host import Wanted
 from .ports import WantedPort, held_port_fault, overlap
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Final, NotRequired, TypedDict
 
+from ...module_utils.containers.engine import Engine as Engine
 from ...module_utils.host.machine import System
 from ...module_utils.layout import LINUX
 from ...module_utils.probe.answer import HostFacts
@@ -33,31 +34,6 @@ KEPT: Final = (
 )
 # The `os_family` of a stack in containers, by which roles choose the paths in the official images.
 CONTAINER = "Container"
-
-
-class PublishedPort(TypedDict):
-    """A port that a container publishes; `project` is "" for a container outside of compose."""
-
-    port: int
-    project: str
-    service: str
-    running: bool
-
-
-class Engine(TypedDict):
-    """The facts about Docker on this machine: versions, published ports and existing compose projects.
-    module_utils/containers/engine.py explains each key.
-    """
-
-    client: str
-    engine: str
-    compose: str
-    fault: str
-    files: int
-    published: list[PublishedPort]
-    services: dict[str, list[str]]
-    brokers: dict[str, str]
-    values: dict[str, str]
 
 
 class Work(TypedDict):

@@ -8,6 +8,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.containers.engine import Engine
 from ...module_utils.groups import APPLICATION, APPLICATION_GROUPS
 from ...module_utils.probe.answer import AppOnHost, HostFacts
 from ...module_utils.probe.request import ManagedServers
@@ -35,7 +36,7 @@ from . import (
     roles,
 )
 from .backups import warn_of_local_backups
-from .facts import Engine, Work
+from .facts import Work
 from .host import Wanted
 from .managed import managed_logins
 from .system import judge_valkey

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Any, Required, TypedDict
 
 from .stack_types import AppKeys, WorkerKeys
-from .stack_types import Program as Program
 
 
 class Worker(WorkerKeys, total=False):

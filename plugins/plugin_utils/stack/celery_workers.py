@@ -10,7 +10,8 @@ from urllib.parse import quote
 from ...module_utils.model_settings import POOLS_WITH
 from ...module_utils.services.description import unit_problems
 from ..fault import Fault
-from ..schema.app_types import Program, Worker
+from ..schema.app_types import Worker
+from ..schema.stack_types import Program
 from ..sizes import is_size, size
 from . import library
 from .celery_settings import STOPPING, soft_limit
@@ -19,10 +20,7 @@ NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]*")
 AUTOSCALE = re.compile(r"\s*[0-9]+\s*,\s*[0-9]+\s*")
 POOLS = ("prefork", "threads", "gevent", "eventlet", "solo")
 
-KEYS = {"name", "queues", "concurrency", "pool", "log_level", "memory_limit", "quiet", *POOLS_WITH}
-KEYS |= {"arguments", "unit_options"}
-# Keys that the plan adds: further queues, and whether the application sets `broker_heartbeat` itself.
-KEYS |= {"also", "keeps_heartbeat"}
+KEYS = set(Worker.__annotations__)
 
 # With AMQP heartbeats gevent and eventlet run only ten tasks a second on RabbitMQ. A solo worker sends no
 # heartbeat while it runs a task, so the broker would close the connection and deliver the task again. These

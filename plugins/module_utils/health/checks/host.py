@@ -7,9 +7,9 @@ import time
 from collections.abc import Iterator, Mapping
 
 from ...host.ports import Listener
+from ...ledger_entry import Difference
 from ...model import Stack
 from ...phrases import NOT_RUNNING
-from ...probe.answer import Drift
 from ..changes import by_subject
 from ..evidence import Evidence
 from ..facts_section import NO_RUN
@@ -106,7 +106,7 @@ def in_maintenance(stack: Stack, evidence: Evidence) -> Finding | None:
     return Finding(wrong, command=f"./inv maintenance {evidence.host} --end", harmless=True, patience=NEVER)
 
 
-def _changes(evidence: Evidence) -> list[Drift]:
+def _changes(evidence: Evidence) -> list[Difference]:
     """The changes on the host since `up`, except stopped services, which other checks report."""
     return [
         drift
@@ -125,11 +125,11 @@ def _is_unfinished(evidence: Evidence) -> bool:
     return bool(evidence.facts["run"])
 
 
-def _is_stopped(change: Drift) -> bool:
+def _is_stopped(change: Difference) -> bool:
     return bool(change["kind"] == "service" and NOT_RUNNING in change["why"])
 
 
-def _is_starting(change: Drift, evidence: Evidence) -> bool:
+def _is_starting(change: Difference, evidence: Evidence) -> bool:
     """Whether the change is not a real one: RabbitMQ is still starting and cannot list its objects yet."""
     starting = evidence.service("rabbitmq-server")["state"] == "starting"
     return starting and change["kind"] in ("definitions", "plugins")
