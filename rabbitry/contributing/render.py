@@ -22,6 +22,7 @@ from rabbitry.contributing import (
     ports,
     settings,
 )
+from rabbitry.contributing.settings import INTERNAL
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import ROOT
@@ -46,8 +47,6 @@ and Amazon Linux 2023 like RHEL 9. Derived distributions are not tested.
 Under WSL, the entry for the installed Linux distribution applies. WSL shuts down soon after you close its
 last terminal, which also stops the workers, beat, alerts and daily backups.
 """
-# The description of a variable begins with this word if only Rabbitry's own playbooks set it.
-INTERNAL = "Internal. "
 INTERNAL_HEAD = "### Internal variables\n\nRabbitry's own playbooks set these. Leave them out of your play."
 HEAD = "| Variable | Type | Default | What it is |\n| --- | --- | --- | --- |"
 
@@ -62,6 +61,9 @@ def render(check: bool = False, root: Path = ROOT) -> int:
         if not check:
             path.write_text(text, encoding="utf-8")
         report.line(f"{'outdated' if check else 'written'}: {path.relative_to(root)}")
+    # Pages and the roles' table are made from a role's files.
+    if not check and root / settings.ROLE_SPECS in texts:
+        return render(check, root)
     return 1 if check and texts else 0
 
 
@@ -77,7 +79,12 @@ def outdated(root: Path = ROOT) -> dict[Path, str]:
     if (root / settings.WIRING).exists():
         wanted[root / inventory_variables.PAGE] = inventory_variables.page()
         wanted[root / command_page.PAGE] = command_page.page()
-        wanted |= filters.pages(root) | module_arguments.files(root) | settings.files(root)
+        wanted |= (
+            filters.pages(root)
+            | module_arguments.files(root)
+            | settings.files(root)
+            | settings.role_files(root)
+        )
     if (root / ports.PAGE).exists():
         wanted[root / ports.PAGE] = _with_block(root / ports.PAGE, ports.table())
     return {

@@ -40,12 +40,29 @@ TABLE_HEAD = """\
 # Hands the settings and the plan to the roles; an inventory may override any of these variables.
 # Written by `./inv render` from wiring.yml, and from the names that the roles' variables share with the plan.
 """
+ROLE_SPECS, ROLE_DEFAULTS = "roles/celery_app/meta/argument_specs.yml", "roles/celery_app/defaults/main.yml"
+ROLE_HEAD = "# `./inv render` writes the rest of this file from plugins/plugin_utils/schema/.\n"
+# The description of a role's variable begins with this word if only Rabbitry's own playbooks set it.
+INTERNAL = "Internal. "
 PYTHON_TYPES = {"path": "str", "raw": "object", "list": "list[object]", "dict": "dict[str, object]"}
 
 
 def files(root: Path) -> dict[Path, str]:
-    """Return the three files with the text that each should have."""
+    """Return the three files that are written whole, with the text that each should have."""
     return {root / MODEL: defaults(), root / TYPES: types(), root / TABLE: table(root)}
+
+
+def role_files(root: Path) -> dict[Path, str]:
+    """Return the argument specs and the defaults of the role celery_app, which end with its settings."""
+    own = {f"celery_app_{key}": setting for key, setting in APP_KEYS.items() if setting.in_role}
+    specs = ROLE_HEAD + as_yaml({name: _role_spec(setting) for name, setting in own.items()})
+    ends = {
+        root / ROLE_SPECS: textwrap.indent(specs, " " * 6),
+        root / ROLE_DEFAULTS: ROLE_HEAD + as_yaml({name: setting.default for name, setting in own.items()}),
+    }
+    return {
+        path: path.read_text("utf-8").partition(ROLE_HEAD)[0].rstrip(" ") + end for path, end in ends.items()
+    }
 
 
 def sentences(setting: Setting) -> str:
@@ -101,6 +118,18 @@ def as_yaml(variables: Mapping[str, object]) -> str:
     return yaml.dump(variables, Dumper=_Dumper, sort_keys=False, allow_unicode=True, width=WIDTH + 10)
 
 
+def _role_spec(setting: Setting) -> dict[str, object]:
+    """Return a setting as an option of a role's argument specs."""
+    elements = setting.elements and setting.elements.type
+    optional = {"elements": elements, "choices": [*setting.choices], "no_log": setting.secret}
+    return {
+        "description": INTERNAL * (setting.in_role == "internal") + sentences(setting),
+        "type": setting.type,
+        **{key: value for key, value in optional.items() if value},
+        "default": setting.default,
+    }
+
+
 def _by_name(roles: Mapping[str, Mapping[str, Option]]) -> Iterator[tuple[str, str]]:
     """Yield a template for each variable `ROLE_x` that is named after a setting or a value of the plan."""
     for role, variables in roles.items():
@@ -117,8 +146,9 @@ def _sources(role: str) -> dict[str, set[str]]:
         prefix: {name.removeprefix(prefix) for name in STACK} for prefix in (f"stack_{role}_", "stack_")
     }
     if part := get_type_hints(ApplicationRoles).get(role):
-        of_app = {f"wiring_app_roles.{role}.": part, "wiring_app.": App}
-        return {prefix: set(shape.__annotations__) for prefix, shape in of_app.items()} | settings
+        # The type lacks a new setting until it is written.
+        of_app = {*App.__annotations__, *APP_KEYS}
+        return {f"wiring_app_roles.{role}.": set(part.__annotations__), "wiring_app.": of_app} | settings
     if part := get_type_hints(Plan).get(role):
         return {f"rabbitry_plan.{role}.": set(part.__annotations__)} | settings
     return {}

@@ -17,6 +17,8 @@ Scope = Literal["stack", "app", "shared"]
 # What a changed value needs. `up`: that command. `source`: a new release, which `deploy` builds too.
 # `deploy`: nothing, since it only says how releases are deployed.
 Change = Literal["up", "source", "deploy"]
+# Whether the role celery_app has the setting as `celery_app_KEY`, for users' plays or only for our playbooks.
+InRole = Literal["", "public", "internal"]
 
 
 @dataclass(frozen=True)
@@ -30,6 +32,7 @@ class Setting(Option):
     _: KW_ONLY
     scope: Scope = "stack"
     change: Change = "up"
+    in_role: InRole = ""
     more: str = ""
 
     def __post_init__(self) -> None:

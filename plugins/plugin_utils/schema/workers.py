@@ -198,6 +198,7 @@ WORKERS = {
         "whether workers record task outcomes",
         True,
         scope="shared",
+        in_role="public",
         more="They count in Redis how tasks end and how long they wait and run. `deploy`, `tasks "
         "--failed`, `status` and the alerts know of failed tasks only by this record.",
     ),
@@ -206,6 +207,7 @@ WORKERS = {
         False,
         example="true",
         scope="shared",
+        in_role="public",
         more="They stay in Redis for eight days, for `./inv tasks --failed --again`.",
     ),
     "stack_keep_failed_in_deploy": Setting(
@@ -213,6 +215,7 @@ WORKERS = {
         True,
         example="false",
         scope="shared",
+        in_role="internal",
         change="deploy",
         more="If the release is taken back, one command sends them again.",
     ),

@@ -29,7 +29,7 @@ WITHOUT_HEARTBEAT = ("gevent", "eventlet", "solo")
 # What providers ask for that count messages: a worker then sends none while it is idle.
 QUIET = ("--without-heartbeat", "--without-gossip", "--without-mingle")
 # Options of `celery worker` that the stack gives itself or cannot work with, and what to use in their place.
-TAKEN = {
+TAKEN: dict[tuple[str, ...], str] = {
     ("--hostname", "-n"): "the worker's `name`",
     ("--queues", "-Q", "--exclude-queues", "-X"): "the worker's `queues`",
     ("--pool", "-P"): "the worker's `pool`",

@@ -28,13 +28,6 @@ argument_specs:
           a package like `shop==1.4.2`, or `existing:/srv/shop` on the host; empty for the sample application.
         type: str
         default: ""
-      celery_app_install:
-        description: >-
-          Whether a directory's files are copied, or a wheel is built of them and installed; `auto` builds what is only
-          importable when it is installed.
-        type: str
-        choices: [auto, copy, wheel]
-        default: auto
       celery_app_set:
         description: The pinned set of Celery packages.
         type: str
@@ -46,16 +39,6 @@ argument_specs:
           poetry.lock, requirements.txt or pyproject.toml.
         type: str
         default: ""
-      celery_app_groups:
-        description: Dependency groups of the application that are installed too.
-        type: list
-        elements: str
-        default: []
-      celery_app_extras:
-        description: Extras of the application that are installed too.
-        type: list
-        elements: str
-        default: []
       celery_app_venv:
         description: An environment that the host has already, with Celery in it; nothing is installed then.
         type: str
@@ -66,11 +49,6 @@ argument_specs:
           for, or else the system's. uv downloads a version that the host lacks.
         type: str
         default: ""
-      celery_app_python_mirror:
-        description: Mirror from which uv downloads a Python, or a list of downloads that ends in `.json`; empty for uv's own.
-        type: str
-        default: ""
-        no_log: true
       celery_app_index:
         description: Package index, with its login if it wants one; empty for what pip and uv use by themselves.
         type: str
@@ -118,14 +96,6 @@ argument_specs:
         description: Whether workers log that a task was received, has succeeded or is retried. They always log unexpected exceptions.
         type: bool
         default: true
-      celery_app_task_outcomes:
-        description: Whether workers count in Redis how tasks end and how long they wait and run, and keep the latest exceptions.
-        type: bool
-        default: true
-      celery_app_keep_failed_arguments:
-        description: Whether workers also keep the messages of failed tasks there, with their arguments, to be sent again.
-        type: bool
-        default: false
       celery_app_consumed:
         description: Internal. Queues that workers consume; when the application sends tasks to another one, a note says so. Empty for no notes.
         type: list
@@ -163,11 +133,6 @@ argument_specs:
         type: str
         default: ""
         no_log: true
-      celery_app_packages:
-        description: Packages of the host's system that the application needs.
-        type: list
-        elements: str
-        default: []
       celery_app_directories:
         description: >-
           Directories outside of the release that the application writes to, paths or `{path, mode}`; made for its account,
@@ -180,33 +145,6 @@ argument_specs:
         type: list
         elements: str
         default: []
-      celery_app_public:
-        description: Files and folders of the release that other accounts can read, besides Django's STATIC_ROOT; `.` is all of it.
-        type: list
-        elements: str
-        default: []
-      celery_app_exclude:
-        description: Files of a directory or repository that are not deployed, as .gitignore patterns.
-        type: list
-        elements: str
-        default: []
-      celery_app_keep_releases:
-        description: Releases that stay on the host, with the one in use; at least 2, to have one to go back to.
-        type: int
-        default: 3
-      celery_app_deploy_deadline:
-        description: Internal. Seconds from its start in which a worker of a new release must consume its queues.
-        type: int
-        default: 60
-      celery_app_smoke_tasks:
-        description: Internal. Tasks that must succeed in a new release, each `{name, args, kwargs, queue, timeout}`; only `name` is required.
-        type: list
-        elements: dict
-        default: []
-      celery_app_keep_failed_in_deploy:
-        description: Internal. Whether workers keep the messages of the tasks that fail under a release on trial; only with `celery_app_run`.
-        type: bool
-        default: true
       celery_app_despite_failures:
         description: Internal. Whether a deployment keeps a release whose tasks fail.
         type: bool
@@ -241,15 +179,6 @@ argument_specs:
         type: str
         choices: [redis, settings]
         default: redis
-      celery_app_build_commands:
-        description: Commands that run in each new release on each host while it can be written, as the application's account.
-        type: list
-        elements: raw
-        default: []
-      celery_app_collectstatic:
-        description: Whether `collectstatic` runs after these commands, for a Django project with a STATIC_ROOT.
-        type: bool
-        default: true
       celery_app_release_commands:
         description: >-
           Commands of the application, lists of words or texts, that run once in each release before it is used, as
@@ -273,3 +202,88 @@ argument_specs:
         description: File on the host with the certificates that package downloads trust; empty for what the system trusts.
         type: str
         default: ""
+      # `./inv render` writes the rest of this file from plugins/plugin_utils/schema/.
+      celery_app_install:
+        description: >-
+          Whether the application is copied, or built as a wheel and installed. `auto` builds a wheel of what can only be imported when it is installed,
+          and copies the rest.
+        type: str
+        choices: [auto, copy, wheel]
+        default: auto
+      celery_app_groups:
+        description: 'Additional dependency groups to install. Example: `[server]`.'
+        type: list
+        elements: str
+        default: []
+      celery_app_extras:
+        description: 'Extras of your package to install. Example: `[postgres]`.'
+        type: list
+        elements: str
+        default: []
+      celery_app_python_mirror:
+        description: >-
+          A mirror from which uv downloads Python if a host lacks the right version. It may also be a list of downloads that ends in `.json`.
+        type: str
+        no_log: true
+        default: ""
+      celery_app_packages:
+        description: 'Operating system packages that the application needs. Example: `[libmagic1]`.'
+        type: list
+        elements: str
+        default: []
+      celery_app_public:
+        description: >-
+          Files and folders of a release that other accounts, such as a web server's, can read. Django's STATIC_ROOT is readable anyway. Examples: `[public]`,
+          or `[.]` for all.
+        type: list
+        elements: str
+        default: []
+      celery_app_exclude:
+        description: 'Patterns of files that are not deployed. They are like those of .gitignore: `[fixtures/, "*.mp4"]`.'
+        type: list
+        elements: str
+        default: []
+      celery_app_keep_releases:
+        description: How many releases each host keeps. The one in use counts. `./inv rollback` can return to them.
+        type: int
+        default: 3
+      celery_app_deploy_deadline:
+        description: >-
+          Internal. How many seconds `deploy` gives a new worker to start. If the worker does not consume its queues by then, `deploy` rolls back.
+        type: int
+        default: 60
+      celery_app_smoke_tasks:
+        description: >-
+          Internal. Your own tasks that `deploy` and `smoke` send as a test, and that must succeed. Example: `[{name: shop.tasks.check_database}]`.
+          The default `timeout` is 30 seconds. Arguments are no place for secrets.
+        type: list
+        elements: dict
+        default: []
+      celery_app_build_commands:
+        description: >-
+          Commands that build each new release on each host. The release can still be written then: `[python manage.py compilemessages]`.
+        type: list
+        elements: raw
+        default: []
+      celery_app_collectstatic:
+        description: Whether a Django project's static files are collected. That runs after the build commands, and needs a STATIC_ROOT.
+        type: bool
+        default: true
+      celery_app_task_outcomes:
+        description: >-
+          Whether workers record task outcomes. They count in Redis how tasks end and how long they wait and run. `deploy`, `tasks --failed`, `status`
+          and the alerts know of failed tasks only by this record.
+        type: bool
+        default: true
+      celery_app_keep_failed_arguments:
+        description: >-
+          Whether failed tasks are saved with their arguments, so that you can resend them. They stay in Redis for eight days, for `./inv tasks --failed
+          --again`.
+        type: bool
+        default: false
+      celery_app_keep_failed_in_deploy:
+        description: >-
+          Internal. Whether tasks that fail during a deployment are saved, so that you can resend them. If the release is taken back, one command sends
+          them again.
+        type: bool
+        default: true
