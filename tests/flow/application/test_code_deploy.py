@@ -13,6 +13,7 @@ from tests.support.checkout import CLONE, Checkout
 pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
 
 SECONDS, MIGRATED = 600, "/srv/migrated"
+HOME = "/opt/rabbitry/apps/shop"
 TASKS = """
 from celery import Celery
 
@@ -27,6 +28,7 @@ MORE = "\n\n@app.task\ndef more():\n    pass\n"
 SHOP = {
     "release_commands": [["sh", "-c", f"echo ran >>{MIGRATED}"]],
     "smoke_tasks": [{"name": "tasks.version"}],
+    "keep_releases": 2,
 }
 
 
@@ -40,6 +42,31 @@ def starts_of_deploy(checkout: Checkout, name: str, *options: str) -> int:
 
 def version(checkout: Checkout, name: str) -> str:
     return checkout.inv("call", "tasks.version", "--app", name).out
+
+
+def processes(checkout: Checkout) -> dict[str, str]:
+    """{service of the stack: the identifier of its present start}."""
+    shown = checkout.host.run(
+        ["systemctl", "show", "--property=Id,InvocationID", "stack-*", "r*-server.service"]
+    )
+    units = [dict(line.split("=") for line in block.split()) for block in shown.out.split("\n\n")]
+    return {unit["Id"]: unit["InvocationID"] for unit in units}
+
+
+def effects_of_deploy(checkout: Checkout, starts: int) -> dict[str, object]:
+    """Deploy the shop, which must start Ansible so often, and return all that it has done to the host."""
+    host, before = checkout.host, processes(checkout)
+    migrations, deployments = host.read(MIGRATED), len(json.loads(host.read(f"{HOME}/history.json"))["uses"])
+    assert starts_of_deploy(checkout, "shop") == starts
+    history = json.loads(host.read(f"{HOME}/history.json"))
+    return {
+        "history": [{**use, "since": None, "run": bool(use["run"])} for use in history["uses"][deployments:]],
+        "origin": history["origins"][-1],
+        "seal": host.read("/var/lib/rabbitry/ledger/seal.json"),
+        "restarts": sorted(name for name, start in processes(checkout).items() if start != before[name]),
+        "release commands": host.read(MIGRATED).removeprefix(migrations),
+        "files": host.run("find -H current -printf '%P %m %u:%g %l\\n' | sort", cwd=HOME).out,
+    }
 
 
 @pytest.fixture(scope="class")
@@ -65,6 +92,20 @@ class TestCodeDeploy:
         assert "second" in version(checkout, "shop") and "first" in version(checkout, "blog")
         assert checkout.host.read(MIGRATED).split() == ["ran", "ran"]
         assert starts_of_deploy(checkout, "blog") == 0 and "not yet" in version(checkout, "blog")
+
+    def test_the_playbook_does_the_same_for_the_same_change(self, checkout: Checkout) -> None:
+        write(checkout, "shop", "return 'both ways'")
+        without_ansible = effects_of_deploy(checkout, starts=0)
+        # Back to the code before; the host then keeps nothing of the change.
+        for body in ("return 'between'", "return 'second'"):
+            write(checkout, "shop", body)
+            checkout.inv("deploy", "shop", seconds=SECONDS)
+        write(checkout, "shop", "return 'both ways'")
+        checkout.host.run(["rm", f"{CLONE}/.state/local/last-up.json"])
+        assert effects_of_deploy(checkout, starts=1) == without_ansible
+        assert len(without_ansible["history"]) == 1 and without_ansible["release commands"] == "ran\n"
+        kinds = ("beat-shop", "flower-shop", "worker-shop-default")
+        assert without_ansible["restarts"] == [f"stack-{kind}.service" for kind in kinds]
 
     def test_up_finds_the_host_as_it_would_have_made_it(self, checkout: Checkout) -> None:
         said = checkout.inv("up", seconds=SECONDS)
