@@ -142,7 +142,7 @@ class ActionModule(ModuleRunner):
                 )
             )
             has_reports = running_releases.take_reports(
-                host, releases.kept, lambda *call: self.run_module(*call, given)
+                host, releases.kept, partial(self.run_module, task_vars=given)
             )
         faults += releases.faults
         if has_reports:

@@ -88,7 +88,7 @@ class Reads:
     def result(self, without: Sequence[str], state: Path | None = None) -> Read:
         """What was read so far, except below the folders `without`. A run writes to its `state` folder."""
         with self.paused():
-            outside = [*without, state] if state else without
+            outside = [*without, str(state)] if state else without
             opened, for_sources, tested = (
                 _inputs(paths, outside) for paths in (self._opened, self._for_sources, self._tested)
             )
@@ -192,7 +192,7 @@ def _text(given: object) -> list[str]:
     return [os.fsdecode(given)] if isinstance(given, (str, bytes, os.PathLike)) else []
 
 
-def _inputs(paths: Iterable[str], without: Sequence[str | Path]) -> list[str]:
+def _inputs(paths: Iterable[str], without: Sequence[str]) -> list[str]:
     """`paths` as sorted absolute paths, except Python's own files and those below a folder in `without`."""
     forms = (os.path.abspath, os.path.realpath)
     folders = tuple(f"{form(folder)}/" for folder in (*PASSED_OVER, *without) for form in forms)
