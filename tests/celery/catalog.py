@@ -5,9 +5,11 @@ from __future__ import annotations
 import ast
 import functools
 import itertools
-from collections.abc import Iterator, Mapping
+from collections.abc import Hashable, Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
+
+from tests.support.pairs import covering
 
 HERE = Path(__file__).parent
 VERSIONS = {
@@ -68,8 +70,8 @@ APPLICATIONS = (
     Application("options"),
     Application("calling", packages=("msgpack",)),
     Application("canvas", queues=("celery", "side")),
-    Application("workers"),
     Application("periodic", queues=("celery", "reports"), beat=True),
+    Application("workers"),
     Application(
         "routing",
         queues=("general", "letters", "bulk.letters", "Media:HD", "thumbnails", "urgent", "night"),
@@ -115,9 +117,23 @@ class Stack:
         return next((cannot[key] for key in keys if key in cannot), "")
 
 
+def places_of(app: Application) -> list[Stack]:
+    """Versions with brokers, so that each scenario meets each version and each broker on which it can run."""
+
+    def pairs(place: Stack) -> set[Hashable]:
+        names = [name for name, cannot in app.scenarios.items() if not place.why_not(cannot)]
+        return set(itertools.product(names, (place.version, place.broker)))
+
+    # The broker alternates from version to version, and from application to application.
+    numbered = itertools.product(enumerate(VERSIONS), enumerate(BROKERS))
+    ordered = sorted(numbered, key=lambda pair: (pair[0][0] + pair[1][0] + APPLICATIONS.index(app)) % 2)
+    places = (Stack(version, broker) for (_, version), (_, broker) in ordered)
+    return covering((place for place in places if not place.why_not(app.cannot)), pairs)
+
+
 def stacks() -> Iterator[Stack]:
-    """For each version and broker, as few stacks as hold the applications that plain Celery can run there."""
+    """For each version and broker, as few stacks as hold the applications that `places_of` puts there."""
     for version, (broker, room) in itertools.product(VERSIONS, BROKERS.items()):
-        possible = tuple(app for app in APPLICATIONS if not Stack(version, broker).why_not(app.cannot))
+        possible = tuple(app for app in APPLICATIONS if Stack(version, broker) in places_of(app))
         for number, start in enumerate(range(0, len(possible), room), 1):
             yield Stack(version, broker, number, possible[start : start + room])
