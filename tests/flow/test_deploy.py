@@ -15,7 +15,7 @@ import pytest
 import yaml
 
 from tests.support import application
-from tests.support.checkout import CLONE, Checkout
+from tests.support.checkout import CLONE, Checkout, with_clone
 from tests.support.docker import Result
 from tests.support.hosts import Host
 from tests.support.program import entries, program
@@ -121,9 +121,9 @@ class Live:
 @pytest.fixture(scope="module")
 def live() -> Iterator[Live]:
     """A clone whose stack is up with a copy of the sample application, while tasks are sent all the time."""
-    host = Host.start("trixie", "systemd", label="deploy")
+    host = Host.start("trixie", "systemd", label="deploy", on_top=with_clone)
     try:
-        checkout = Checkout.clone_into(host)
+        checkout = Checkout(host)
         host.run(f"cp -r {CLONE}/roles/celery_app/files/sample {SOURCE}")
         host.write(f"{CLONE}/inventory/group_vars/local.yml", yaml.safe_dump(DECISIONS))
         tasks, signals = (host.read(f"{SOURCE}/sample/{name}.py") for name in ("tasks", "signals"))

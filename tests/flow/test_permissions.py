@@ -11,7 +11,7 @@ from typing import Any, ClassVar
 
 import pytest
 
-from tests.support.checkout import CLONE, Checkout
+from tests.support.checkout import CLONE, Checkout, with_clone
 from tests.support.docker import Result
 from tests.support.hosts import Boot, Host
 from tests.support.service import HostService
@@ -164,9 +164,9 @@ class Site:
 @pytest.fixture(scope="class")
 def site(request: pytest.FixtureRequest) -> Iterator[Site]:
     # Bare, because these tests spoil and compare the modes of all files in the servers' directories.
-    host = Host.start(*request.cls.kind, label="permissions", bare=True)
+    host = Host.start(*request.cls.kind, label="permissions", bare=True, on_top=with_clone)
     try:
-        checkout = Checkout.clone_into(host)
+        checkout = Checkout(host)
         host.write(f"{CLONE}/inventory/group_vars/local.yml", SETTINGS)
         yield Site(host, checkout)
     finally:

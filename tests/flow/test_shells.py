@@ -9,7 +9,7 @@ from typing import Any, ClassVar
 import pytest
 import yaml
 
-from tests.support.checkout import CLONE, Checkout
+from tests.support.checkout import CLONE, Checkout, with_clone
 from tests.support.docker import Result
 from tests.support.hosts import Host
 from tests.support.systems import Suite
@@ -56,9 +56,9 @@ class Shells:
 
     @classmethod
     def start(cls, suite: Suite) -> Shells:
-        host = Host.start(suite, "noinit", label="shells", extra=("zsh",))
+        host = Host.start(suite, "noinit", label="shells", extra=("zsh",), on_top=with_clone)
         try:
-            checkout = Checkout.clone_into(host)
+            checkout = Checkout(host)
             checkout.inv("render", "--check", check=False, seconds=200)  # prepares the clone's own Ansible
             for user, shell in USERS.items():
                 host.run(["useradd", "--create-home", "--shell", shell, user])

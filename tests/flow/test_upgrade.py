@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.support import application
-from tests.support.checkout import CLONE, Checkout
+from tests.support.checkout import CLONE, Checkout, with_clone
 from tests.support.hosts import Host
 from tests.support.service import HostService
 from tests.support.upgrading import (
@@ -33,9 +33,9 @@ MESSAGE = {"properties": {"delivery_mode": 2}, "routing_key": "letters", "payloa
 
 def up(label: str) -> Iterator[Checkout]:
     """A Debian 12 whose stack is up, with what was made by hand, and with a message in a queue of that."""
-    host = Host.start("bookworm", "systemd", label=label)
+    host = Host.start("bookworm", "systemd", label=label, on_top=with_clone)
     try:
-        checkout = Checkout.clone_into(host)
+        checkout = Checkout(host)
         checkout.inv("up", seconds=400)
         make_by_hand(host, checkout.inv)
         message = MESSAGE | {"payload_encoding": "string"}

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.checkout import CLONE, ORIGIN, Checkout
+from tests.support.checkout import CLONE, ORIGIN, Checkout, with_clone
 from tests.support.docker import Result
 from tests.support.hosts import Host
 from tests.support.snapshot import Snapshot
@@ -48,12 +48,12 @@ PLAYS = """
 @pytest.fixture(scope="module")
 def checkout() -> Iterator[Checkout]:
     """A host with a clone, and a vendor's repository that it serves to itself."""
-    host = Host.start("trixie", "systemd", label="vendor")
+    host = Host.start("trixie", "systemd", label="vendor", on_top=with_clone)
     try:
         host.run(
             ["bash", "-s"], stdin="".join(path.read_text(encoding="utf-8") for path in BUILD), seconds=150
         )
-        made = Checkout.clone_into(host)
+        made = Checkout(host)
         host.write(f"{CLONE}/playbooks/try.yml", PLAYS)
         made.inv("--list", seconds=120)  # makes the environment
         yield made

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import copy
+import functools
+import hashlib
 import re
 import subprocess
 import tarfile
@@ -15,14 +17,18 @@ from typing import Any
 
 import yaml
 
-from tests.support.docker import Result
-from tests.support.hosts import Boot, Host
+from tests.support import images
+from tests.support.docker import Result, docker
+from tests.support.hosts import CACHE_VOLUME, Boot, Host
+from tests.support.lived_in.watch import WATCH
 from tests.support.systems import Suite
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 ORIGIN, CLONE = "/srv/rabbitry", "/root/rabbitry"
 # What a terminal's user has and `docker exec` lacks; without a terminal the commands print plain lines.
 ENVIRONMENT = {"LANG": "C.UTF-8"}
+# The label of the images that have a clone.
+CLONED = "rabbitry.clone"
 COMMIT = (
     "git init -q . && git add -A && git -c user.name=test -c user.email=test@localhost commit -q -m Snapshot"
 )
@@ -40,11 +46,23 @@ class Checkout:
         cls, label: str, suite: Suite = "trixie", boot: Boot = "systemd", **options: Any
     ) -> Iterator[Checkout]:
         """A clone on a fresh host, which goes when the block ends; `options` are those of Host.start."""
+        checkout = cls.start(label, suite, boot, **options)
+        try:
+            yield checkout
+        finally:
+            checkout.host.remove()
+
+    @classmethod
+    def start(cls, label: str, suite: Suite = "trixie", boot: Boot = "systemd", **options: Any) -> Checkout:
+        """A clone on a fresh host, which the caller removes. Under pytest its `.venv` is ready."""
+        if WATCH.on:
+            return cls(Host.start(suite, boot, label=label, on_top=with_clone, **options))
         host = Host.start(suite, boot, label=label, **options)
         try:
-            yield cls.clone_into(host)
-        finally:
+            return cls.clone_into(host)
+        except BaseException:
             host.remove()
+            raise
 
     @classmethod
     def clone_into(cls, host: Host) -> Checkout:
@@ -109,6 +127,48 @@ class Checkout:
         self.host.write(f"{CLONE}/inventory/group_vars/{name}.yml", yaml.safe_dump(dict(variables)))
         self.host.write(f"{CLONE}/{path}", yaml.safe_dump(inventory))
         return path
+
+
+def with_clone(image: str, prepare: str = f"cd {CLONE} && ./inv version") -> str:
+    """Return an image that adds to `image` a clone, and what the shell line `prepare` makes of it.
+
+    That takes a host 15 seconds of processor time, so it is done once for each state of the working tree.
+    """
+    base = docker("image", "inspect", "--format", "{{.Id}}", image).out
+    key = hashlib.sha256(f"{base}{prepare}{_tree_digest()}".encode()).hexdigest()[:12]
+    name = f"rabbitry-test-clone:{key}"
+    with images.locked(f"clone-{hashlib.sha256(image.encode()).hexdigest()[:12]}"):
+        if docker("image", "inspect", name, check=False).rc:
+            docker(
+                "image",
+                "prune",
+                "--all",
+                "--force",
+                f"--filter=label={CLONED}",
+                "--filter=until=3h",
+                check=False,
+            )
+            host = Host(f"rabbitry-clone-{key}", "trixie", "noinit")
+            docker("rm", "-f", host.name, check=False)
+            options = ("--name", host.name, "-v", f"{CACHE_VOLUME}:/root/.cache", "-e", "UV_LINK_MODE=copy")
+            try:
+                docker("run", "-d", *options, image, "sleep", "infinity")
+                Checkout.clone_into(host)
+                host.run(prepare, seconds=600, env=ENVIRONMENT)
+                docker("commit", *images.BOOT, "-c", f"LABEL {CLONED}=yes", host.name, name, seconds=300)
+            finally:
+                docker("rm", "-f", host.name, check=False)
+    return name
+
+
+@functools.cache
+def _tree_digest() -> str:
+    digest = hashlib.sha256()
+    for name in _files():
+        path = REPOSITORY / name
+        content = str(path.readlink()).encode() if path.is_symlink() else path.read_bytes()
+        digest.update(f"{name} {path.lstat().st_mode} {len(content)}".encode() + content)
+    return digest.hexdigest()
 
 
 def _files() -> list[str]:

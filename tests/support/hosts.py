@@ -8,7 +8,7 @@ import os
 import re
 import shlex
 import uuid
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, Any, Literal
@@ -49,15 +49,16 @@ class Host:
         owner: int | None = None,
         options: Sequence[str] = (),
         bare: bool = False,
+        on_top: Callable[[str], str] = str,
     ) -> Host:
         """Start a fresh host whose package and download caches are warm; wait until it has booted.
 
         `extra` are packages that it has beyond a bare machine's, `options` further ones of `docker run`.
         When the process `owner` (this one; 0: none) is gone, the next run removes the host.
-        A test's host is lived in, unless it is to be `bare`.
+        A test's host is lived in, unless it is to be `bare`. `on_top` makes its image of the usual one.
         """
         lived_in = WATCH.on and not bare
-        image = images.ensure(suite, extra, lived_in)
+        image = on_top(images.ensure(suite, extra, lived_in))
         _remove_orphans()
         owner = os.getpid() if owner is None else owner
         name = f"rabbitry-{label}-{suite}-{boot}-{uuid.uuid4().hex[:6]}"

@@ -70,7 +70,7 @@ def ensure(suite: Suite, extra: tuple[str, ...] = (), lived_in: bool = False) ->
     `lived_in` puts the neighbours of lived_in/move_in.sh between the two.
     """
     system, extra = SYSTEMS[suite], tuple(sorted(extra))
-    with _locked(suite):
+    with locked(suite):
         key = _base_key(suite)
         if _label(tag(suite), KEY) != key:
             _build_base(suite, key)
@@ -173,11 +173,11 @@ def _digest(*parts: str) -> str:
 
 
 @contextmanager
-def _locked(suite: Suite) -> Iterator[None]:
+def locked(name: str) -> Iterator[None]:
     """Let one of several test processes build while the others wait."""
-    with (Path(tempfile.gettempdir()) / f"rabbitry-image-{suite}.lock").open("w") as lock:
+    with (Path(tempfile.gettempdir()) / f"rabbitry-image-{name}.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         yield
 
 
-__all__ = ["SUITES", "Suite", "ensure", "origin", "tag", "why_not_built"]
+__all__ = ["SUITES", "Suite", "ensure", "locked", "origin", "tag", "why_not_built"]

@@ -11,10 +11,11 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 from tests.support.checkout import CLONE as ROOTS_CLONE
-from tests.support.checkout import ENVIRONMENT, Checkout
+from tests.support.checkout import ENVIRONMENT, Checkout, with_clone
 from tests.support.docker import Result, docker
 from tests.support.hosts import OWNER_LABEL, Boot, Host
 from tests.support.snapshot import Snapshot
@@ -25,6 +26,9 @@ from tests.support.terminal import TERMINAL, add_user
 USER = "me"
 HOME = f"/home/{USER}"
 CLONE = f"{HOME}/rabbitry"
+# Gives the controller its user, with a clone that is ready to run.
+USERS_CLONE = f"useradd --create-home --shell /bin/bash {USER} && mv {ROOTS_CLONE} {CLONE} && cd {CLONE}"
+USERS_CLONE += f" && ./inv --list && chown -R {USER}: {CLONE}"
 PASSWORD = "open sesame"
 # Who may enter the hosts: by sudo with a password, without one, and not at all.
 SUDOERS = {"deploy": "ALL=(ALL) ALL", "ops": "ALL=(ALL) NOPASSWD: ALL", "guest": ""}
@@ -138,7 +142,8 @@ def _start(suite: Suite, network: str, name: str, *, label: str, entered: bool) 
     boot: Boot = "systemd" if entered else "noinit"
     options = ("--network", network, "--network-alias", name, "--hostname", name)
     package = "openssh-server" if entered else "openssh-client"
-    return Host.start(suite, boot, label=label, extra=(package,), options=options)
+    on_top = str if entered else partial(with_clone, prepare=USERS_CLONE)
+    return Host.start(suite, boot, label=label, extra=(package,), options=options, on_top=on_top)
 
 
 def _remove_orphans() -> None:
@@ -152,15 +157,10 @@ def _remove_orphans() -> None:
 
 
 def _settle(built: Site, *, laptop: bool) -> None:
-    """Give the controller its user with a key, and unless it is a laptop a clone that is ready to run."""
+    """Give the controller's user a key; a laptop gets that user first."""
     host = built.controller
     if laptop:
         add_user(host, USER, "sudo")
-    else:
-        host.run(f"useradd --create-home --shell /bin/bash {USER}")
-        Checkout.clone_into(host)
-        ready = f"mv {ROOTS_CLONE} {CLONE} && cd {CLONE} && ./inv --list && chown -R {USER}: {CLONE}"
-        host.run(ready, seconds=240)
     for name in ("id_ed25519", "stranger"):
         _as_user(host, f"mkdir -p -m 700 ~/.ssh && ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/{name}")
 

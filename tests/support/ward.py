@@ -35,8 +35,7 @@ class Ward:
     def checkout(self) -> Checkout:
         """A clone whose stack is up and without fault."""
         if self._checkout is None:
-            host = Host.start(*PLATFORMS[self.platform], label="ward")
-            self._checkout = Checkout.clone_into(host)
+            self._checkout = Checkout.start("ward", *PLATFORMS[self.platform])
             self._checkout.inv("up", seconds=UP)
             self.names([])
         return self._checkout

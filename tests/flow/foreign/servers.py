@@ -14,7 +14,7 @@ import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import document
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates.wiring import host_certificate
 
-from tests.support.checkout import CLONE, Checkout
+from tests.support.checkout import CLONE, Checkout, with_clone
 from tests.support.docker import docker
 from tests.support.hosts import OWNER_LABEL, Host
 from tests.support.wait import wait_until
@@ -97,7 +97,11 @@ def company(accounts: Mapping[str, str]) -> Iterator[Company]:
     try:
         options = ("--network", network, "--network-alias", SERVERS, "--hostname", SERVERS)
         hosts.append(Host.start("trixie", "noinit", label="foreign", extra=PACKAGES, options=options))
-        hosts.append(Host.start("trixie", "systemd", label="foreign", options=("--network", network)))
+        hosts.append(
+            Host.start(
+                "trixie", "systemd", label="foreign", options=("--network", network), on_top=with_clone
+            )
+        )
         servers, own = hosts
         servers.write("/etc/rabbitmq/definitions.json", definitions(accounts))
         servers.write("/etc/rabbitmq/rabbitmq.conf", RABBITMQ)
@@ -111,7 +115,7 @@ def company(accounts: Mapping[str, str]) -> Iterator[Company]:
         wait_until(
             lambda: servers.run(["bash", "-c", listens], check=False).rc == 0, 240, "RabbitMQ runs", every=3
         )
-        yield Company(servers, Checkout.clone_into(own))
+        yield Company(servers, Checkout(own))
     finally:
         for host in hosts:
             host.remove()
