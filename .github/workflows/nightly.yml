@@ -25,8 +25,7 @@ jobs:
   shard:
     needs: list
     runs-on: ubuntu-24.04
-    # What fails is run a second time.
-    timeout-minutes: 75
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
@@ -40,11 +39,7 @@ jobs:
       - run: |
           conda create --yes --quiet --override-channels --channel conda-forge --prefix "$RUNNER_TEMP/mamba" micromamba
           sudo install "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin
-      - shell: bash
-        run: sudo ./inv test --shard ${{ matrix.shard }} | tee test.log
-      - name: List the flaky tests
-        if: always()
-        run: sed -n 's/^flaky:/- &/p' test.log >>"$GITHUB_STEP_SUMMARY"
+      - run: sudo ./inv test --shard ${{ matrix.shard }}
   newest-ansible:
     runs-on: ubuntu-24.04
     timeout-minutes: 30

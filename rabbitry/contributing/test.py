@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import shutil
 import sys
 
 from rabbitry import report
 from rabbitry.contributing import shards
 from rabbitry.controller import programs
 from rabbitry.errors import StackError, listed
+from rabbitry.installation import version
 from rabbitry.stack.environment import ROOT
 
 # Suites that need only Python; the others start test hosts.
@@ -34,37 +36,49 @@ def test(suite: str = "", verbose: bool = False, shard: str = "") -> int:
 
     --suite: only this folder of tests/, with all that it has
     --verbose: print the name of each test
-    --shard: one part of a suite, such as `flow-3`; what fails is repeated once. `list` names all shards
+    --shard: one part of a suite, such as `flow-3`. `list` names all shards, and `all` runs every test that
+      has not passed yet for this version
     """
     known = suites()
-    known_shards = [shards.CI, *shards.names(known)]
+    record = ROOT / ".state" / f"tests-{version()}.jsonl"
+    parts = shards.Shards(
+        ROOT, record, _commit(), lambda name, more: _pytest([name], ["--whole", *more], verbose)
+    )
+    known_shards = [shards.CI, *parts.names(known)]
     if shard == "list":
         report.line("\n".join(known_shards))
         return 0
-    if shard and shard not in known_shards:
+    if shard and shard not in (*known_shards, shards.ALL):
         raise StackError(f"no shard `{shard}`", "./inv test --shard list")
-    suite = shard.rpartition("-")[0] if shard else suite
     if suite and suite not in known:
         raise StackError(f"no suite `{suite}`; known: {listed(known)}", "./inv test")
+    if shard == shards.ALL:
+        return parts.run_all([suite] if suite else known)
+    if shard == shards.CI:
+        return _pytest(known, ["--require-hosts", "-m", shards.CI], verbose)
+    if shard:
+        return parts.run_one(shard)
+    if suite:
+        return parts.pytest(suite, [])
+    report.line(OPENING)
+    return _pytest(known, ["-m", f"not {shards.CI}"], verbose)
+
+
+def _pytest(names: list[str], further: list[str], verbose: bool) -> int:
+    """Run pytest on the suites `names`; a single one fails when its test hosts cannot be started."""
     # `loadscope` keeps the tests of a class, which share a test host, in one process. Without the third one
     # the run would wait for ever after one of its processes has crashed.
-    arguments = [
-        "--numprocesses=auto",
-        "--dist=loadscope",
-        "--max-worker-restart=0",
-        *(["-vv"] if verbose else []),
-    ]
-    arguments += ["--require-hosts"] if (suite or shard) and suite not in PLAIN else []
-    arguments += ["--whole"] if suite else ["-m", shards.CI if shard else f"not {shards.CI}"]
-    if not (suite or shard):
-        report.line(OPENING)
-    folders = [f"tests/{name}" for name in ([suite] if suite else known)]
-
-    def pytest(further: list[str]) -> int:
-        command = [sys.executable, "-m", "pytest", *arguments, *further, *folders]
-        return programs.call(command, folder=ROOT, environment=programs.tools())
-
-    code = shards.run(shard, pytest) if shard else pytest([])
+    arguments = ["--numprocesses=auto", "--dist=loadscope", "--max-worker-restart=0", *["-vv"] * verbose]
+    arguments += ["--require-hosts"] if len(names) == 1 and names[0] not in PLAIN else []
+    folders = [f"tests/{name}" for name in names]
+    command = [sys.executable, "-m", "pytest", *arguments, *further, *folders]
+    code = programs.call(command, folder=ROOT, environment=programs.tools())
     if code == NO_TESTS_RAN:
         raise StackError(f"no test ran in {', '.join(folders)}", "./inv test --verbose")
     return code
+
+
+def _commit() -> str:
+    """The checkout's commit, with a `+` after uncommitted changes; "" without git."""
+    command = ["git", "describe", "--always", "--exclude=*", "--abbrev=8", "--dirty=+"]
+    return programs.run(command, folder=ROOT).output.strip() if shutil.which("git") else ""

@@ -1,7 +1,8 @@
-"""The shards of a suite run each test once, and a class that fails is repeated whole."""
+"""Shards are cut by measured times, and a run of all of them goes on where it stopped."""
 
 from __future__ import annotations
 
+import json
 import subprocess
 import sys
 from pathlib import Path
@@ -14,36 +15,71 @@ from rabbitry.stack.environment import ROOT
 TESTS = """
 from pathlib import Path
 
+import pytest
+
+HERE = Path(__file__).parent
+
 def note(name):
-    with Path(__file__).with_name("ran").open("a") as file:
+    with (HERE / "ran").open("a") as file:
         print(name, file=file)
-    return Path(file.name).read_text().split().count(name)
 
 class TestA:
     def test_first(self): note("a1")
-    def test_flaky(self): assert note("a2") > 1
+    def test_second(self): note("a2"); assert (HERE / "mended").exists()
 
 class TestB:
-    def test_broken(self): assert not note("b")
+    def test_fine(self): note("b")
 
 class TestC:
-    def test_fine(self): note("c")
+    def test_stopped(self):
+        if (HERE / "stop").exists():
+            pytest.exit("stopped")
+        note("c")
 """
 
 
-@pytest.mark.parametrize(
-    ("shard", "code", "ran", "said"),
-    [
-        ("faults-1", 0, "a1 a2 c a1 a2", "flaky: test_some.py::TestA\n"),
-        ("faults-2", 1, "b b", "failed twice: test_some.py::TestB\n"),
-    ],
-)
-def test_a_shard(tmp_path: Path, capsys, shard: str, code: int, ran: str, said: str) -> None:
-    (tmp_path / "test_some.py").write_text(TESTS)
+def runner(root: Path, suite: str, commit: str = "abc", *options: str) -> shards.Shards:
+    (root / "tests" / suite).mkdir(parents=True, exist_ok=True)
+    (root / "tests" / suite / "test_some.py").write_text(TESTS)
+    (root / shards.DURATIONS).write_text("{}")
 
-    def run(further: list[str]) -> int:
-        command = [sys.executable, "-m", "pytest", f"--rootdir={tmp_path}", *further, str(tmp_path)]
-        return subprocess.run(command, cwd=ROOT, capture_output=True, check=False).returncode
+    def run(name: str, further: list[str]) -> int:
+        command = [sys.executable, "-m", "pytest", f"--rootdir={root}", *options, *further]
+        return subprocess.run([*command, root / "tests" / name], cwd=ROOT, capture_output=True).returncode
 
-    assert shards.run(shard, run) == code
-    assert ((tmp_path / "ran").read_text().split(), capsys.readouterr().out) == (ran.split(), said)
+    return shards.Shards(root, root / ".state/record.jsonl", commit, run)
+
+
+def test_all_goes_on_with_what_has_not_passed(tmp_path: Path, capsys) -> None:
+    first, folder = runner(tmp_path, "faults"), tmp_path / "tests/faults"
+    (folder / "stop").touch()
+    assert first.run_all(["faults"]) == pytest.ExitCode.INTERRUPTED
+    said = " ".join(capsys.readouterr().out.split())
+    assert "faults-1 1 1 1 0 abc" in said and said.endswith("failed: tests/faults/test_some.py::TestA")
+    (folder / "stop").rename(folder / "mended")
+    assert runner(tmp_path, "faults", "def").run_all(["faults"]) == 0
+    assert (folder / "ran").read_text().split() == ["a1", "a2", "b", "a1", "a2", "c"]
+    assert "faults-1 3 0 0 0 def, abc" in " ".join(capsys.readouterr().out.split())
+
+
+def test_a_shard_runs_whole_and_a_failure_is_not_repeated(tmp_path: Path) -> None:
+    parallel = runner(tmp_path, "flow", "abc", "--numprocesses=2", "--dist=loadscope")
+    assert parallel.run_one("flow-1") == 1
+    assert sorted((tmp_path / "tests/flow/ran").read_text().split()) == ["a1", "a2", "b", "c"]
+    runs = map(json.loads, parallel.record.read_text().splitlines())
+    assert {run["group"][-1]: run["passed"] for run in runs} == {"A": False, "B": True, "C": True}
+
+
+def test_shards_are_even_and_each_group_is_in_one() -> None:
+    minutes = {"a": 15, "b": 12, "c": 9, "d": 6, "e": 3}
+    durations = {f"tests/cluster/{name}": 60 * value for name, value in minutes.items()} | {
+        "tests/flow/x": 9999
+    }
+    groups = [*(f"tests/cluster/{name}" for name in reversed(minutes)), "tests/cluster/new"]
+    found = shards.cut("cluster", durations, groups)
+    assert [[name[-1] for name in own if name in durations] for own in found.values()] == [
+        ["a"],
+        ["b", "e"],
+        ["c", "d"],
+    ]
+    assert sorted(name for own in found.values() for name in own) == sorted(groups)
