@@ -44,6 +44,9 @@ CORRECTED = [
     ("stack_app_results", "redis", "auto"),
     ("celery_worker_workers", [{"name": "default", "queues": ["default"]}], [{"name": "default"}]),
     ("celery_worker_longest_task", 300, 0),
+    ("celery_worker_time_limit", 300, None),
+    ("celery_app_own_queues", False, None),
+    *((f"{role}_module", "sample", None) for role in ("celery_worker", "celery_beat", "flower")),
 ]
 
 GONE = "is gone: keep the old name working, beside the new one"
