@@ -1,5 +1,5 @@
 ---
-requires_ansible: ">=2.19.0"
+requires_ansible: ">=2.19.0,<3"
 plugin_routing:
   # Each module that has no action of its own name.
   modules:

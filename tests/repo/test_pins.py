@@ -1,18 +1,23 @@
-"""The table of pins names what the files pin, and a scheduled run fails when a pin gets no more fixes."""
+"""Pins are what the files pin and still get fixes; dependencies have upper bounds that the locks meet."""
 
 from __future__ import annotations
 
 import re
+import sys
 from datetime import UTC, date, datetime
+from importlib.metadata import packages_distributions
 from pathlib import Path
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import broker_image
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import PINS, pin
+from packaging.requirements import Requirement
+from packaging.utils import canonicalize_name
 
 from rabbitry.stack import pins
 from rabbitry.stack.environment import ROOT, find
-from tests.support.repository import text
+from tests.repo.imports import imports
+from tests.support.repository import files, load, python_files, text
 
 # {pin: (file, what it has, with the release in place of the braces)}
 PLACES = {
@@ -24,6 +29,15 @@ PLACES = {
 DEBIAN = {"13": "trixie", "14": "forky"}
 # The first major version of each action that runs in a version of Node.
 ACTIONS = {"24": {"actions/checkout": 5, "actions/upload-artifact": 6}}
+RUN = ".config/requirements-run.in"
+LOCK_INPUTS = [path for path in files() if path.match(".config/*.in") or path.match("locks/*.in")]
+# What the controller imports without an upper bound, and why. All come with ansible-core.
+UNBOUNDED = {
+    "cryptography": "each release is a major one, and only the newest gets security fixes",
+    "jinja2": "filters run in Ansible's own Jinja, whose version is Ansible's choice",
+    "packaging": "its major version is the year",
+    "pyyaml": "inventories are read with Ansible's own, whose version is Ansible's choice",
+}
 
 
 @pytest.mark.parametrize("name", PLACES)
@@ -95,3 +109,47 @@ def test_doctor_warns_of_the_ended_pins_that_a_stack_uses(tmp_path: Path) -> Non
     assert warned("2026-12-01") == ["RabbitMQ in containers"]
     (environment.state / "compose" / ".env").write_text(f"RABBITRY_RABBITMQ_IMAGE={broker_image.NEWEST}\n")
     assert warned("2026-12-01") == [] and len(warned("2099-01-01")) == 3
+
+
+def requirements(path: Path | str) -> list[Requirement]:
+    """The requirements of a lock, or of its input."""
+    return [Requirement(line.removesuffix("\\")) for line in text(path).splitlines() if line[:1].isalpha()]
+
+
+def test_each_dependency_has_an_upper_bound_or_a_reason() -> None:
+    sources = python_files("rabbitry/", "plugins/", "tests/smoke/")
+    # module_utils runs on hosts and in applications, which have their own packages.
+    skipped = ("plugins/module_utils/", "rabbitry/contributing/")
+    imported = {
+        name.partition(".")[0]
+        for path in sources
+        if not str(path).startswith(skipped)
+        for name in imports(path)
+    }
+    owners = packages_distributions()
+    used = {
+        canonicalize_name(one) for name in imported - sys.stdlib_module_names for one in owners.get(name, ())
+    }
+    declared = requirements(RUN)
+    bounded = {one.name for one in declared if any(part.operator == "<" for part in one.specifier)}
+    assert (used | {one.name for one in declared}) - bounded == set(UNBOUNDED)
+
+
+@pytest.mark.parametrize("path", LOCK_INPUTS, ids=str)
+def test_a_lock_meets_the_bounds_of_its_input(path: Path) -> None:
+    locked = requirements(path.with_suffix(".txt"))
+    for minor in range(11, 16):
+        python = {"python_version": f"3.{minor}", "python_full_version": f"3.{minor}.0"}
+        pins, wanted = (
+            [one for one in listed if not one.marker or one.marker.evaluate(python)]
+            for listed in (locked, requirements(path))
+        )
+        versions = {canonicalize_name(one.name): str(one.specifier).removeprefix("==") for one in pins}
+        assert [
+            str(one) for one in wanted if versions[canonicalize_name(one.name)] not in one.specifier
+        ] == []
+
+
+def test_the_collection_asks_for_the_ansible_that_the_package_asks_for() -> None:
+    package = next(one for one in requirements(RUN) if one.name == "ansible-core")
+    assert package.specifier == load("meta/runtime.yml")["requires_ansible"]
