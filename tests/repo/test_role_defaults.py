@@ -60,9 +60,18 @@ def test_the_application_and_its_services_are_the_same(of_up: dict[str, object],
     assert described(tmp_path, alone) == described(tmp_path, given)
 
 
+def test_a_workers_further_options_reach_its_service_under_up(tmp_path: Path, monkeypatch) -> None:
+    worker = {"name": "a", "arguments": ["-O", "fair"], "unit_options": {"Service": ["CPUQuota=150%"]}}
+    variables = json.dumps({"stack_workers": [worker]})
+    monkeypatch.setitem(inventories.CASES, "further", (inventories.LOCAL, variables))
+    given = inventories.given(tmp_path, "further", released=False, defaults="celery")["localhost/app"]
+    service = described(tmp_path, given)["services"][0]
+    assert (service["command"][-2:], service["unit_options"]) == (worker["arguments"], worker["unit_options"])
+
+
 # Where a plain value of defaults/main.yml is not what `up` gives, by the reason.
 DIFFERENT = {
-    "the user's own": NAMED,
+    "the user's own": ("celery_app_module", "celery_app_broker_url", "celery_app_result_backend"),
     "fitted to the application; see above": ("celery_worker_workers", "celery_worker_longest_task"),
     "the role does not know whether a beat follows": ("celery_app_beat",),
     "a stack deletes only with stack_prune": ("rabbitmq_remove_unlisted",),
