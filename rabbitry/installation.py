@@ -38,7 +38,7 @@ CALL = re.compile(r"(?P<sudo>\bsudo )?(?<![\w/])\./inv(?= )")
 # The path of a page or an example in a text, as it is in a checkout.
 PAGE = re.compile(
     r"(?<![\w/.-])(?:(?P<pager>less )?(?P<quote>`?)docs/(?P<manual>[\w/-]+\.md)(?P=quote)"
-    r"|(?:troubleshooting/\w+|roles)/\w+/README\.md|inventory/(?:cluster\.)?example\.yml)"
+    r"|roles/\w+/README\.md|inventory/(?:cluster\.)?example\.yml)"
 )
 # A program of Ansible in a hint. An installed command has it in its own environment, and not on PATH.
 ANSIBLE = re.compile(r"(?<![\w/.])(?:\.venv/bin/)?(ansible-(?:inventory|vault))(?= (?:-i|create) )")

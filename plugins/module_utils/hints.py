@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 # Commands that work on no stack, and so take no environment.
-WITHOUT_STACK = ("bench", "explain", "help", "init", "lint", "molecule", "new", "render", "test")
+WITHOUT_STACK = ("bench", "explain", "init", "lint", "molecule", "new", "render", "test")
 # One of our commands in a text: its name, then its words up to where a shell or a sentence ends it.
 COMMAND = re.compile(r"\./inv (?P<name>[a-z][a-z-]*)(?=(?P<words>(?:(?!\./inv | -- )[^\n`&|;#])*))")
 CHOOSES_ENVIRONMENT = re.compile(r" (?:--env|-e|--inventory|-i)[ =]")

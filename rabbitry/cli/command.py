@@ -328,9 +328,11 @@ def start(tasks: ModuleType) -> None:
     )
     try:
         words = as_invoke_reads(sys.argv[1:])
-        if words[0] == "--help" and words[-1].endswith(".md"):
-            report.foreign(help_text.page(words[-1]))
-            return
+        if words[0] == "--help" and words[1:]:
+            from rabbitry.cli import reading
+
+            if reading.print_page(sys.argv[1:], commands.task_names):
+                return
         program.run([sys.argv[0], "--write-pyc", *words])
     except StackError as error:
         report.failure(error)

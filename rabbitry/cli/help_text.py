@@ -29,7 +29,7 @@ EVERYDAY = ("dev", "call", "init", "up", "deploy", "status", "logs", "doctor")
 RARE = ("new", "describe", "images", "topology", "nodes", "certificates", "rebuild", "reset")
 END = f"""\
 {NAME} help COMMAND shows a command's options. Most take --env NAME.
-{NAME} help tutorial.md prints that page of the manual.
+{NAME} help tutorial.md prints that page; help redis/auth, a known problem.
 {NAME} --print-completion-script=bash (or zsh, fish) sets up the Tab key."""
 
 

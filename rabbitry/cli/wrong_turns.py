@@ -33,7 +33,7 @@ def _with_other_stacks(error: NoStack, command: str) -> StackError:
     """The error of a command without `--env`, with the stacks that the user may have meant instead."""
     link = link_around()
     default = link.env if link else DEFAULT
-    others = [name for name in known_names() if name != default and _may_have_stack(name)]
+    others = other_environments()
     elsewhere = None if link else machine.other_state(default, ROOT / ".state" / default)
     message, hint = error.message, error.hint.partition("   #")[0]
     if elsewhere and not project_around():
@@ -50,6 +50,13 @@ def _with_other_stacks(error: NoStack, command: str) -> StackError:
     return StackError(message, f"{_repeated(command, others[0])}   # or, for this machine: {hint}")
 
 
+def other_environments() -> list[str]:
+    """The user's environments that a command without `--env` does not mean."""
+    link = link_around()
+    default = link.env if link else DEFAULT
+    return [name for name in known_names() if name != default and _may_have_stack(name)]
+
+
 def _may_have_stack(name: str) -> bool:
     """Whether an environment is the user's own. A checkout has examples, and a project's stack may be in a
     team's folder with other environments.
@@ -62,6 +69,7 @@ def _may_have_stack(name: str) -> bool:
 def _repeated(command: str, env: str) -> str:
     """The typed command for the environment `env`, or with "" for the default one. It asks again."""
     name, *typed = as_invoke_reads(sys.argv[1:])
+    name = name.removeprefix("--")  # `help` is an option for Invoke.
     if name != command.replace("_", "-"):
         # A task of the user's own has started it.
         name, typed = command.replace("_", "-"), []

@@ -212,11 +212,18 @@ KNOWN = (
 '''
 INDEX_HEAD = """# Known problems
 
-Written by `./inv render` from the pages below; edit those.
+<!-- Written by `./inv render` from the pages below; edit those. -->
 
-- `./inv doctor` looks at every host, changes nothing, and names what it finds with the command that fixes it.
-- `./inv explain "<pasted error>"` finds the page by what was printed, also in a file or on stdin.
-- `./inv fix SLUG` does what the page's section *Fix* says; `./inv fix --all` does all that is safe.
+- `rabbitry doctor --env ENV` checks every host, changes nothing, and names each problem with its fix.
+- `rabbitry explain "<pasted error>"` finds the page by what was printed, also in a file or on stdin.
+- `rabbitry help --env ENV SLUG` prints a page with the commands and files of that environment.
+- `rabbitry fix --env ENV SLUG` does what the page's section *Fix* says; with `--all`, all that is safe.
+
+Replace `ENV` with the environment that has the problem, such as `prod`; for your own machine, leave
+`--env ENV` out. A command that is copied unchanged is refused. Type `rabbitry` in your project's folder, and
+the lines below `# on the host` on the host that has the problem. `shop` stands for your application.
+`rabbitry describe --env ENV` lists your stack's services, whose names may differ from the examples.
+[Variables](../docs/reference/variables.md) explains `.rabbitry/settings.yml` and the environment's file.
 """
 MARKS = {"automatic": "`fix --all`", "asked": "`fix SLUG`", "by hand": "by hand"}
 

@@ -16,8 +16,6 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import celery
 from rabbitry.dev.commands import Command
 from rabbitry.errors import StackError, listed
 
-PAGE = "troubleshooting/rabbitmq/transient_queues/README.md"
-
 
 @dataclass(frozen=True, kw_only=True)
 class Facts:
@@ -77,6 +75,6 @@ def misfit(told: Sequence[Facts]) -> StackError | None:
             return StackError(
                 f"Celery {facts.celery} does not work with RabbitMQ {facts.rabbitmq}: the broker refuses its "
                 "control queues (error 541), and plain tasks wait behind countdown tasks",
-                f"$EDITOR .   # require `celery>=5.7`, or permit those queues: {PAGE}",
+                "./inv help rabbitmq/transient_queues   # require `celery>=5.7`, or permit those queues",
             )
     return None

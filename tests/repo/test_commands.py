@@ -9,12 +9,13 @@ from invoke.collection import Collection
 
 import tasks
 from rabbitry.cli.command import own_and_passed_on, with_option_names
+from rabbitry.doctor.entries import entries
 from tests.support.repository import ROOT, files, text
 
 PAGES = [path for path in files() if path.suffix == ".md" and path.parts[0] != "tests"]
 PAGES += [path for path in files() if path.parts[:2] == ("examples", "team") and path.suffix != ".md"]
 # The installed command has the name of the project, so only pages about it are searched for it.
-INSTALLED = [path for path in PAGES if path.parts[:2] == ("examples", "team") or path.parts[0] == "docs"]
+INSTALLED = [path for path in PAGES if str(path).startswith(("examples/team/", "docs/", "troubleshooting/"))]
 CALL = re.compile(r"\./inv (?=[a-z])([^`\n|&\"#;]*)")
 INSTALLED_CALL = re.compile(r"\brabbitry (?=[a-z])([^`\n|&\"#;]*)")
 COLLECTION = Collection.from_module(tasks)
@@ -31,9 +32,9 @@ def test_its_commands_have_their_verbs_and_options(page: str) -> None:
     for call in calls(page):
         typed = re.split(r" -- |   ", call)[0].replace("[", "").replace("]", "").split()
         if typed[0] == "help":
-            unknown += [
-                call for word in typed[1:] if word not in VERBS and not (ROOT / "docs" / word).is_file()
-            ]
+            name = typed[-1]
+            if name not in ("help", "SLUG", *VERBS, *entries()) and not (ROOT / "docs" / name).is_file():
+                unknown.append(call)
             continue
         words = with_option_names(own_and_passed_on(typed)[0], COLLECTION)
         options = [re.split("[=.,:]", word)[0] for word in words if word.startswith("-")]

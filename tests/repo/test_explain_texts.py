@@ -118,7 +118,7 @@ PAGES = {slug: text_of(entry.page).split("---\n", 2)[2] for slug, entry in entri
 BLOCK = re.compile(r"^```\w*\n(.*?)^```", re.M | re.S)
 # What a page tells its reader to type or to write, as opposed to what a program prints.
 TYPED = re.compile(
-    r"(?:\./inv|sudo|celery|flower|rabbitmq[\w-]*|redis-\w+|systemctl|journalctl|brew|pip|uv|python3?"
+    r"(?:rabbitry|sudo|celery|flower|rabbitmq[\w-]*|redis-\w+|systemctl|journalctl|brew|pip|uv|python3?"
     r"|apt[\w-]*|docker|from|async|kill|killall|ls|df|last|echo|make|chmod|ulimit"
     r"|getent|wsl|adb|setenforce|matchpathcon) "
     r"|[a-z_]+: |[a-z]+(?:-[a-z]+)+ |[-{\"]|[A-Z]+ [A-Z]+|.*=|.*\.command$"

@@ -10,14 +10,18 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import SEVERITIES
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import DECISIONS
 
 from rabbitry.commands.diagnosis import explain
 from rabbitry.contributing.render import PAGE, index
+from rabbitry.doctor import pages
 from rabbitry.doctor.entries import entries
+from rabbitry.stack import variable_files
 from tests.support.repository import ROOT, files, text
 from tests.support.ward import PLATFORMS
 
 ENTRIES = entries()
+ENVIRONMENTS = "the environment's file"
 HEADINGS = ["What you see", "Why", "Confirm", "Fix", "Keep it from coming back"]
 # A healthy host's logs, as they were printed.
 NOISE = (Path(__file__).parent / "healthy.log").read_text(encoding="utf-8").splitlines()
@@ -47,12 +51,12 @@ def test_an_entry_is_whole(entry: Entry) -> None:
 
 
 @every_entry
-def test_an_entry_says_where_it_was_tried_or_why_not(entry: Entry) -> None:
+def test_an_entry_says_where_tests_execute_it_or_why_not(entry: Entry) -> None:
     if entry.hosts:
         assert set(entry.hosts) <= set(PLATFORMS)
-        assert entry.shows and re.match(r"\d{4}-\d\d-\d\d", entry.executed)
+        assert entry.shows
     else:
-        assert entry.because and not entry.executed and not entry.shows
+        assert entry.because and not entry.shows
 
 
 VERBS = {
@@ -70,10 +74,47 @@ VARIABLES = {
 @every_entry
 def test_a_page_names_commands_and_variables_that_are_there(entry: Entry) -> None:
     page = text(entry.page)
-    assert set(re.findall(r"\./inv ([a-z]+(?:-[a-z]+)*)", page)) <= VERBS
+    assert set(re.findall(r"\./inv ([a-z]+(?:-[a-z]+)*)", page)) <= {*VERBS, "help"}
     assert set(re.findall(r"`((?:stack|rabbitmq)_[a-z_]+)(?<!_t)`", page)) <= VARIABLES | {
         "rabbitmq_management"
     }
+
+
+def body(entry: Entry) -> str:
+    return text(entry.page).split("---\n", 2)[2]
+
+
+@every_entry
+def test_a_command_that_is_copied_from_a_page_is_refused_until_it_names_an_environment(entry: Entry) -> None:
+    assert "./inv" not in body(entry)
+    assert re.findall(r"(?<![\w/.-])rabbitry\s(?!explain\b|[a-z-]+ --env ENV\b).*", body(entry)) == []
+
+
+# Programs that act on the services of the machine on which they are typed.
+OF_A_HOST = r"(?:sudo|systemctl|journalctl|rabbitmqctl|redis-cli|docker) "
+
+
+@pytest.mark.parametrize("slug", [slug for slug in ENTRIES if not slug.startswith(("macos/", "python/"))])
+def test_a_page_says_which_commands_are_typed_on_the_host(slug: str) -> None:
+    for block in re.findall(r"(?ms)^```\w*\n(.*?)^```", body(ENTRIES[slug]).partition("## Confirm")[2]):
+        for part in re.split(r"(?m)^(?=# on the host$|# in your project's folder$)", block):
+            misplaced = r"\brabbitry " if part.startswith("# on the host") else rf"(?m)^{OF_A_HOST}"
+            assert not re.search(misplaced, part), part
+
+
+@every_entry
+def test_a_page_names_the_file_in_which_a_variable_belongs(entry: Entry) -> None:
+    assert re.findall(r"group_vars|into\sthe\sinventory|stack_settings", body(entry)) == []
+    for paragraph in body(entry).split("\n\n"):
+        # `help` chooses the file by the paragraph's first variable.
+        variable = variable_files.VARIABLE.search(paragraph)
+        right = "`.rabbitry/settings.yml`" if variable and variable[0] in DECISIONS.values() else ENVIRONMENTS
+        assert set(pages.VARIABLE_FILE.findall(paragraph)) <= {right}, paragraph
+
+
+@every_entry
+def test_no_example_leaves_celerys_own_queue_without_a_worker(entry: Entry) -> None:
+    assert "queues: [default]" not in body(entry)
 
 
 @every_entry

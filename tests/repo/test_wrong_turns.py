@@ -144,3 +144,60 @@ def test_plain_ansible_takes_the_environment_above_the_settings(home: Home) -> N
         *(2222, 3, 60, "only", str(own.parent), str(own / ".state/prod")),
         {"A": "010", "B": "c"},
     ]
+
+
+@pytest.fixture(scope="module")
+def reader(home: Home) -> str:
+    """A project with the environment `prod`."""
+    return home.project("reader", "rabbitry init --env prod --host deploy@web1").name
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "rabbitry help redis/out_of_memory --env prod",
+        "rabbitry --env=prod help troubleshooting/redis/out_of_memory/README.md",
+    ],
+)
+def test_a_problems_page_has_the_commands_and_files_of_the_environment(
+    home: Home, reader: str, line: str
+) -> None:
+    page = home.run(reader, line)
+    assert page.startswith("# ") and not re.search("ENV|severity:|group_vars|note:", page)
+    assert "\nrabbitry fix --env prod redis/out_of_memory\n" in page
+    assert "raise `redis_max_memory` in `vars` of .rabbitry/prod.yml" in page
+
+
+def test_a_pages_links_are_commands_that_print_pages(home: Home, reader: str) -> None:
+    page = home.run(reader, "rabbitry help --env prod celery/task_lost")
+    links = re.findall(r"`(rabbitry help [^`]+)`", page)
+    assert "](" not in page and "rabbitry help --env prod celery/worker_lost" in links and len(links) == 3
+    assert all(home.run(reader, link).startswith("# ") for link in links)
+
+
+@pytest.mark.parametrize("folder", ["reader", ""])
+def test_a_page_guesses_no_environment(home: Home, reader: str, folder: str) -> None:
+    page = home.run(folder, "rabbitry help flower/down")
+    assert "into `.rabbitry/settings.yml`" in page and "note: ENV is" in page
+    (fix,) = re.findall(r"^rabbitry fix .*", page, re.M)
+    assert home.run(reader, fix).startswith("error: no environment `ENV`")
+
+
+def test_a_page_for_the_laptop_has_no_option(home: Home, reader: str) -> None:
+    alone = home.project("alone", "rabbitry init").name
+    for folder, option in ((alone, ""), (reader, " --env local")):
+        page = home.run(folder, f"rabbitry help flower/down{option}")
+        assert "\nrabbitry fix flower/down\n" in page and re.search(r"into \S*\.rabbitry/settings\.yml", page)
+
+
+def test_explain_names_the_command_for_the_page_and_guesses_no_environment(home: Home, reader: str) -> None:
+    said = home.run(reader, "rabbitry explain \"OOM command not allowed when used memory > 'maxmemory'.\"")
+    assert "hint: rabbitry fix --env ENV redis/out_of_memory\n" in said
+    (command,) = re.findall(r"read: (.*)", said)
+    assert home.run(reader, command).startswith("# Redis")
+
+
+@pytest.mark.parametrize("name", ["celery/worker_lots", "worker_lost", "redis/worker_lost"])
+def test_a_wrong_slug_gets_the_nearest(home: Home, reader: str, name: str) -> None:
+    said = home.run(reader, f"rabbitry help --env prod {name}")
+    assert HINT.findall(said) == ["rabbitry help --env prod celery/worker_lost"]

@@ -61,10 +61,10 @@ class Entry(Problem):
     smoke: tuple[str, ...] = ()
     """Words in the names of the smoke checks that run after the fix."""
     hosts: tuple[str, ...] = ()
+    """The test hosts on which the tests cause and fix the problem."""
     because: str = ""
     """Why the tests do not execute the entry, if `hosts` is empty."""
     shows: tuple[Shown, ...] = ()
-    executed: str = ""
     alone: bool = False
     """Whether tests must not combine it with other problems, because it needs an otherwise healthy stack."""
 

@@ -156,7 +156,7 @@ def _show(collected: StackEvidence, findings: Sequence[Finding], count: int, sec
         for line in more:
             report.line(f"    {line}")
         if finding.page:
-            report.line(f"  read: {finding.page}")
+            report.line(f"  read: ./inv help {finding.slug}")
         report.line()
     where = f"{count} checks on {hosts} host{'s' * (hosts != 1)} in {seconds:.1f} s"
     if collected.stack.found:

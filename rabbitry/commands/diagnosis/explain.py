@@ -19,6 +19,7 @@ from typing import NamedTuple
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
 
 from rabbitry import report
+from rabbitry.cli import reading, wrong_turns
 from rabbitry.doctor import log_text
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import StackError
@@ -115,6 +116,9 @@ def explain(text: str = "", file: str = "") -> int:
     """
     with report.progress() as shown:
         found = rank(_with_progress(_parts(text, file), shown.tell), entries())
+    # The text does not say which stack has printed it.
+    if wrong_turns.other_environments():
+        reading.leave_environment_open()
     if not found:
         report.line(f"none of the {len(entries())} known problems prints this")
         report.line(f"\n{report.paint('hint:', 'yellow')} ./inv doctor")
@@ -127,7 +131,7 @@ def explain(text: str = "", file: str = "") -> int:
             report.line("  only a guess: other causes print this too")
         report.line(f"  why: {entry.why}")
         report.line(f"\n  {report.paint('hint:', 'yellow')} {entry.remedy()}")
-        report.line(f"  read: {entry.page}\n")
+        report.line(f"  read: ./inv help {entry.slug}\n")
     if len(found) > MOST_MATCHES:
         others = ", ".join(match.entry.slug for match in found[MOST_MATCHES:])
         report.line(f"less likely: {others}")

@@ -17,7 +17,7 @@ from rabbitry import report
 from rabbitry.ansible import playbooks
 from rabbitry.ansible.inventory import abilities
 from rabbitry.commands.diagnosis import doctor
-from rabbitry.doctor import collect
+from rabbitry.doctor import collect, pages
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.planned_stops import alerts_silenced
@@ -42,9 +42,7 @@ def fix_one(
     """
     entry = entries()[slug]
     if entry.fix == "by hand":
-        raise StackError(
-            f"`{slug}` has to be fixed by hand: {entry.page} says how", entry.command or f"less {entry.page}"
-        )
+        raise StackError(f"`{slug}` has to be fixed by hand: `./inv help {slug}` says how", entry.command)
     found = _current_findings(environment, slug, host) if entry.check else []
     if entry.check and not found:
         report.line(f"{slug} is not found{f' on {host}' if host else ''}: nothing to fix")
@@ -63,7 +61,7 @@ def fix_one(
             if left := _current_findings(environment, slug, host) if entry.check else []:
                 raise StackError(
                     f"`{slug}` is still there on {left[0].host}: {left[0].wrong}",
-                    f"less {entry.page}",
+                    f"./inv help {slug}",
                     left[0].evidence,
                 )
         prove(environment, Stack.load(environment.stack), progress)
@@ -127,8 +125,7 @@ def _carry_out(environment: Environment, entry: Entry, hosts: Sequence[str], pro
 
 def explanation(entry: Entry) -> str:
     """Return the text that describes a problem's fix: the section `Fix` of its page, or else its title."""
-    page = (PRODUCT / entry.page).read_text(encoding="utf-8")
-    match = FIX_HEADING.search(page)
+    match = FIX_HEADING.search(pages.text(entry))
     return match["text"].strip() if match else entry.title
 
 

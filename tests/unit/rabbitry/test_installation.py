@@ -13,7 +13,7 @@ TEXTS = {
     "./inv up": "rabbitry up",
     "./inv backup && ./inv destroy": "rabbitry backup && rabbitry destroy",
     "sudo ./inv up": "sudo /home/me/.local/bin/rabbitry up",
-    "less troubleshooting/redis/maxmemory/README.md": "less /site/troubleshooting/redis/maxmemory/README.md",
+    "less roles/redis/README.md": "less /site/roles/redis/README.md",
     "cp inventory/example.yml inventory/shop.yml": "cp /site/inventory/example.yml inventory/shop.yml",
     "/srv/rabbitry/./inv up": "/srv/rabbitry/./inv up",
     "$EDITOR /srv/inventory/example.yml": "$EDITOR /srv/inventory/example.yml",
