@@ -163,7 +163,7 @@ def test_without_consent_it_is_only_shown(site: Site, check: bool, monkeypatch: 
 
 def test_what_needs_judgement_is_left_to_the_reader(site: Site) -> None:
     site.has("redis/hand")
-    with pytest.raises(StackError, match=r"redis/hand/README\.md says how") as error:
+    with pytest.raises(StackError, match="inv help redis/hand` says how") as error:
         fix.fix(ENVIRONMENT, "redis/hand", yes=True)
     assert error.value.hint == "sudo less /etc/redis/redis.conf"
     assert site.did == []
