@@ -136,8 +136,8 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         ledger.record("plugins", "rabbitmq", url=params["url"], declared=plugins.declared, running=running)
         other_changes += plugin_changes
     changes = definitions.compare(declared, exported)
-    renewal = refuse(broker, params, changes, ledger, exported)
-    pruning, staying = deletions(broker, params, ledger, exported)
+    renewal = refuse(broker, params["nodes"], changes, ledger, exported)
+    pruning, staying = deletions(broker, module, ledger, exported)
     pruning.carry_out(document(declared))
     if renewal.changes:
         renewal.carry_out(document(declared))
@@ -169,11 +169,12 @@ def broker_of(module: AnsibleModule) -> Broker:
 
 
 def deletions(
-    broker: Broker, params: dict[str, Any], ledger: Ledger, exported: Fields
+    broker: Broker, module: AnsibleModule, ledger: Ledger, exported: Fields
 ) -> tuple[Pruning, list[str]]:
     """Decide which undeclared objects are deleted, and describe those that stay although no client makes
     them. Raises BrokerError.
     """
+    params = module.params
     spare = surplus(params["definitions"], exported)
     if params["prune"] and spare and not params["username"]:
         raise needs_administrator(f"`rabbitmq_prune` for the {spare[0]}")
@@ -205,14 +206,14 @@ def predict(
     except BrokerError:
         exported = {}
     changes = definitions.compare(declared, exported)
-    refuse(broker, module.params, changes, ledger, exported)
-    pruning, staying = deletions(broker, module.params, ledger, exported)
+    refuse(broker, module.params["nodes"], changes, ledger, exported)
+    pruning, staying = deletions(broker, module, ledger, exported)
     return {**outcome(declared, exported, changes, other_changes, pruning), "unlisted": staying}
 
 
 def refuse(
     broker: Broker,
-    params: dict[str, Any],
+    nodes: list[str],
     changes: list[definitions.Change],
     ledger: Ledger,
     exported: Fields,
@@ -222,8 +223,8 @@ def refuse(
     """
     known = ledger.find("definitions", "rabbitmq")
     if isinstance(broker, BrokerWithoutLogin):
-        if known and exported and len(params["nodes"]) > 1:
-            broker.refuse_other_cluster(params["nodes"])
+        if known and exported and len(nodes) > 1:
+            broker.refuse_other_cluster(nodes)
         known = None
     renewal = Renewal(broker, changes, known, exported)
     other_changes = [change for change in changes if change not in renewal.changes]

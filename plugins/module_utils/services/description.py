@@ -241,7 +241,7 @@ def _problems(service: Service) -> Iterator[str]:
             yield f"{line!r} contains a control character"
 
 
-def unit_problems(unit_options: Mapping[str, Any]) -> Iterator[str]:
+def unit_problems(unit_options: Mapping[str, object]) -> Iterator[str]:
     """Yield what is wrong with the further lines of a systemd unit, which are given by section."""
     for section, lines in unit_options.items():
         if section not in ("Unit", "Service", "Install"):
