@@ -35,13 +35,17 @@
       ansible.builtin.include_tasks:
         file: ../tasks/declare_managed.yml
         apply: {become: false}
-      when: rabbitry_refit.roles and rabbitry_plan.broker.is_managed and 'workers' in group_names
+      when:
+        - rabbitry_refit.roles and rabbitry_plan.broker.is_managed and 'workers' in group_names
+        - &selected "'rabbitmq' not in ansible_facts.rabbitry.excluded | default([])"
 
     - name: Find the brokers that lack the applications' queues
       ansible.builtin.group_by:
         key: rabbitry_refitted
       changed_when: false
-      when: rabbitry_refit.broker and rabbitry_plan.broker.is_own_rabbitmq
+      when:
+        - rabbitry_refit.broker and rabbitry_plan.broker.is_own_rabbitmq
+        - *selected
 
 - name: RabbitMQ
   hosts: "{{ 'brokers:&rabbitry_refitted' | rabbitry.stack.known_groups(groups) }}"

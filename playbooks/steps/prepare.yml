@@ -89,7 +89,9 @@
       ansible.builtin.group_by:
         key: rabbitry_rabbitmq
       changed_when: false
-      when: (rabbitry_refit.broker or rabbitry_refit.settings) and 'brokers' in rabbitry_plan.groups
+      when:
+        - (rabbitry_refit.broker or rabbitry_refit.settings) and 'brokers' in rabbitry_plan.groups
+        - "'rabbitmq' not in ansible_facts.rabbitry.excluded | default([])"
 
 # This needs no package, and those of the servers may still be on their way.
 - name: Tools on PATH

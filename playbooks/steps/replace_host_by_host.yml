@@ -54,7 +54,7 @@
       loop: "{{ wiring_released_apps }}"
       loop_control: *loop
       vars: *app
-      when: "'scheduler' in group_names"
+      when: "'celery_beat' in ansible_facts.rabbitry.roles"
 
     - name: Run the Flower of each application
       ansible.builtin.include_role:
@@ -63,4 +63,4 @@
       loop: "{{ wiring_released_apps }}"
       loop_control: *loop
       vars: *app
-      when: "'dashboard' in group_names"
+      when: "'flower' in ansible_facts.rabbitry.roles"

@@ -14,4 +14,5 @@
   become: false
   changed_when: false
   run_once: true
-  when: not ansible_check_mode
+  # The services that tags have left out still have their former passwords.
+  when: not ansible_check_mode and not (ansible_facts.rabbitry.excluded is defined and rabbitry_plan.redis.former_password)

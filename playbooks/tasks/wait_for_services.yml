@@ -3,8 +3,10 @@
   rabbitry.stack.preflight:
     full: true
     only: "{{ rabbitry_only | default('') }}"
+  vars: {rabbitry_by_tags: true}
   when: rabbitry_refit.roles | default(false)
 
 - name: Wait for every service
   rabbitry.stack.services:
     state: started
+  when: "'rabbitry_narrowed' not in group_names"

@@ -10,7 +10,7 @@ from ansible import context
 
 from ..module_utils.arguments.guard import ARGUMENTS
 from ..module_utils.layout import LINUX
-from ..plugin_utils import guard, passwords
+from ..plugin_utils import guard, passwords, tags
 from ..plugin_utils.fault import Fault, refusal
 from ..plugin_utils.stack import application_facts
 from ..plugin_utils.stack.apps import ONLY
@@ -33,7 +33,7 @@ class ActionModule(ModuleRunner):
         _, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
         if arguments["tags_only"]:
             playbooks = context.CLIARGS.get("args", ())
-            faults = guard.judge_tags(playbooks, given["ansible_run_tags"], given["ansible_skip_tags"])
+            faults = tags.judge_options(playbooks, given["ansible_run_tags"], given["ansible_skip_tags"])
         elif arguments["part"]:
             faults = [guard.unvalidated_playbook_fault(arguments["part"])]
         else:

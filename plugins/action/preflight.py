@@ -17,7 +17,7 @@ from ansible.utils.display import Display
 from ..module_utils.arguments.preflight import ARGUMENTS
 from ..module_utils.probe.answer import HostFacts
 from ..module_utils.probe.request import ProbeRequest
-from ..plugin_utils import dry_state, passwords, reads
+from ..plugin_utils import dry_state, passwords, reads, tags
 from ..plugin_utils.collection import COLLECTION, resolve_inventory_path, role_options
 from ..plugin_utils.fault import Fault, refusal
 from ..plugin_utils.fingerprint import changed_parts
@@ -155,6 +155,10 @@ class ActionModule(ModuleRunner):
 
         digest = deploy.digest_after_deploy(facts, declared, deploys) if deploys else declared
         work = host.work(digest, selected=inventory.selected, full=arguments["full"])
+        work, faults, unapplied = tags.narrowed(host, work, given, self._task.tags)
+        warnings += unapplied
+        if faults:
+            return {**result, **refusal(faults)}
         work |= {"kept": releases.kept, "replaced": releases.replaced}
         for line in releases.remarks:
             Display().display(f"{target.host}: {line}")

@@ -27,7 +27,7 @@ options:
     type: str
     default: ""
   tags_only:
-    description: Only check that no playbook of the collection was started with C(--tags) or C(--skip-tags).
+    description: Only check that C(--tags) and C(--skip-tags) select parts of the collection's playbook.
     type: bool
     default: false
 """

@@ -5,12 +5,10 @@ from __future__ import annotations
 import json
 import re
 import shlex
-from collections.abc import Collection, Sequence
 from contextlib import suppress
 from pathlib import Path
 
 from ..module_utils import files
-from .collection import COLLECTION
 from .fault import Fault
 
 # The commands run the same script where they start no playbook.
@@ -57,26 +55,6 @@ def judge_project(output: str, wanted: str, host: str, inventory: str) -> list[F
     message = f"host {host} has the stack `{env}` of {theirs}, and this inventory is of {ours}"
     fix = f'name other hosts; or, if that stack is yours, write `stack_project: "{found}"`'
     return [Fault(message, f"$EDITOR {shlex.quote(inventory)}   # {fix}")]
-
-
-def judge_tags(playbooks: Sequence[str], run: Collection[str], skip: Collection[str]) -> list[Fault]:
-    """Return a fault if `--tags` (`run`) or `--skip-tags` (`skip`) is used with Rabbitry's playbooks, which
-    have no tags; else [].
-
-    `playbooks` are those on the command line. A user's playbook that imports ours may use tags of its own.
-    """
-    options = [] if "all" in run else [f"--tags {','.join(sorted(run))}"]
-    options += [f"--skip-tags {','.join(sorted(skip))}"] if skip else []
-    if not options or not all(map(_is_ours, playbooks)):
-        return []
-    message = f"the playbooks of Rabbitry have no tags, so `{' '.join(options)}` selects no part of them"
-    return [Fault(message, f"{SITE} --check --diff   # a run only changes what differs")]
-
-
-def _is_ours(playbook: str) -> bool:
-    return playbook.startswith("rabbitry.stack.") or Path(playbook).resolve().is_relative_to(
-        COLLECTION / "playbooks"
-    )
 
 
 def unvalidated_playbook_fault(playbook: str) -> Fault:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from ..module_utils.groups import APPLICATION, PROGRAMS, ROLES
 from . import fingerprint
@@ -16,6 +16,7 @@ from .preflight.facts import Work
 from .stack import brokers
 
 if TYPE_CHECKING:
+    from .inventory.resolve import Vars
     from .preflight.probed_host import ProbedHost
 
 # {tag: the role that it selects}
@@ -59,8 +60,10 @@ def excluded_roles(run: Collection[str], skip: Collection[str], of_task: Collect
 
     `of_task` are the tags of one of its tasks, with those that a user's playbook has given to all of `site`.
     """
-    is_whole = bool({"all", "tagged", *(tag for tag in of_task if tag not in TAGS)} & {*run})
-    excluded = {role for tag, role in TAGS.items() if tag in skip or not (is_whole or tag in run)}
+    own = {*of_task} - {*TAGS, "all"}
+    is_whole = "all" in run or any(tag in run or "tagged" in run for tag in own)
+    has_every_tag = is_whole or "tagged" in run
+    excluded = {role for tag, role in TAGS.items() if tag in skip or not (has_every_tag or tag in run)}
     return excluded if is_whole else excluded | UNTAGGED
 
 
@@ -152,7 +155,7 @@ class Selection:
         """Return warnings about what a run without tags still has to do."""
         left = _tags(work["left"])
         found = [f"changes of `{left}` are not applied"] if left else []
-        found += ["Redis also accepts its former login"] if work["keeps_former"] else []
+        found += ["Redis, unless it restarts, keeps its former login too"] if work["keeps_former"] else []
         return [f"host {self.host}: {text} until a run without tags" for text in found]
 
     def _changed(self, work: Work) -> list[str]:
@@ -169,7 +172,7 @@ class Selection:
 
 
 def narrowed(
-    host: ProbedHost, work: Work, given: Mapping[str, Any], of_task: Collection[str]
+    host: ProbedHost, work: Work, given: Vars, of_task: Collection[str]
 ) -> tuple[Work, list[Fault], list[str]]:
     """Return the `work` on a host that the run's tags select, with faults and warnings.
 

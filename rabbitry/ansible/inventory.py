@@ -23,6 +23,8 @@ from rabbitry.stack.model import COMPOSE, Abilities, Stack
 
 # The groups of the stack; an inventory may have others.
 GROUPS = STACK_GROUPS
+# A file of defaults that the examples have beside their inventories.
+BESIDE = "group_vars/all/connection.yml"
 # The user's Ansible settings that change how playbooks and inventories work or what is printed; they are not
 # passed on. Settings for connections and passwords are.
 IGNORED = re.compile(
@@ -90,9 +92,12 @@ def _writable_folders(environment: Environment) -> dict[str, str]:
 
 
 def sources(environment: Environment) -> list[str]:
-    """Ansible's options for the inventory, and for the defaults of an installed package."""
+    """Ansible's options for the inventory, and for the defaults unless a checkout has them beside it."""
     defaults = environment.root / projects.DEFAULTS if environment.project_folder else DEFAULTS
-    files = [environment.inventory, _added.get(environment.state), defaults if IS_INSTALLED else None]
+    own = environment.inventory.absolute()
+    is_beside = own.is_relative_to(environment.root / "inventory") or (own.parent / BESIDE).is_file()
+    files = [environment.inventory, _added.get(environment.state)]
+    files += [defaults] if IS_INSTALLED or not is_beside else []
     return [f"--inventory={path}" for path in files if path]
 
 

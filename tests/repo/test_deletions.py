@@ -74,7 +74,7 @@ EXCEPTIONS = {
         ledger.py unseal
         packages/hold_units.py release
         packages/transaction.py _create_lock _remove
-        playbooks/site.yml
+        playbooks/steps/lock.yml
         roles/celery_app/files/lib/rabbitry_collector.py listen stop
         roles/celery_app/files/lib/rabbitry_record.py _remove_marks
         roles/celery_app/files/lib/rabbitry_probe.py announce withdraw

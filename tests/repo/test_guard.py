@@ -36,6 +36,12 @@ def test_a_playbook_begins_with_the_guard(path: Path) -> None:
     assert first_tasks(path) == GUARD, "begin it with `ansible.builtin.import_playbook: steps/guard.yml`"
 
 
+def test_the_folders_page_names_each_playbook_once() -> None:
+    rows = [line.split("|")[1] for line in text("playbooks/README.md").splitlines() if line.startswith("| ")]
+    named = re.findall(r"(\w+\.yml)", " ".join(rows))
+    assert sorted(named) == sorted(path.name for path in YAML if path.parent == Path("playbooks"))
+
+
 def test_the_login_test_does_nothing_else() -> None:
     (play,) = load(LOGIN_TEST)
     actions = [word for task in play["tasks"] for word in task if "." in word]
@@ -65,7 +71,16 @@ def test_no_play_gathers_facts_unasked() -> None:
 
 def test_up_names_no_inner_step() -> None:
     plays = [
-        play for name in ("site", "steps/prepare", "deploy") for play in load(Path(f"playbooks/{name}.yml"))
+        play
+        for name in (
+            "site",
+            "steps/prepare",
+            "steps/lock",
+            "steps/unlock",
+            "steps/wait_and_replace",
+            "deploy",
+        )
+        for play in load(Path(f"playbooks/{name}.yml"))
     ]
     printed = {
         play["name"] for play in plays if "hosts" in play and "rabbitry_inner" not in play.get("vars", {})

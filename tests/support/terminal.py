@@ -18,8 +18,8 @@ from tests.support.hosts import Host
 from tests.support.lived_in.watch import WATCH
 
 PASSWORD = "open sesame"
-# The questions of sudo and of the verbs for a password, and the verbs' questions for yes or no.
-ASKS_PASSWORD = re.compile(rb"(password (of|for) \w+( on [\w., -]+)?|\] Password): $")
+# The questions of sudo, Ansible and the verbs for a password, and the verbs' questions for yes or no.
+ASKS_PASSWORD = re.compile(rb"(password (of|for) \w+( on [\w., -]+)?|\] Password|BECOME password): $")
 ASKS = re.compile(rb"\[y/N\] $")
 GATHERING = 0.2
 PROMPT = re.compile(rb"<ended (\d+)>$")

@@ -3,10 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
 from ..schema.app_types import App
 from .facts import Work
+
+# {role: a further group whose play is a part of it}. With tags each role also installs its own packages.
+OF_ROLE = {
+    "rabbitmq": "rabbitry_declaring",
+    "celery_app": "rabbitry_commands",
+    "watch": "rabbitry_watching",
+    "backup": "rabbitry_backup",
+}
 
 
 class Host(Work):
@@ -14,6 +22,8 @@ class Host(Work):
 
     supervisor: str
     sealed: Mapping[str, str]
+    excluded: NotRequired[list[str]]
+    """The roles that tags leave out of the run."""
 
 
 class Plan(TypedDict):
@@ -36,10 +46,12 @@ def work_groups(host: Host, plan: Plan, groups: Collection[str], watch: bool) ->
     has_servers = "rabbitmq" in roles or "redis" in roles
     has_packages = any(app["packages"] for app in plan["apps"])
     has_uv = all(of_app["celery_app"]["uv"] for of_app in plan["by_app"].values())
+    excluded = host.get("excluded", [])
     has_work = {
         "rabbitry_contained": is_contained,
         "rabbitry_stale": is_stale,
         "rabbitry_settled": not is_stale and not is_contained,
+        "rabbitry_narrowed": is_stale and bool(excluded),
         **{f"rabbitry_{role}": True for role in roles},
         # Its programs are replaced after those of another host.
         "rabbitry_in_turn": host["in_turn"],
@@ -61,7 +73,10 @@ def work_groups(host: Host, plan: Plan, groups: Collection[str], watch: bool) ->
         "redis_moving": len(plan["redis"]["nodes"]) > 1
         and any(package["role"] == "redis" for package in host["newer"]),
     }
-    return [group for group, is_member in has_work.items() if is_member]
+    unwanted = {
+        group for role in excluded for group in ("rabbitry_packages", "rabbitry_python", OF_ROLE.get(role))
+    }
+    return [group for group, is_member in has_work.items() if is_member and group not in unwanted]
 
 
 def known_groups(pattern: str, groups: Collection[str]) -> str:

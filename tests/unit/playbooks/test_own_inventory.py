@@ -96,3 +96,23 @@ def test_a_playbook_of_a_clone_loads_from_any_folder_without_warnings_of_its_gro
     (tmp_path / "hosts.ini").write_text("".join(f"[{group}]\none\n" for group in groups))
     done = played(tmp_path, "-i", "hosts.ini", f"{ROOT}/playbooks/{playbook}.yml", "--list-hosts")
     assert "one" in done.stdout and done.stderr == ""
+
+
+@pytest.mark.parametrize(
+    ("options", "listed"),
+    [
+        ([], "Check Redis RabbitMQ Unlock"),
+        (["--tags", "redis"], "Check Redis Unlock"),
+        (["--skip-tags", "redis"], "Check RabbitMQ Unlock"),
+        (["--tags", "celery"], "Check Redis RabbitMQ Unlock"),
+        (["--tags", "nginx"], ""),
+    ],
+)
+def test_tags_select_the_tasks_of_an_imported_site(tmp_path: Path, options: list[str], listed: str) -> None:
+    tasks = {"Check": "Check the model", "Redis": "Set Redis up", "RabbitMQ": "Set the broker up"}
+    tasks["Unlock"] = "Record that the host is set up"
+    own = [{"import_playbook": "rabbitry.stack.site", "tags": ["celery"]}]
+    (tmp_path / "own.yml").write_text(yaml.safe_dump(own))
+    configuration = {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}
+    said = played(tmp_path, "own.yml", "--list-tasks", *options, **configuration).stdout
+    assert [name for name, task in tasks.items() if task in said] == listed.split()

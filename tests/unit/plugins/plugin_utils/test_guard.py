@@ -96,8 +96,12 @@ OWN = [
 @pytest.mark.parametrize(
     ("words", "code", "said"),
     [
-        (["rabbitry.stack.broker", "--tags", "redis"], 2, "`--tags redis` selects no part"),
-        ([f"{ROOT}/playbooks/broker.yml", "--skip-tags", "redis"], 2, "`--skip-tags redis` selects no part"),
+        (["rabbitry.stack.broker", "--tags", "redis"], 2, "has no tags, so `redis` selects no part"),
+        (
+            [f"{ROOT}/playbooks/broker.yml", "--skip-tags", "redis"],
+            2,
+            "has no tags, so `redis` selects no part",
+        ),
         (["rabbitry.stack.broker"], 2, "`broker` is a part of `site`"),
         (["own.yml", "--tags", "nginx"], 0, "nginx ran"),
     ],

@@ -8,11 +8,11 @@ from typing import Any, cast
 
 import pytest
 
-from rabbitry.ansible.inventory import command_line_variables, listed, runs_on, variables
+from rabbitry.ansible.inventory import command_line_variables, listed, runs_on, sources, variables
 from rabbitry.containers import docker
 from rabbitry.controller import programs
 from rabbitry.errors import StackError
-from rabbitry.stack.environment import find
+from rabbitry.stack.environment import Environment, find
 from tests.unit.stack_document import document
 
 STATE: dict[str, Any] = {
@@ -133,3 +133,8 @@ def test_states_have_the_names_that_supervisors_use(
     found = docker.state(cast(Any, Fake(**told)))
     assert (found["state"], found["running"], found["reason"]) == (name, running, reason)
     assert found["listens"] == [5673] and found["environment_file"] == "/etc/rabbitry/celery.env"
+
+
+def test_an_inventory_outside_of_a_checkouts_folder_gets_the_defaults(root: Path) -> None:
+    assert len(sources(Environment("local", root / "inventory/local.yml", root))) == 1
+    assert sources(Environment("hosts", root / "hosts.ini", root))[1].endswith("templates/rabbitry.yml")
