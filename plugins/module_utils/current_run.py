@@ -130,7 +130,7 @@ def _without(runs: Mapping[str, Run], *keys: str) -> dict[str, Run]:
     return {key: run for key, run in runs.items() if key not in keys}
 
 
-def _is_own(mark: Run, who: Mapping[str, Any]) -> bool:
+def _is_own(mark: Run, who: Mapping[str, object]) -> bool:
     """Whether a `mark` is from the state folder of the run `who`, whose lock lets no two runs overlap.
 
     A mark of an earlier version has only the checkout.

@@ -105,9 +105,7 @@ class Worker:
 
 @dataclass(frozen=True)
 class Program:
-    """A service that runs a program of the application besides Celery, such as a web server; `port` is 0 if
-    it has none, and `bind` is the address that it is told to listen on.
-    """
+    """A service of another program, such as a web server, told to listen at `bind`; `port` may be 0."""
 
     name: str
     service: str

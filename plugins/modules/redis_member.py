@@ -11,8 +11,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.argument_specs import defaults
 from ..module_utils.arguments.redis_member import ARGUMENTS
+from ..module_utils.arguments.spec import defaults
 from ..module_utils.errors import HintedError
 from ..module_utils.module import ansible_module
 from ..module_utils.redis import failover

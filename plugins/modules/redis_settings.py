@@ -7,8 +7,8 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.argument_specs import defaults, extended
 from ..module_utils.arguments.redis_settings import ARGUMENTS
+from ..module_utils.arguments.spec import defaults, extended
 from ..module_utils.errors import HintedError
 from ..module_utils.ledger import ROOT, Ledger
 from ..module_utils.ledger_entry import Facts

@@ -4,21 +4,19 @@ from __future__ import annotations
 
 import ast
 import re
-from collections.abc import Mapping
 from pathlib import Path
-from typing import Any
 
 import yaml
-from ansible_collections.rabbitry.stack.plugins.module_utils.argument_specs import Spec
+from ansible_collections.rabbitry.stack.plugins.module_utils.arguments.spec import Spec
 
 FOLDER = "plugins/module_utils/arguments"
-IMPORT = re.compile(r"^ *from [\w.]*\.arguments\.(\w+) import (.*)", re.M)
+IMPORT = re.compile(r"^ *from [\w.]*\.arguments\.(?!spec )(\w+) import (.*)", re.M)
 TYPES = {"path": "str", "raw": "Any", "dict": "dict[str, object]"}
 HEAD = '''"""The arguments of the module `{name}`. Written by `./inv render` from its DOCUMENTATION."""
 
 # ruff: noqa: E501, RUF100
 # fmt: off
-{imports}from ..argument_specs import Spec
+{imports}from .spec import Spec
 
 '''
 SHAPE = '''
@@ -43,9 +41,11 @@ def files(root: Path) -> dict[Path, str]:
 
 def source(name: str, options: Spec, *, is_typed: bool) -> str:
     """Return the Python source for a module with these documented options."""
-    rows = "".join(f"    {key!r}: {_spec(option)!r},\n" for key, option in options.items())
+    rows = "".join(f"    {key!r}: {spec!r},\n" for key, spec in _spec(options).items())
     shape = SHAPE.format(name=name.title().replace("_", ""))
-    shape += "".join(f"    {key}: {_type(option)}\n" for key, option in options.items())
+    shape += "".join(
+        f"    {key}: {_type(one['type'], one.get('elements', 'raw'))}\n" for key, one in options.items()
+    )
     imports = f"from typing import {'Any, ' if 'Any' in shape else ''}TypedDict\n\n" if is_typed else ""
     text = HEAD.format(name=name, imports=imports) + f"ARGUMENTS: Spec = {{\n{rows}}}\n"
     return text + shape if is_typed else text
@@ -60,15 +60,15 @@ def _options(root: Path, name: str) -> Spec:
     return options
 
 
-def _spec(option: Mapping[str, Any]) -> dict[str, object]:
-    """Convert a documented option to Ansible's specification of an argument."""
+def _spec(options: Spec) -> Spec:
+    """Convert documented options to Ansible's specification of arguments."""
     keys = ("type", "elements", "required", "default", "choices", "no_log")
-    spec = {key: option[key] for key in keys if key in option}
-    if "suboptions" in option:
-        spec["options"] = {name: _spec(inner) for name, inner in option["suboptions"].items()}
-    return spec
+    return {
+        name: {key: option[key] for key in keys if key in option}
+        | ({"options": _spec(option["suboptions"])} if "suboptions" in option else {})
+        for name, option in options.items()
+    }
 
 
-def _type(option: Mapping[str, Any]) -> str:
-    kind: str = option.get("elements") or option["type"]
-    return f"list[{TYPES.get(kind, kind)}]" if option["type"] == "list" else TYPES.get(kind, kind)
+def _type(kind: str, elements: str) -> str:
+    return f"list[{TYPES.get(elements, elements)}]" if kind == "list" else TYPES.get(kind, kind)

@@ -113,7 +113,8 @@ class Shards:
     def _run(self, suite: str, groups: Sequence[str]) -> int:
         self.record.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         with tempfile.NamedTemporaryFile("w") as file:
-            print(*groups, sep="\n", file=file, flush=True)
+            file.write("\n".join(groups))
+            file.flush()
             own = [f"--groups={file.name}", f"--record-to={self.record}", f"--commit={self.commit}"]
             own += ["--numprocesses=0"] if suite in ONE_AT_A_TIME else ["--no-loadscope-reorder"]
             return self.pytest(suite, ["-p", "tests.shards", *own])

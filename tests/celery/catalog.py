@@ -9,7 +9,7 @@ from collections.abc import Hashable, Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from tests.support.pairs import covering
+from tests.pairs import covering
 
 HERE = Path(__file__).parent
 VERSIONS = {

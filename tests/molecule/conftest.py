@@ -9,8 +9,8 @@ import pytest
 
 from rabbitry.contributing import molecule_scenarios
 from rabbitry.contributing.molecule import HEAD
+from tests.pairs import covering
 from tests.support import summary
-from tests.support.pairs import covering
 
 
 def by_pairs() -> list[molecule_scenarios.Run]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import re
+import subprocess
 from collections import Counter
 from pathlib import Path
 
@@ -101,3 +102,18 @@ def test_no_source_folder_has_a_name_that_is_left_out_of_copies() -> None:
     # Images and releases are made without them, and linters pass them over: `venv` is one.
     folders = {part for path in python_files("plugins/", "rabbitry/") for part in path.parts[:-1]}
     assert folders & IGNORED_DIRECTORIES == set()
+
+
+def test_git_marks_the_files_that_say_they_are_generated():
+    names = [
+        str(path) for path in files() if (ROOT / path).is_file() and path.suffix in (".md", ".py", ".yml")
+    ]
+    command = ["git", "check-attr", "--stdin", "linguist-generated"]
+    answer = subprocess.run(
+        command, cwd=ROOT, input="\n".join(names), text=True, capture_output=True, check=True
+    )
+    marked = {line.removesuffix(": linguist-generated: set") for line in answer.stdout.splitlines()} & set(
+        names
+    )
+    saying = {name for name in names if "Written by `./inv render`" in "".join(text(name).splitlines()[:3])}
+    assert marked and marked == saying

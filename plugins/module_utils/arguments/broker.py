@@ -2,7 +2,7 @@
 
 # ruff: noqa: E501, RUF100
 # fmt: off
-from ..argument_specs import Spec
+from .spec import Spec
 
 ARGUMENTS: Spec = {
     'state': {'type': 'str', 'required': True, 'choices': ['compared', 'restored', 'features_enabled', 'safe_to_stop']},

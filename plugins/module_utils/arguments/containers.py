@@ -2,7 +2,7 @@
 
 # ruff: noqa: E501, RUF100
 # fmt: off
-from ..argument_specs import Spec
+from .spec import Spec
 
 ARGUMENTS: Spec = {
     'file': {'type': 'path', 'default': ''},

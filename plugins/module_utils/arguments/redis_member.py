@@ -2,7 +2,7 @@
 
 # ruff: noqa: E501, RUF100
 # fmt: off
-from ..argument_specs import Spec
+from .spec import Spec
 
 ARGUMENTS: Spec = {
     'state': {'type': 'str', 'default': 'asked', 'choices': ['asked', 'joined', 'replaced', 'caught_up', 'sentinel_updated']},

@@ -4,7 +4,7 @@
 # fmt: off
 from typing import Any, TypedDict
 
-from ..argument_specs import Spec
+from .spec import Spec
 
 ARGUMENTS: Spec = {
     'owner': {'type': 'str', 'required': True},

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import cast
 
 from ..accounts import name_of_id
-from ..argument_specs import defaults, extended
 from ..arguments.probe import ARGUMENTS as DOCUMENTED
+from ..arguments.spec import defaults, extended
 from ..host import machine
 from ..host.ports import Listener, clients_of, listeners
 from ..layout import HERE

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..argument_specs import Spec, extended
+from ..arguments.spec import Spec, extended
 from ..ledger import ROOT
 
 TEXT: dict[str, Any] = {"type": "str", "required": True}

@@ -7,10 +7,10 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from .. import accounts
-from ..argument_specs import defaults, extended
 from ..arguments.packages import ARGUMENTS as PACKAGES
 from ..arguments.place import ARGUMENTS as PLACE
 from ..arguments.services import ARGUMENTS as DOCUMENTED
+from ..arguments.spec import defaults, extended
 from ..errors import HintedError
 from ..ledger import load_all
 from ..packages.errors import PackageError

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from ..inventory.programs import app_programs
 from ..schema.app_types import App
 from ..schema.stack import GROUPS
-from ..stack.description_types import DescribedHost, DescribedStack
+from ..stack.description import DescribedHost, DescribedStack
 from .accounts import Accounts
 from .host_roles import watcher_address
 from .servers import Servers

@@ -8,7 +8,7 @@ from typing import Any
 
 from ..schema.app_types import App, AppSettings
 from ..stack import apps as applications
-from ..stack.description_types import DescribedHost, DescribedStack
+from ..stack.description import DescribedHost, DescribedStack
 from . import described, host_roles, projects, server_roles
 from .accounts import Accounts, accounts
 from .application_roles import ApplicationRoles, application_roles, surroundings

@@ -15,6 +15,7 @@ from ...module_utils.probe.request import ManagedServers
 from .. import fingerprint, passwords
 from ..collection import checksum
 from ..fault import Fault
+from ..inventory.backups import warn_of_local_backups
 from ..schema.app_types import App
 from ..schema.stack_types import StackVariables
 from ..source.application import Application
@@ -35,7 +36,6 @@ from . import (
     questions,
     roles,
 )
-from .backups import warn_of_local_backups
 from .facts import Work
 from .host import Wanted
 from .managed import managed_logins

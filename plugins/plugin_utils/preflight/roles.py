@@ -24,7 +24,7 @@ def digest_inputs(
 
     `by_application` are the values of all roles' variables, `options` the names of each role's.
     """
-    found: dict[str, Any] = {
+    found: dict[str, object] = {
         f"{DECISIONS}:{role}": [
             {name: variables[name] for name in names if name in variables and name != WORKERS}
             for variables in by_application

@@ -6,7 +6,7 @@ import json
 from collections.abc import Sequence
 from typing import Final, cast
 
-from .description_types import DescribedHost
+from .description import DescribedHost
 
 # What only a look at a host tells.
 SEEN: Final = ("supervisor", "logs")

@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, cast
+from typing import Any, NotRequired, TypedDict, cast
 
 from ...module_utils import model
 from ...module_utils.from_json import as_data
 from ...module_utils.groups import STACK_GROUPS
 from ...module_utils.model_settings import Change, Client, SmokeTask
-from ..schema.app_types import App
+from ..schema.app_types import App, Worker
+from ..schema.stack_types import Program
 from .apps import app_service, apps_consumer_timeout, dead_letter_limit, with_optional_keys
-from .brokers import BROKERS, RABBITMQ
+from .brokers import BROKERS, RABBITMQ, BrokerKind
 from .celery_programs import processes
 from .celery_settings import CONSUMER_TIMEOUT
 from .celery_topology import type_of
-from .description_types import DescribedHost, DescribedStack
 from .fitting import asked_countdown
 
 # Supervisors under which the broker needs no service for epmd: there it starts its own.
@@ -24,6 +24,63 @@ STARTS_EPMD = ("launchd", "compose")
 # roles/celery_app schedules them.
 TICK = 5
 WATCHER = model.Service(model.WATCHER, "Watcher of the host's services")
+
+
+class DescribedStack(TypedDict):
+    """The input for stack.json that is the same on all hosts. Keys that end in `_on` hold inventory host
+    names, and keys that end in `_host` hold addresses.
+    """
+
+    env: str
+    runs_on: str
+    broker: BrokerKind
+    managed: list[str]
+    broker_host: str
+    management_host: str
+    backend_host: str
+    flower_host: str
+    brokers: list[str]
+    broker_nodes: list[str]
+    brokers_on: list[str]
+    broker_on: str
+    backend_on: str
+    flower_on: str
+    tls: str | bool
+    encrypted: dict[str, bool]
+    trusted: str
+    plain_ports: list[int]
+    amqp_port: int
+    management_port: int
+    redis_port: int
+    sentinel_port: int
+    master: str
+    watch: bool
+    watch_port: int
+    metrics: bool
+    alerts: Mapping[str, int]
+    dead_letter_limit: int
+    default_logins: bool
+    users: dict[str, str]
+
+
+class DescribedHost(TypedDict):
+    """One host's input for stack.json. `workers` and `programs` are keyed by application label."""
+
+    name: str
+    address: str
+    node: str
+    connection: str
+    supervisor: NotRequired[str]
+    """Absent for a host that was not probed, so that the filter fails instead of describing it."""
+    bind: NotRequired[str]
+    logs: str
+    nodes: list[str]
+    groups: list[str]
+    workers: dict[str, list[Worker]]
+    programs: dict[str, list[Program]]
+    backup: bool
+    monitors: bool
+    watch_address: str
 
 
 def stack_description(

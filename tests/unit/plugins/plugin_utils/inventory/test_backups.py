@@ -1,7 +1,7 @@
 """`up` says when the daily backups never leave their host."""
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.backups import warn_of_local_backups
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.backups import warn_of_local_backups
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""Reads and extends the argument specifications of modules, which the folder arguments/ has."""
+"""Reads and extends the argument specifications of modules that stand beside this file."""
 
 from __future__ import annotations
 
