@@ -170,14 +170,18 @@ def failure(error: HintedError) -> None:
 
 
 def warnings(notes: Iterable[Fault]) -> None:
-    """Print warnings, which come after the answer."""
+    """Print warnings, which come after the answer; one without a hint asks for nothing, and is called a note.
+
+    A warning that hosts keep as one text has its hint in a last line, after `hint: `.
+    """
     for each in notes:
-        note("\n" + block(each, "warning"))
+        message, _, hint = (each.message, "", each.hint) if each.hint else each.message.partition("\nhint: ")
+        note("\n" + block(Fault(message, hint, each.log), "warning" if hint else "note"))
 
 
 def block(fault: Fault, kind: str = "error") -> str:
     """A fault as text, with `error:` or another `kind` at its beginning."""
-    colour = "red" if kind == "error" else "yellow"
+    colour = {"error": "red", "note": "dim"}.get(kind, "yellow")
     parts = [f"{paint(kind + ':', colour, sys.stderr)} {fault.message}"]
     if fault.log:
         parts.append("\n".join(f"  {text}" for text in fault.log))

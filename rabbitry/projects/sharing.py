@@ -28,7 +28,7 @@ CLOSED_LINES = re.compile(r"^# This file (?:has|may have) a password in clear\.\
 # By this comment a user says that the value in its line is none.
 NO_SECRET = "# no secret"
 VAULT = "move it into a vault (docs/tls.md)"
-TEMPLATE = re.compile(r"\{\{.*?\}\}", re.S)
+TEMPLATE = re.compile(r"\{\{(?:(?!\{\{).)*?\}\}", re.S)
 # A text within a template that can become its value.
 LITERAL = re.compile(r"""(?:\{\{|\bdefault\(|\bd\()\s*(['"])(.+?)\1""")
 

@@ -130,7 +130,8 @@ def plain_text_notes(stack: StackVariables, groups: Groups, host: str) -> list[s
     if stack["stack_tls"] != "" or servers[:1] != [host] or not others:
         return []
     return [
-        "passwords and tasks travel between the hosts in clear: write `stack_tls: both`, run ./inv up, and "
+        "passwords and tasks travel between the hosts in clear\n"
+        "hint: write `stack_tls: both`, run ./inv up, and "
         'write `stack_tls: only`; or write `stack_tls: "off"` if only this stack uses the network'
     ]
 
@@ -194,7 +195,7 @@ def judge_handshake(
         f"the certificate `{source['certificate']}` for host {host} is refused by {who}: {newest or older}"
     )
     if exists and not is_used:
-        return [], [f"{message}; {hint}"]
+        return [], [f"{message}\nhint: {hint}"]
     check = ["openssl", "verify", "-x509_strict", "-purpose", "sslserver", "-CAfile", source["ca"]]
     check += ["-untrusted", source["certificate"], source["certificate"]]
     return [Fault(message, f"{shlex.join(map(str, check))}   # {hint}")], []

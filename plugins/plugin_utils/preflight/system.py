@@ -48,7 +48,10 @@ def _judge_release(seen: HostFacts, host: str) -> tuple[list[Fault], list[str]]:
     why = f" ({row['note']})" if row["note"] else ""
     message = f"{has}, which is not supported{why}: {', '.join(oldest_supported_systems())} or newer are"
     if row.get("from") == OLDER and seen["seal"]:
-        return [], [message]  # the stack was set up when the system was still supported
+        # The stack was set up when the system was still supported.
+        return [], [
+            f"{message}\nhint: upgrade that system; docs/reference/supported-releases.md has the releases"
+        ]
     return [Fault(message, "sw_vers" if name == "macOS" else "cat /etc/os-release")], []
 
 

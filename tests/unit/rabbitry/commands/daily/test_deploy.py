@@ -135,7 +135,7 @@ def test_a_deployment_tells_what_was_and_is_in_use(
     assert site.ran == [("deploy", MINE)]
     out, err = capsys.readouterr()
     assert "web2  aaaaaaaa  bbbbbbbb" in out
-    assert "warning: undid changes made by hand" in err and "stays at release" not in err
+    assert "note: undid changes made by hand" in err and "stays at release" not in err
 
 
 def test_another_application_is_named(environment: Environment, site: Site) -> None:
