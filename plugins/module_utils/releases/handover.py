@@ -29,7 +29,7 @@ STALLED = 10.0
 QUESTIONS = 5
 # A message names so many killed tasks.
 MOST_NAMED = 10
-RECEIVED = re.compile(r"Task (\S+)\[(\S+)\] (received|succeeded|raised|retry)")
+RECEIVED = re.compile(r"Task (\S+)\[(\S+)\] (received|succeeded|raised|retry|returned)")
 HINT = "give the task a `time_limit`, or raise `stack_longest_task`; then: ./inv up"
 
 

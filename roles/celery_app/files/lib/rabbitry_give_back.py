@@ -5,6 +5,7 @@ Celery does that only when the worker's connection closes, which is after its la
 
 from __future__ import annotations
 
+import logging
 from functools import partial
 from typing import Any
 from weakref import WeakKeyDictionary, ref
@@ -15,6 +16,7 @@ from celery.worker.state import reserved_requests, task_ready
 
 BEGUN, WITHHELD = "begun", "withheld"
 
+logger = logging.getLogger(__name__)
 # The requests that this worker has, in the order of their arrival.
 received: WeakKeyDictionary[Any, None] = WeakKeyDictionary()
 # Those that will never run here, until their messages are back in the queue.
@@ -71,10 +73,11 @@ def requeue(consumer: Any) -> None:
         consumer.cancel_task_queue(queue.name)
     while withheld:
         # The last one first: Redis puts each at the head of its queue.
-        message = withheld.pop().message
+        request = withheld.pop()
         # The broker has taken back those of a lost connection already.
-        if message.channel is consumer.task_consumer.channel:
-            message.requeue()
+        if request.message.channel is consumer.task_consumer.channel:
+            request.message.requeue()
+        logger.info("Task %s[%s] returned to its queue", request.name, request.id)
 
 
 @control_command(visible=False)

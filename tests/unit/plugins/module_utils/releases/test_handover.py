@@ -115,6 +115,7 @@ def test_a_worker_that_cannot_be_asked_is_covered_and_its_killed_task_is_read_fr
     machine: Machine, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     log = ["Task shop.mail[1] received", "Task shop.mail[1] succeeded in 1s", "Task shop.export[2] received"]
+    log += ["Task shop.mail[3] received", "Task shop.mail[3] returned to its queue"]
     seconds = itertools.count(step=40)
     monkeypatch.setattr(machine.hand, "log", lambda *_: log)
     monkeypatch.setattr(handover, "time", SimpleNamespace(time=time.time, monotonic=lambda: next(seconds)))
