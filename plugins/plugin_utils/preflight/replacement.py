@@ -118,6 +118,8 @@ class Replacement:
             return anyway
         git = f"git -C {shlex.quote(self.source.origin['source'])}"
         catch_up = "fetch --unshallow" if git_origin.is_shallow(self.source.tree) else "pull"
+        if self._is_ancestor is False and self.source.origin["branch"] != self.running["branch"]:
+            catch_up = f"merge {shlex.quote(self.running['commit'][:SHORT])}"
         return f"{git} {catch_up}   # and try again; or:\n{anyway}"
 
 

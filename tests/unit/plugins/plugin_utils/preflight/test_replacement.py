@@ -42,6 +42,15 @@ def test_a_clone_that_is_behind_replaces_nothing_unasked(ann: Clone, has_fetched
         assert judge(running, source, deploys=deploys, any_commit=True).replaced == ["app"]
 
 
+def test_on_another_branch_the_hint_merges_the_running_commit(ann: Clone) -> None:
+    ann.commit("app = 2")
+    running = ann.read()
+    ann.git("checkout", "-qb", "feature", "HEAD~")
+    hint = judge(running, ann.read(), deploys=True).faults[0].hint
+    ann.git(*hint.partition("#")[0].split()[1:])
+    assert not judge(running, ann.read()).kept
+
+
 def test_a_later_commit_says_what_it_replaces_and_which_ignored_files_go(ann: Clone) -> None:
     bob = ann.clone("bob")
     ann.write({".env": "", "tasks.py": "app = 'hot fix'"})
