@@ -241,7 +241,9 @@ def test_two_colleagues_and_a_ci_job_replace_nothing_by_accident(reader: Reader)
         "secrets.VAULT_PASSWORD": password,
     }
     path = f"/opt/uv/bin:{home}/.local/bin:/usr/bin:/bin"
-    said = play(laptop, job, "runner", secrets, WORK=f"{home}/work", HOME=home, PATH=path)
+    said = play(
+        laptop, job, "runner", secrets, WORK=f"{home}/work", HOME=home, PATH=path, UV_SYSTEM_CERTS="1"
+    )
     print(said)
     assert "removes files that git ignores: `.env`" in said and password not in said
     assert runs(hers, "green", False)
