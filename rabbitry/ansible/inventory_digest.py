@@ -14,7 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive im
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import reads
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.reads import Read
 
-from rabbitry.ansible.inventory import source_files, variables
+from rabbitry.ansible.inventory import runs_on, source_files, variables
 from rabbitry.ansible.inventory_files import LOADER
 from rabbitry.ansible.yaml_limits import first_excess
 from rabbitry.stack.environment import Environment
@@ -54,7 +54,8 @@ def of_inventory(environment: Environment, read: Read, unused: Collection[str] =
             if unused and path not in sources and path.parent not in sources:
                 text = _without(text, unused)
             whole += f"{path}\0{text}\0" if text or not unused else ""
-    given = variables(environment)
+    # Until the first `up` has written the model, no value means `hosts`.
+    given = variables(environment) | {"RABBITRY_ON": runs_on(environment) or "hosts"}
     names = {*read["environment"], *(name for name in given if name.startswith("ANSIBLE_"))}
     whole += repr([(name, given.get(name)) for name in sorted(names)])
     return hashlib.sha256(whole.encode(errors="surrogateescape")).hexdigest()

@@ -18,6 +18,7 @@ from rabbitry.events import Play
 from rabbitry.stack.environment import ROOT, Environment
 from tests.unit.looked_up import WAYS, Project, encrypted, inline_vault, write
 from tests.unit.rabbitry.test_events import PLAYBOOK, environment  # noqa: F401
+from tests.unit.stack_document import document
 
 HERE = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
 USER = "ansible_user"
@@ -161,6 +162,7 @@ def test_a_decision_counts_if_a_vault_uses_it_for_the_login(
     encrypted(project.variables / "workers/vault.yml", json.dumps({USER: user}))
     write(project.variables / "workers/plain.yml", f"{changed}: old")
     project.play()
+    project.environment.stack.write_text(json.dumps(document()))  # as the first `up` does after the logins
     assert logins.known(project.environment)
     write(project.variables / "workers/plain.yml", f"{changed}: new")
     assert bool(logins.known(project.environment)) is is_kept
