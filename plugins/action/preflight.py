@@ -15,6 +15,7 @@ from ansible.template import trust_as_template
 from ansible.utils.display import Display
 
 from ..module_utils.arguments.preflight import ARGUMENTS
+from ..module_utils.containers.engine import Engine
 from ..module_utils.probe.answer import HostFacts
 from ..module_utils.probe.request import ProbeRequest
 from ..plugin_utils import dry_state, passwords, reads, tags
@@ -40,7 +41,7 @@ from ..plugin_utils.preflight import (
 )
 from ..plugin_utils.preflight.containers import judge_contained
 from ..plugin_utils.preflight.deploy_record import Recorder
-from ..plugin_utils.preflight.facts import Engine, host_facts
+from ..plugin_utils.preflight.facts import host_facts
 from ..plugin_utils.preflight.foreign_servers import ssh_command
 from ..plugin_utils.preflight.host import Wanted, judge
 from ..plugin_utils.preflight.managed import managed_logins

@@ -53,8 +53,7 @@ EXCEPTIONS = {
     "it is inside of a release or an environment that Rabbitry has built": """
         compose/fill.py main
         releases/access.py _seal
-        releases/data_folders.py _take_over link
-        releases/database_files.py keep
+        releases/data_folders.py _take_over keep_databases link
         releases/restore.py _replace put_back record_built
         releases/side_by_side.py discard
         virtualenv/build.py fill

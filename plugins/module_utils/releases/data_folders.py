@@ -10,7 +10,6 @@ from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
 from .. import files
-from . import database_files
 from .access import acting_as
 from .error import DeploymentError
 from .manifest import Item, item_at
@@ -97,7 +96,7 @@ class DataFolders:
         if self.data is None:
             return []
         linked = [name for name in single if self._inside(name) == name]
-        database_files.keep(self.release, linked, self.data, self.account)
+        keep_databases(self.release, linked, self.data, self.account)
         for name in (name for name in outermost(folders) if self._inside(name) == name):
             self.fill(self.data, name)
             if (self.release / name).is_dir():
@@ -189,3 +188,21 @@ def _copy(source: Path, target: Path) -> None:
         unfinished = target.with_name(f".{os.getpid()}.rabbitry")
         shutil.copy(source, unfinished)
         unfinished.replace(target)
+
+
+def keep_databases(release: Path, names: Iterable[str], data: Path, owner: Account) -> None:
+    """Move the SQLite files `names` from a release to the directory `data`, where the account `owner` can
+    write to them, and leave a link to each in the release.
+
+    Files in `data` stay as they are: only the first release that has a file fills it. A release belongs to
+    root and is removed later. `owner` has the ids `user` and `group` of the account that writes the files.
+    """
+    for name in names:
+        path, moved = release / name, data / name.replace(os.sep, "-")
+        content = files.read(path)
+        if content is not None:
+            if files.status(moved) is None:
+                files.write(moved, content, 0o640, owner.get("user", -1), owner.get("group", -1))
+            path.unlink()
+        files.make_directories(path.parent)
+        path.symlink_to(moved)

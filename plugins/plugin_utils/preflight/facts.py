@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final, NotRequired, TypedDict
 
-from ...module_utils.containers.engine import Engine as Engine
+from ...module_utils.containers.engine import Engine
 from ...module_utils.host.machine import System
 from ...module_utils.layout import LINUX
 from ...module_utils.probe.answer import HostFacts

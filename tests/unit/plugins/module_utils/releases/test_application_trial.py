@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import database_files
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import data_folders
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import (
     Imported,
@@ -108,7 +108,7 @@ def test_they_lie_outside_of_it_and_stay_for_the_next_one(tmp_path: Path) -> Non
         release = tmp_path / f"release{number}"
         release.mkdir()
         (release / "db.sqlite3").write_text(f"brought by {number}")
-        database_files.keep(release, ["db.sqlite3", "more/db.sqlite3"], data, owner)
+        data_folders.keep_databases(release, ["db.sqlite3", "more/db.sqlite3"], data, owner)
         assert (release / "db.sqlite3").read_text() == "brought by 1"
         (release / "more/db.sqlite3").write_text("written")
     assert {path.name for path in data.iterdir()} == {"db.sqlite3", "more-db.sqlite3"}
