@@ -43,7 +43,7 @@ def texts(given: Mapping[str, Any], decrypt: Callable[[str], str]) -> Iterator[s
 
 def group_variables(given: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
     """Return the unresolved variables that the inventory files themselves set for each group of the host, by
-    group.
+    group, if group_vars/all sets them too.
 
     Only files with `stack_*` variables of groups are read, and no script or plugin runs again.
     """
@@ -59,8 +59,10 @@ def group_variables(given: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
     host = inventory.hosts.get(given.get("inventory_hostname"))
     # A host's own value is meant to win.
     own = host.vars if host else {}
+    of_all = (path for path in _paths(given) if re.search(r"group_vars/all\b(?!-)", path.as_posix()))
+    names = {name for path in of_all for name in re.findall(r"(?m)^[^#\w]*(\w+)\W?:", _read(path))} - {*own}
     return {
-        group: {name: value for name, value in inventory.groups[group].vars.items() if name not in own}
+        group: {name: value for name, value in inventory.groups[group].vars.items() if name in names}
         for group in ("all", *given["group_names"])
         if group in inventory.groups
     }

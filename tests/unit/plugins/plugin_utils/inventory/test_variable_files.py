@@ -90,8 +90,13 @@ def test_the_variables_that_an_inventory_file_gives_to_the_groups_of_a_host(
     (tmp_path / "script").write_text(f"#!/bin/sh\ntouch {tmp_path}/ran # stack_vhost in vars\n")
     (tmp_path / "script").chmod(0o755)
     sources = [str(tmp_path / name if source == "file" else tmp_path), "web1,"]
-    found = variable_files.group_variables({"ansible_inventory_sources": sources, "group_names": ["mine"]})
-    assert found == {"all": {}, "mine": {"stack_vhost": "mine"}}
+    given = {"ansible_inventory_sources": sources, "group_names": ["mine"]}
+    (tmp_path / "group_vars").mkdir()
+    (tmp_path / "group_vars/mine.yml").write_text("stack_vhost: meant to win\n")
+    (tmp_path / "group_vars/all.yml").write_text("# stack_vhost: unused\n")
+    assert variable_files.group_variables(given) == {"all": {}, "mine": {}}
+    (tmp_path / "group_vars/all.yml").write_text("stack_vhost: app\n")
+    assert variable_files.group_variables(given) == {"all": {}, "mine": {"stack_vhost": "mine"}}
     assert not (tmp_path / "ran").exists()
 
 
