@@ -7,7 +7,7 @@ import threading
 from celery import Celery
 from celery.schedules import crontab
 
-VERSION = 1
+RATES = {"EUR": 1.0, "USD": 0.9}
 MAIL_HOST, MAIL_PORT = "127.0.0.1", 2525
 
 app = Celery("shop")
@@ -26,8 +26,9 @@ def work(seconds):
 
 
 @app.task
-def place_order():
+def place_order(price=20):
     work(0.04)
+    return price * RATES["EUR"]
 
 
 @app.task(autoretry_for=(TimeoutError,), retry_backoff=1)
