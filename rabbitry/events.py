@@ -144,5 +144,5 @@ def _fault(data: Mapping[str, Any]) -> Fault:
         str(data.get("message", "")),
         str(data.get("hint") or ""),
         tuple(map(str, data.get("log") or ())),
-        str(data.get("subject") or ""),
+        subject=str(data.get("subject") or ""),
     )
