@@ -31,10 +31,10 @@ class Break:
     says: str
 
 
-@pytest.fixture(scope="module")
-def running() -> Iterator[Checkout]:
-    """A stack on Debian 12: in every run the one that has systemd there."""
-    with Checkout.fresh("running", "bookworm") as found:
+@pytest.fixture(scope="module", params=["trixie", pytest.param("bookworm", marks=pytest.mark.long)])
+def running(request: pytest.FixtureRequest) -> Iterator[Checkout]:
+    """A stack on each Debian; the default run builds the images of only one."""
+    with Checkout.fresh("running", request.param) as found:
         found.inv("up", seconds=300)
         yield found
 
