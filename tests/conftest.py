@@ -27,6 +27,8 @@ from tests.support.hosts import Host  # noqa: E402 - the same
 from tests.support.lived_in.watch import WATCH  # noqa: E402 - the same
 
 FAILED_STEP = pytest.StashKey[dict[str, str]]()
+# The threads are those of pytest-xdist and of other tests. On a test host this warning counts.
+FORK_BESIDE_THREADS = pytest.mark.filterwarnings("ignore:This process .* multi-threaded:DeprecationWarning")
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -49,6 +51,7 @@ def pytest_configure(config: pytest.Config) -> None:
     )
     config.addinivalue_line("markers", "long: runs only with --whole, that is, when its suite is asked for")
     config.addinivalue_line("markers", "ci: runs in the shard `ci`, and not in a plain `./inv test`")
+    config.addinivalue_line("markers", "calls(*commands): runs these on a host, and asserts what they did")
     config.stash[FAILED_STEP] = {}
     WATCH.on = True
     if config.getoption("--require-hosts") and (reason := images.why_not_built()):
@@ -59,6 +62,7 @@ def pytest_itemcollected(item: pytest.Item) -> None:
     """Of the suites with test hosts, a plain `./inv test` has only `flow`."""
     if item.get_closest_marker("hosts") and not item.nodeid.startswith("tests/flow/"):
         item.add_marker("ci")
+    item.add_marker(FORK_BESIDE_THREADS)
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
@@ -94,15 +98,22 @@ def no_environment_selected() -> Generator[None]:
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
+    # Other tests also run earlier releases of ours, whose warnings nobody can mend.
+    is_default = not (item.get_closest_marker("long") or item.get_closest_marker("ci"))
+    WATCH.filters = item.config.getini("filterwarnings") if is_default else ()
     if item.get_closest_marker("steps") and (failed := item.config.stash[FAILED_STEP].get(_sequence(item))):
         pytest.skip(f"builds on {failed}, which failed")
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_runtest_call() -> Generator[None]:
-    """A test that has passed ends with the comparison of its hosts."""
+def pytest_runtest_call(item: pytest.Item) -> Generator[None]:
+    """A test that has passed ends with the comparison of its hosts, and has called what its mark says."""
+    WATCH.commands.clear()
     yield
     WATCH.compare()
+    marked = [command for mark in item.iter_markers("calls") for command in mark.args]
+    missing = [command for command in marked if not WATCH.has_called(command)]
+    assert not missing, f"the mark `calls` names {missing}, which the test has not run on a host"
 
 
 @pytest.hookimpl(wrapper=True)

@@ -24,6 +24,7 @@ def runs_as_services(laptop: Laptop) -> None:
     assert laptop.type("rabbitry call shop.tasks.add 4 5") == "9"
 
 
+@pytest.mark.calls("dev", "call", "init", "up")
 def test_on_an_empty_machine_a_project_with_only_redis_gets_no_rabbitmq(tmp_path: Path) -> None:
     with with_rabbitry("first-lines", tmp_path, "sudo") as laptop:
         with_project(laptop)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -10,6 +11,7 @@ import pytest
 
 from tests.support.checkout import ORIGIN, Checkout
 from tests.support.hosts import Host
+from tests.support.service import HostService
 from tests.support.terminal import PASSWORD, Screen, Shell, add_user
 
 pytestmark = [pytest.mark.hosts, pytest.mark.steps]
@@ -66,6 +68,14 @@ class Laptop:
 
     def changed(self, env: str = "local") -> int:
         return Checkout(self.host).changed(env, clone=CLONE)
+
+    def add(self) -> str:
+        """What the workers make of 2 and 3 with the sample's task `add`."""
+        return self.shell.type("invoke call sample.tasks.add 2 3").text.split()[-1]
+
+    def redis(self, *command: str) -> str:
+        login = {"REDISCLI_AUTH": self.host.read(f"{CLONE}/.state/local/secrets/redis").strip()}
+        return self.host.run(["redis-cli", *command], env=login).out.strip()
 
     def echoes(self) -> bool:
         return " echo " in self.shell.type("stty -a").text
@@ -130,8 +140,55 @@ def test_state_that_root_made_is_named_with_its_fix(laptop: Laptop) -> None:
     laptop.shell.type("invoke status")
 
 
+@pytest.mark.calls("logs")
+def test_logs_has_what_a_task_has_logged(laptop: Laptop) -> None:
+    laptop.shell.type("invoke call sample.tasks.slow 0.25")
+    assert "working for 0.25 s" in laptop.shell.type("invoke logs worker").text
+    assert "working for" not in laptop.shell.type("invoke logs beat").text
+
+
+@pytest.mark.calls("status", "doctor")
+def test_status_and_doctor_name_a_stopped_service(laptop: Laptop) -> None:
+    beat = HostService(laptop.host, "stack-beat")
+    beat.stop()
+    status, doctor = (laptop.shell.type(f"invoke {name}", check=False) for name in ("status", "doctor"))
+    beat.start()
+    assert status.rc == 1 and re.search(r"stack-beat.* (stopped|not run)", status.text)
+    assert doctor.rc == 1 and "beat/down" in doctor.text
+
+
+@pytest.mark.calls("deploy")
+def test_deploy_asks_once_and_the_new_code_runs(laptop: Laptop) -> None:
+    assert laptop.add() == "5"
+    laptop.shell.type("sed -i 's/x + y/x * y/' roles/celery_app/files/sample/sample/tasks.py")
+    assert laptop.without_ticket("invoke deploy").asked == 1
+    assert laptop.add() == "6"
+
+
+@pytest.mark.calls("rollback")
+def test_rollback_after_another_sudo_asks_once_and_the_old_code_runs(laptop: Laptop) -> None:
+    assert laptop.with_ticket("invoke rollback").asked == 1
+    assert laptop.add() == "5"
+    laptop.shell.type("git checkout roles")
+
+
+@pytest.mark.calls("backup", "restore")
+def test_restore_brings_back_what_backup_has_saved(laptop: Laptop) -> None:
+    laptop.redis("mset", "lost", "saved", "changed", "saved")
+    laptop.shell.type("invoke backup")
+    assert (laptop.redis("del", "lost"), laptop.redis("set", "changed", "later")) == ("1", "OK")
+    laptop.shell.type("invoke restore --yes")
+    assert laptop.redis("mget", "lost", "changed").split() == ["saved", "saved"]
+    assert laptop.add() == "5"
+
+
+def test_destroy_after_another_sudo_asks_once(laptop: Laptop) -> None:
+    assert laptop.with_ticket("invoke destroy", answers=["y"]).asked == 1
+    assert not laptop.host.exists("/opt/rabbitry")
+
+
+@pytest.mark.long
 def test_ones_own_tasks_run(laptop: Laptop) -> None:
-    assert laptop.without_ticket("invoke destroy", answers=["y"]).asked == 1
     laptop.host.run("mkdir shop && cat >shop/tasks.py", user="dev", cwd="/home/dev", stdin=TASKS)
     laptop.shell.type("invoke new app shop --source ~/shop")
     assert laptop.without_ticket("invoke up --env shop").asked == 1
@@ -139,7 +196,8 @@ def test_ones_own_tasks_run(laptop: Laptop) -> None:
     assert screen.asked == 1 and screen.text.split()[-1] == "5"
 
 
-def test_deploy_asks_once(laptop: Laptop) -> None:
+@pytest.mark.long
+def test_ones_own_code_is_deployed(laptop: Laptop) -> None:
     laptop.shell.type("sed -i 's/x + y/x * y/' ~/shop/tasks.py")
     assert laptop.without_ticket("invoke deploy --env shop").asked == 1
     assert laptop.shell.type(CALL).text.split()[-1] == "6"
@@ -155,7 +213,7 @@ def test_each_command_asks_at_most_once(laptop: Laptop, verb: str) -> None:
 
 
 @pytest.mark.long
-def test_rollback_after_another_sudo_asks_once(laptop: Laptop) -> None:
+def test_ones_own_code_is_rolled_back(laptop: Laptop) -> None:
     assert laptop.with_ticket("invoke rollback --env shop").asked == 1
     assert laptop.shell.type(CALL).text.split()[-1] == "5"
 
@@ -170,8 +228,9 @@ def test_a_sudo_that_gives_no_tickets_is_asked_for_once_too(laptop: Laptop) -> N
         laptop.host.run(["rm", "/etc/sudoers.d/strict"])
 
 
-def test_destroy_after_another_sudo_asks_once(laptop: Laptop) -> None:
-    assert laptop.with_ticket("invoke destroy --env shop", answers=["y"]).asked == 1
+@pytest.mark.long
+def test_destroy_asks_once(laptop: Laptop) -> None:
+    assert laptop.without_ticket("invoke destroy --env shop", answers=["y"]).asked == 1
     assert not laptop.host.exists("/opt/rabbitry")
 
 

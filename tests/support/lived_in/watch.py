@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from tests.support.docker import docker
-from tests.support.lived_in import comparison
+from tests.support.lived_in import comparison, deprecations
 from tests.support.snapshot import Snapshot
 
 if TYPE_CHECKING:
@@ -38,6 +38,7 @@ class Watched:
     expected: list[str] = field(default_factory=list)
     arrived: bool = False
     destroying: bool = False
+    notes_deprecations: bool = False
 
     def before_up(self) -> None:
         """Take what is new on a host without a stack for the test's own preparation."""
@@ -72,6 +73,9 @@ class Watched:
             found = comparison.leftovers(self.before, self._now(), self.expected)
         else:
             found = comparison.harm(self.before, self._now(like=self.before), self.expected)
+        if self.notes_deprecations:
+            lines = deprecations.found(self.host)
+            found += [line for line in lines if not any(re.match(one, line) for one in self.expected)]
         self.expected += [re.escape(line) + "$" for line in found]
         return [f"{self.host.name} {line}" for line in found]
 
@@ -90,18 +94,27 @@ class Watch:
     def __init__(self) -> None:
         self.on = False
         self.hosts: dict[str, Watched] = {}
+        self.filters: Sequence[str] = ()
+        """pytest's `filterwarnings`, if a host that starts now is to report deprecations."""
+        self.commands: list[str] = []
+        """What the present test has run on hosts."""
         self._used = False
         self._found: list[str] = []
 
     def add(self, host: Host, lived_in: bool) -> None:
         """Take the first snapshot of a host that has just booted."""
-        if self.on:
-            self.hosts[host.name] = Watched(host, lived_in, Snapshot.of(host, *WORKPLACES))
+        if not self.on:
+            return
+        if self.filters:
+            deprecations.begin(host, self.filters)
+        before = Snapshot.of(host, *WORKPLACES)
+        self.hosts[host.name] = Watched(host, lived_in, before, notes_deprecations=bool(self.filters))
 
     def command(self, words: Sequence[str]) -> None:
         """Hear of a command before it runs. It may reach any host, by ssh."""
         self._used = True
         line = " ".join(words)
+        self.commands.append(line)
         for watched in list(self.hosts.values()):
             if UP.search(line):
                 if watched.is_destroyed():
@@ -109,6 +122,11 @@ class Watch:
                 watched.before_up()
             if DESTROY.search(line):
                 watched.before_destroy()
+
+    def has_called(self, command: str) -> bool:
+        """Say whether the present test has run this command of Rabbitry's on a host."""
+        call = re.compile(rf"(^|[ /])(inv|invoke|rabbitry) {command}( (?!--help)|$)")
+        return any(map(call.search, self.commands))
 
     def remove(self, host: Host) -> None:
         """Compare a host for the last time. The next `compare` reports it: no clean-up is cut short."""
