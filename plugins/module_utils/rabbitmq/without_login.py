@@ -32,6 +32,8 @@ DELETIONS = {
 }
 # Debian's rabbitmqctl hands its arguments to a shell, which would expand these.
 EXPANDED = re.compile(r"[$`\\\n]")
+# RabbitMQ 3.10 cannot export the checksum of the file that it has loaded, which is a global parameter.
+EXPORT = "maps:remove(global_parameters, rabbit_definitions:all_definitions())."
 EXCHANGE = ("name", "type", "durable", "auto_delete", "internal", "arguments")
 
 
@@ -63,10 +65,9 @@ class BrokerWithoutLogin(Broker):
         try:
             exported: Fields = self._json("export_definitions", "-")
         except BrokerError:
-            if not seconds:
-                raise
-            self._ctl("await_startup", "--timeout", str(int(seconds)))
-            exported = self._json("export_definitions", "-")
+            if seconds:
+                self._ctl("await_startup", "--timeout", str(int(seconds)))
+            exported = self._json("--formatter=json", "eval", EXPORT)["value"]
         return whole(exported, self._exchanges_beside(exported))
 
     def _exchanges_beside(self, exported: Fields) -> list[Fields]:

@@ -60,3 +60,16 @@ def test_a_listed_node_outside_of_the_cluster_is_named(broker):
     broker.refuse_other_cluster(["rabbit@a"])
     with pytest.raises(BrokerError, match="`rabbit@b` of `rabbitmq_cluster_nodes`"):
         broker.refuse_other_cluster(["rabbit@a", "rabbit@b"])
+
+
+def test_a_node_whose_export_fails_is_asked_without_its_global_parameters(monkeypatch):
+    exported = {"exchanges": [], "vhosts": [{"name": "shop"}]}
+
+    def run(words):
+        if "export_definitions" in words:
+            return 70, "", "** (FunctionClauseError) no function clause matching in JSON.Encoder.BitString"
+        return 0, json.dumps({"result": "ok", "value": exported}), ""
+
+    monkeypatch.setattr(without_login.epmd, "has_node", lambda _: True)
+    broker = without_login.BrokerWithoutLogin("http://a:1", run, "sh", {"exchanges": []}, "/none")
+    assert broker.read(0) == exported
