@@ -171,7 +171,9 @@ class ActionModule(ModuleRunner):
             is_last = deploys or not (arguments["upgrades"] or (certificates and work["stale"]))
             # The next `up` has to say again that a release is kept, or install the source.
             save_record(inventory, record if is_last and not releases.kept else None, fetched, read)
-        standing = [{"message": text, "hint": "./inv deploy"} for text in facts["standing"]]
+        # A release does not stay if this run brings another source.
+        staying = [] if releases.replaced else facts["standing"]
+        standing = [{"message": text, "hint": "./inv deploy"} for text in staying]
         standing += unchanged.additions(facts, target.host)
         return {
             **result,
