@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import re
 
 from rich.console import Console
 from rich.terminal_theme import DIMMED_MONOKAI
@@ -22,6 +23,7 @@ PICTURED = ROOT / "tests/support/pictured"
 VARIABLES = "~/.local/share/rabbitry/inventory/group_vars/local.yml"
 COMMIT = "git add -A && git -c user.name=ann -c user.email=ann@example.org commit -q -m Shop"
 COLUMNS, MINUTE = 100, 60
+CELERYS_FRAMES = re.compile(r"(?m)(?:^    File .*/site-packages/celery/.*\n(?:      .*\n)*)+")
 ERASE_LINE = "\x1b[2K"
 
 
@@ -44,7 +46,7 @@ def screen(host: Host, command: str) -> str:
     typed = ["script", "--quiet", "--return", "--command", f"stty cols {COLUMNS}; {command}", "/dev/null"]
     terminal = {**ENVIRONMENT, "TERM": "xterm"}
     result = host.run(typed, cwd=SOURCE, env=terminal, check=False, seconds=5 * MINUTE)
-    assert result.rc == 1, result.out
+    assert result.rc == 1 and "site-packages/ansible_collections" not in result.out, result.out
     lines = [f"$ {command}"]
     for line in result.out.replace("\r", "").split("\n"):
         # The moving line of the progress ends by going one line up and erasing that.
@@ -55,9 +57,9 @@ def screen(host: Host, command: str) -> str:
 
 
 def rolled_back(host: Host) -> str:
-    """`deploy` of a commit with a wrong key in one task."""
+    """`deploy` of a commit with a wrong key in one task; `…` stands for Celery's frames in the traceback."""
     host.run(f"""sed -i 's/RATES\\["EUR"]/RATES["eur"]/' shop.py && {COMMIT}""", cwd=SOURCE)
-    return screen(host, "rabbitry deploy")
+    return CELERYS_FRAMES.sub("    …\n", screen(host, "rabbitry deploy"))
 
 
 def failing_mails(host: Host) -> str:
