@@ -17,7 +17,7 @@ PAGES += [path for path in files() if path.parts[:2] == ("examples", "team") and
 # The installed command has the name of the project, so only pages about it are searched for it.
 INSTALLED = [path for path in PAGES if str(path).startswith(("examples/team/", "docs/", "troubleshooting/"))]
 CALL = re.compile(r"\./inv (?=[a-z])([^`\n|&\"#;]*)")
-INSTALLED_CALL = re.compile(r"\brabbitry (?=[a-z])([^`\n|&\"#;]*)")
+INSTALLED_CALL = re.compile(r"(?<![\w/])rabbitry (?=[a-z])([^`\n|&\"#;]*)")
 COLLECTION = Collection.from_module(tasks)
 VERBS = {context.name: context for context in COLLECTION.to_contexts()}
 
@@ -39,7 +39,7 @@ def test_its_commands_have_their_verbs_and_options(page: str) -> None:
         words = with_option_names(own_and_passed_on(typed)[0], COLLECTION)
         options = [re.split("[=.,:]", word)[0] for word in words if word.startswith("-")]
         known = VERBS.get(words[0].strip(".,:)"))
-        unknown += [call] if not known or set(options) - set(known.flag_names()) else []
+        unknown += [call] if not known or set(options) - {"--help", *known.flag_names()} else []
     assert unknown == []
 
 
