@@ -161,7 +161,7 @@ def test_hosts_are_told_when_a_run_that_failed_is_at_work_no_more(
     assert told == ([(["here"], "free")] if fails and not check else [])
 
 
-@pytest.mark.parametrize("playbook", ["site", "steps/begin_change"])
+@pytest.mark.parametrize("playbook", ["steps/lock", "steps/begin_change"])
 def test_a_run_begins_with_the_task_that_is_looked_for(playbook: str) -> None:
     plays = yaml.safe_load((ROOT / f"playbooks/{playbook}.yml").read_text())
     tasks = [task for play in plays for task in play.get("tasks", ())]

@@ -14,6 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_worker
 
 from rabbitry.dev.commands import Command, Workplace
 from rabbitry.env.description import Service
+from tests.support.repository import ROOT
 from tests.unit.described import HOME, described
 from tests.unit.stack_document import stack
 
@@ -64,6 +65,8 @@ def test_no_process_uses_a_path_of_the_stack(tmp_path: Path) -> None:
     found = commands(tmp_path)
     assert f"--bind=unix:{tmp_path}/stack-program-web/socket" in found["program-web"].argv
     texts = [text for one in found.values() for text in (*one.argv, *one.variables.values())]
+    # The checkout itself may be anywhere.
+    texts = [text.replace(str(ROOT), "") for text in texts]
     assert [text for text in texts if HOME in text or "/run/rabbitry" in text or "/var/lib/" in text] == []
 
 

@@ -6,6 +6,7 @@ import os
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils import phrases
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import failure
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.programs import judge_packages
@@ -125,7 +126,7 @@ def test_hints_name_the_group_that_has_the_package(shop, tools, tmp_path) -> Non
         "No module named 'environ'": "add `prod` to `celery_app_groups`",
         "No module named 'driver'": "add `pg` to `celery_app_extras`",
         "No module named 'base.gone'": "add it",
-        "the program `checker` is neither in": "add `dev` to `celery_app_groups`",
+        f"the program `checker` {phrases.NO_PROGRAM} web1": "add `dev` to `celery_app_groups`",
     }.items():
         assert groups.hint_for(message, "add it", found.offered, found.origin).startswith(start)
     for module, package in {"yaml": "`pyyaml`", "site_config": "the package that brings it"}.items():

@@ -336,7 +336,11 @@ def test_a_host_that_dies_is_one_error_and_the_others_go_back(environment, site,
 
 
 def test_a_slower_task_is_one_warning_for_all_hosts():
-    notes = [Fault(f"`{task}` is slower in `main` on web{host}: …") for task in "ab" for host in range(30)]
+    notes = [
+        Fault(f"`{task}` is slower in `main` on web{host}: …", subject=task)
+        for task in "ab"
+        for host in range(30)
+    ]
     assert trial.once_for_each_task([*notes, Fault("other")]) == [notes[0], notes[30], Fault("other")]
 
 
