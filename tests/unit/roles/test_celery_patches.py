@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 import runpy
+import subprocess
 import sys
 
 import pytest
@@ -143,3 +144,15 @@ def test_each_patch_has_a_scene_and_a_row_of_the_manual_with_its_versions():
     for name, patch in patches.items():
         since, before = (".".join(map(str, version or ())) for version in (patch.since, patch.before))
         assert rows[name] == f"{patch.package} from {since}" + (f", before {before}" if before else "")
+
+
+@pytest.mark.parametrize(("off", "expected"), [("gathered_events", "True True"), ("all", "False False")])
+def test_with_all_patches_off_no_request_is_wrapped_for_giving_back(off, expected):
+    code = (
+        "import rabbitry_give_back as it, celery.worker.control as control;"
+        "print('rabbitry_give_back' in control.Panel.data, it.task_received.has_listeners())"
+    )
+    printed = subprocess.check_output(
+        [sys.executable, "-B", "-c", code], cwd=LIB, env={SWITCH: off}, text=True
+    )
+    assert printed.strip() == expected

@@ -13,6 +13,7 @@ from weakref import WeakKeyDictionary, ref
 from celery.signals import task_received
 from celery.worker.control import control_command
 from celery.worker.state import reserved_requests, task_ready
+from rabbitry_patches import switched_off
 
 BEGUN, WITHHELD = "begun", "withheld"
 
@@ -80,7 +81,6 @@ def requeue(consumer: Any) -> None:
         logger.info("Task %s[%s] returned to its queue", request.name, request.id)
 
 
-@control_command(visible=False)
 def rabbitry_give_back(state: Any) -> dict[str, str]:
     """Begin no further task, and return the reserved ones to their queues; the running ones go on."""
     global is_giving_back
@@ -99,4 +99,6 @@ def rabbitry_give_back(state: Any) -> dict[str, str]:
     return {"ok": "no further task begins"}
 
 
-task_received.connect(receive)
+if "all" not in switched_off():
+    control_command(visible=False)(rabbitry_give_back)
+    task_received.connect(receive)
