@@ -129,8 +129,9 @@ class Shards:
 
     def _write_durations(self, groups: Iterable[str]) -> None:
         """Note the seconds of those `groups` that have passed; other suites keep theirs."""
-        before, runs = self._durations(), self._last_runs()
-        own = {name: runs[name].seconds if runs[name].passed else before.get(name, GUESS) for name in groups}
+        before = self._durations()
+        measured = {name: run.seconds for name, run in self._last_runs().items() if run.passed}
+        own = {name: measured.get(name, before.get(name, GUESS)) for name in groups}
         others = {name: before[name] for name in before if suite_of(name) not in map(suite_of, own)}
         kept = {name: seconds for name, seconds in sorted((others | own).items()) if seconds >= SHORTEST}
         (self.root / DURATIONS).write_text(json.dumps(kept, indent=1) + "\n", encoding="utf-8")
