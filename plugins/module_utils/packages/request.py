@@ -19,6 +19,7 @@ from .versions import version_sort_key
 
 # Repositories have a ledger of their own, since several roles may need the same one.
 LEDGER = "sources"
+RABBITMQ = "rabbitmq-server"
 OWNER = Owner(user="root", group="root")
 
 
@@ -50,6 +51,7 @@ class Request:
         before = self.manager.installed()
         missing = self._missing(before)
         self._refuse_downgrades(missing, before)
+        self._refuse_leaving_the_vendor()
         upgraded = [pin for pin in missing if pins.split(pin)[0] in before]
         if self.fetch:
             changed = self._fetch(upgraded) if upgraded and not check else False
@@ -87,6 +89,15 @@ class Request:
                     f"`{name}` {present} is installed, and {wanted} would be a downgrade",
                     "./inv destroy   # exports the definitions; then ./inv up installs the older release",
                 )
+
+    def _refuse_leaving_the_vendor(self) -> None:
+        """Refuse a request for the distribution's RabbitMQ, which the vendor's would seem to meet."""
+        is_distributions = RABBITMQ in self.names and not self.sources
+        if is_distributions and any(entry["kind"] == "file" for entry in Ledger(LEDGER).entries):
+            raise PackageError(
+                f"`{RABBITMQ}` comes from the vendor's packages, and the distribution's would be a downgrade",
+                "write `rabbitmq_package_source: vendor`",
+            )
 
     def _place_sources(self, check: bool) -> Placement:
         placement = Placement(Ledger(LEDGER), check)

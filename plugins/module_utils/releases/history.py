@@ -300,14 +300,26 @@ def prune(home: Path, keep: int, ledger: Ledger) -> list[str]:
 
     The pair that a rollback returns to is kept too.
     """
-    history = History(home)
-    pairs = [*history.used(keep), Release.linked(home), *([history.before] if history.before else [])]
-    removed = []
+    pairs, removed = _kept(home, keep), []
     for kind in ("release", "venv"):
         used = {getattr(pair, kind) for pair in pairs} - {""}
         with (directory := VersionedDirectory(home, kind)).locked(ledger):
             removed += directory.prune(keep, used, ledger)
     return removed
+
+
+def surplus(home: Path, keep: int) -> list[str]:
+    """The releases at `home` that were in use, and that a `keep` lower than before no longer allows."""
+    history, releases = History(home), VersionedDirectory(home, "release")
+    once_used = {pair.release for pair in history.used(len(history.uses))}
+    older = once_used - {pair.release for pair in _kept(home, keep)}
+    present = sum(releases.note(digest) is not None for digest in once_used)
+    return sorted(digest for digest in older if releases.note(digest) is not None and present > keep)
+
+
+def _kept(home: Path, keep: int) -> list[Release]:
+    history = History(home)
+    return [*history.used(keep), Release.linked(home), *([history.before] if history.before else [])]
 
 
 def rollback_notices(entries: Iterable[Entry]) -> list[str]:

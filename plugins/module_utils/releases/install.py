@@ -293,6 +293,12 @@ def _install(params: ReleaseArguments, check: bool) -> dict[str, Any]:
         result["diff"] = {"before": _links(*old_links), "after": _links(*target_links, *shown)}
     is_due = result["changed"] or params["existing"] or not tried
     result["changed"] |= bool(digest) and history.has_other_commit(home, origin_of(params.get("origin")))
+    surplus = [] if result["changed"] or old_links != new_links else history.surplus(home, params["keep"])
+    if surplus:
+        result |= {
+            "changed": True,
+            "diff": {"before": "".join(f"release: {one}\n" for one in surplus), "after": ""},
+        }
     if check:
         return result
     check_programs(params["programs"], environment_of(params))
@@ -343,8 +349,8 @@ def _install(params: ReleaseArguments, check: bool) -> dict[str, Any]:
                     run_all(pending, place)
             if params["switch"]:
                 switch_links(home, target_links, ledger)
-        if params["switch"]:
-            history.prune(home, params["keep"], ledger)
+    if surplus or (is_due and params["switch"]):
+        history.prune(home, params["keep"], ledger)
     if digest:
         releases.record(digest, ledger)
     ledger.save()

@@ -179,3 +179,17 @@ def test_the_lists_of_a_source_are_found(tmp_path: Path) -> None:
     apt = Apt(root=tmp_path)
     assert [path.name for path in apt.traces_of(source)] == names[:2]
     assert apt.traces_of(tmp_path / "none.sources") == apt.traces_of(tmp_path / "x.conf") == []
+
+
+@pytest.mark.parametrize("check", [False, True])
+def test_the_vendors_rabbitmq_does_not_pass_for_the_distributions(root: Path, check: bool) -> None:
+    def plain(name):
+        FakeTransactions.manager = manager = FakeManager(rabbitmq_server="4.2.10-1", socat="1.8")
+        return Request(owner="rabbitmq", names=[name], manager=manager).converge(check)
+
+    assert not plain("rabbitmq-server")["changed"]
+    asked(root, "rabbitmq-server=4.2.10")
+    assert not plain("socat")["changed"]
+    with pytest.raises(PackageError, match="comes from the vendor's packages") as refused:
+        plain("rabbitmq-server")
+    assert "rabbitmq_package_source: vendor" in refused.value.hint

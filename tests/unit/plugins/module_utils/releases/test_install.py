@@ -290,6 +290,17 @@ def test_records_go_with_their_release(home: Home) -> None:
     assert {path.name for path in home.path.glob("repair/*")} == kept and len(kept) == 2
 
 
+def test_a_lower_number_to_keep_arrives_without_a_new_release(home: Home) -> None:
+    for number in range(4):
+        (home.root / "app/shop.py").write_text(f"# {number}")
+        home.converge(keep=4)
+    assert not home.converge(keep=4)["changed"]
+    assert home.converge(True, keep=2)["diff"]["before"].count("release: ") == 2
+    assert len([*home.path.glob("releases/*")]) == 4
+    assert home.converge(keep=2)["changed"] and len([*home.path.glob("releases/*")]) == 2
+    assert not home.converge(keep=2)["changed"]
+
+
 def test_records_are_closed_again_after_a_chmod_of_the_home(home: Home) -> None:
     home.converge()
     records = [home.path / "repair", *home.path.glob("repair/**/*")]
