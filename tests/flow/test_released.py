@@ -88,8 +88,8 @@ class Steps:
         assert upgraded.stack.kept.look() == upgraded.data
 
     def test_the_releases_on_the_host_are_known(self, upgraded: Upgraded) -> None:
-        listed = upgraded.stack.inv("rollback", "--list").out.splitlines()[1:]
-        assert {line.split()[-1] for line in listed} >= {"deploy", "up"}
+        head, *rows = upgraded.stack.inv("rollback", "--list").out.partition("\n\n")[0].splitlines()
+        assert {row[head.index(" by ") :].split()[0] for row in rows} >= {"deploy", "up"}
 
     @pytest.mark.long
     def test_a_released_release_is_put_in_use_again(self, upgraded: Upgraded) -> None:
