@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Any
 
 
@@ -19,7 +19,7 @@ class Fault:
     message: str
     hint: str = ""
     log: tuple[str, ...] = ()
-    subject: str = field(default="", kw_only=True)
+    subject: str = ""
 
     def as_dict(self) -> dict[str, Any]:
         """The fault as a dictionary for module results and events: {message, hint}, and `log` if it

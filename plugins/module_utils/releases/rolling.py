@@ -171,7 +171,9 @@ class Rolling:
             lines = supervisor.log_of(self.supervisor, service, LINES, marks)
             return Failed(
                 service,
-                ServiceFault(message, self.supervisor.log_command(service), tuple(lines), service.name),
+                ServiceFault(
+                    message, self.supervisor.log_command(service), tuple(lines), service=service.name
+                ),
                 lack.mute,
             )
         started_with.record(service, self.supervisor.files(service), ready[service.name], self.records)

@@ -214,7 +214,8 @@ class Trial:
             lines = end.get("traceback", "").splitlines()[-LINES:]
             name = f"the smoke task `{task.name}`"
             raise TasksFail(
-                f"{name} did not succeed", ServiceFault(f"{name} {what}", HINT, tuple(lines), service.name)
+                f"{name} did not succeed",
+                ServiceFault(f"{name} {what}", HINT, tuple(lines), service=service.name),
             )
 
     def harm(self) -> str:
@@ -247,7 +248,7 @@ class Trial:
         others = sorted({name for rise in worse for name in rise.tasks} - {*worse[0].tasks})
         also = f"; also worse: {listed(others)}" if others else ""
         if worse[0].kind == OVERDUE:
-            return TasksFail(message, ServiceFault(message + also, HINT_OVERDUE, (), service.name))
+            return TasksFail(message, ServiceFault(message + also, HINT_OVERDUE, (), service=service.name))
         runs = (look.own if worse[0].is_own else look.new)[task]
         kind = record.FAILURES if runs.failed >= runs.retried else record.RETRIES
         now = _counts_of_release(self.new, self._rows()).get(task, Counts())
@@ -258,7 +259,7 @@ class Trial:
             reason += f" with {failure.exception}"
             message += f" with {failure.summary}" + (failure.place and f", at {failure.place}")
             lines = record.traceback_of(self.remote, failure, kind).splitlines()[-LINES:]
-        return TasksFail(reason, ServiceFault(message + also, HINT, tuple(lines), service.name))
+        return TasksFail(reason, ServiceFault(message + also, HINT, tuple(lines), service=service.name))
 
     @contextmanager
     def _reading(self) -> Iterator[None]:

@@ -132,11 +132,11 @@ ERROR = re.compile(
 )
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, kw_only=True)
 class ServiceFault(Fault):
     """The reason why a service is not ready, with the name of the service."""
 
-    service: str = ""
+    service: str
 
 
 @dataclass(frozen=True)
@@ -241,4 +241,4 @@ def _fault(control: Control, service: Service, problem: str, marks: Mapping[str,
     errors = [match.group(1).strip() for line in lines if (match := ERROR.match(line))]
     cause = f"; its log says: {errors[-1][:200]}" if errors else ""
     message = f"service `{service.name}` on {socket.gethostname()} {problem}{cause}"
-    return ServiceFault(message, control.log_command(service), tuple(lines), service.name)
+    return ServiceFault(message, control.log_command(service), tuple(lines), service=service.name)
