@@ -16,7 +16,7 @@ from rabbitry.stack.environment import ROOT
 PLAIN = ("unit", "repo")
 NO_TESTS_RAN = 5
 OPENING = """\
-This takes about 14 minutes on two cores, and longer when the test hosts' images must be built.
+This takes about 18 minutes on two cores, and longer when the test hosts' images must be built.
 A test that sets up a host prints nothing for a minute or two.
 Left out: older releases, containers, molecule and Celery's versions (./inv test --shard ci),
 and the long tests of each suite (./inv test --shard list).
