@@ -140,7 +140,8 @@ def test_a_release_that_hangs_begins_no_task_after_the_verdict(shop):
 
     command = application.command("python", "-c", STREAM)
     program.start(shop.host, "stream", "celery", "/srv/stream.out", command)
-    wait_until(lambda: len(notes()) > 150, SOON, "the task has a history", every=2)
+    # With three tasks, two runs that hang are enough for a verdict after 345 that did not.
+    wait_until(lambda: len(notes()) > 400, SOON, "the task has a history", every=2)
     write(shop, 2, hangs=True)
     with ThreadPoolExecutor() as threads:
         deploy = threads.submit(shop.inv, "deploy", seconds=400, check=False)
