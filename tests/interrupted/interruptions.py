@@ -7,6 +7,7 @@ import re
 import signal
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from itertools import product
 from typing import Any
 
 from tests.support.docker import Result
@@ -74,16 +75,16 @@ class Case:
         )
         return found
 
-    def interrupt_all(self, number: signal.Signals) -> dict[str, list[str]]:
-        """Interrupt the phases that match `only`, each name once; returns {phase: the findings after it}."""
+    def interrupt_all(self) -> dict[tuple[signal.Signals, str], list[str]]:
+        """Send each signal in each phase that matches `only`; returns {(signal, phase): the findings}."""
         phases = self.phases()
         names = [name for name, _ in phases]
         chosen = [name for name in dict.fromkeys(names) if re.search(self.only, name)]
         assert chosen, names
         found = {}
-        for name in chosen:
-            found[name] = self.interrupt(number, phases, names.index(name))
-            print(f"{number.name} in `{name}`: doctor found {found[name]}")
+        for number, name in product(SIGNALS, chosen):
+            found[number, name] = self.interrupt(number, phases, names.index(name))
+            print(f"{number.name} in `{name}`: doctor found {found[number, name]}")
         return found
 
     def _has_playbook(self) -> bool:

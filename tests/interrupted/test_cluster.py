@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import itertools
-import signal
 from collections.abc import Iterator
 
 import pytest
 
 from tests.cluster import orders
-from tests.interrupted.interruptions import SIGNALS, Case
+from tests.interrupted.interruptions import Case
 from tests.support import ssh
 from tests.support.failover.three_hosts import ENV, NAMES, Three
 
@@ -59,7 +58,6 @@ def remove(three: Three) -> Case:
     return Case(three.site.run, words, lambda: three.inv("up", seconds=900), is_gone, OPTIONS, stays)
 
 
-@pytest.mark.parametrize("number", SIGNALS, ids=lambda number: number.name)
 @pytest.mark.parametrize("command", [rolling_up, replace, remove])
-def test_the_same_command_finishes_it(three: Three, command, number: signal.Signals) -> None:
-    command(three).interrupt_all(number)
+def test_the_same_command_finishes_it(three: Three, command) -> None:
+    command(three).interrupt_all()

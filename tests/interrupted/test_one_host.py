@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import itertools
-import signal
 from collections.abc import Callable, Iterator
 from functools import partial
 
@@ -83,11 +82,9 @@ def restore(checkout: Checkout) -> Case:
     return case(checkout, ["restore", backup, "--yes"], lose, done)
 
 
-@pytest.mark.parametrize("number", SIGNALS, ids=lambda number: number.name)
 @pytest.mark.parametrize("command", [changing_up, deploy, restore, first_up])
-def test_the_same_command_finishes_it(
-    stack: Checkout, command: Callable[[Checkout], Case], number: signal.Signals
-) -> None:
-    found = command(stack).interrupt_all(number)
+def test_the_same_command_finishes_it(stack: Checkout, command: Callable[[Checkout], Case]) -> None:
+    found = command(stack).interrupt_all()
     if command is first_up:
-        assert all("host/unfinished_run" in found[name] for name in ("RabbitMQ", "Workers")), found
+        for interruption in itertools.product(SIGNALS, ("RabbitMQ", "Workers")):
+            assert "host/unfinished_run" in found[interruption], found
