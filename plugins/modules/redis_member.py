@@ -19,6 +19,7 @@ from ..module_utils.redis import failover
 from ..module_utils.redis.client import NotReady, Refused
 from ..module_utils.redis.replication import Group, port_in, refuse_loss, with_master_port
 from ..module_utils.redis.sentinel import Watch
+from ..module_utils.redis.settings import DATA_FILES
 from ..module_utils.services import request
 
 DOCUMENTATION = r"""
@@ -71,7 +72,8 @@ options:
   timeout: {description: Seconds that each wait may take., type: int, default: 60}
   files:
     description: For V(joined) the paths C(data) (Redis' data directory), C(redis) and C(sentinel) (the files
-      with the master's address), and the C(user) and C(group) that own these.
+      with the master's address), and the C(user) and C(group) that own these. C(names) are those of Redis'
+      own files in C(data), by default the usual ones.
     type: dict
     default: {}
 author: [Rabbitry (@rabbitry)]
@@ -145,7 +147,8 @@ def join(group: Group, params: Params, check: bool) -> Result:
         return {"changed": bool(moved), "written": moved}
     master = group.master()
     if redis in missing:
-        refuse_loss(group, address, master, address, Path(files["data"]))
+        names = files.get("names", DATA_FILES.values())
+        refuse_loss(group, address, master, [Path(files["data"], name) for name in names])
     replica = "" if master == address else f"replicaof {master} {port}\n"
     texts = {
         redis: f"# Redis writes the address of its master to this file.\n{replica}",

@@ -11,6 +11,7 @@ from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 
 from .. import layout
+from ..redis.settings import DATA_FILES
 from .ledgers import AllLedgers
 
 DIGEST = "[0-9a-f]" * 15
@@ -121,11 +122,7 @@ def _redis(ledgers: AllLedgers) -> tuple[list[str], list[str]]:
     declared: dict[str, list[str]] = entry.get("declared", {}) if entry else {}
     snapshot, log, folder = (
         glob.escape(str(next(iter(declared.get(setting, ())), "") or default))
-        for setting, default in (
-            ("dbfilename", "dump.rdb"),
-            ("appendfilename", "appendonly.aof"),
-            ("appenddirname", "appendonlydir"),
-        )
+        for setting, default in DATA_FILES.items()
     )
     return [*REDIS, snapshot, log, f"{folder}/{log}.*", f"{folder}/temp-{log}.*"], [folder]
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
@@ -17,6 +18,7 @@ from .client import NotReady, Refused, Session
 Answer = TypeVar("Answer")
 # The lines of Redis and of Sentinel that have the master's port.
 MASTER = re.compile(r"^((?:replicaof|slaveof|sentinel monitor \S+) \S+) (\d+)", re.M)
+SET_ASIDE = '[ ! -e "$f" ] || mv "$f" "$f.before"'
 
 
 class CannotReplicate(HintedError):
@@ -140,25 +142,28 @@ def with_master_port(text: str, port: int) -> str:
     return "".join(line for line in moved.splitlines(keepends=True) if not line.startswith("sentinel known-"))
 
 
-def holds_data(directory: Path) -> bool:
-    """Whether the data directory of a stopped Redis has any data."""
+def holds_data(path: Path) -> bool:
+    """Whether a data file of a stopped Redis has any data."""
     # Since Redis 7 the append-only file is a directory.
-    written = ("*.rdb", "*.aof", "appendonlydir/*.incr.aof")
-    return any(path.stat().st_size for pattern in written for path in directory.glob(pattern))
+    files = path.glob("*.incr.aof") if path.is_dir() else filter(Path.exists, [path])
+    return any(file.stat().st_size for file in files)
 
 
-def refuse_loss(group: Group, own: str, master: str, here: str, directory: Path) -> None:
+def refuse_loss(group: Group, own: str, master: str, files: Sequence[Path]) -> None:
     """Raise CannotReplicate when this host's Redis has data that it would lose as a replica of `master`.
-    `own` is its address in the `group`, `here` the address to reach it at, and `directory` has its data.
+
+    `own` is its address in the `group`, and `files` are those in which it keeps its data.
     """
     if own == master:
         return
     count = group.ask(
-        here, group.port, lambda s: count_keys(s) if s.info("replication")["role"] == "master" else 0
+        own, group.port, lambda s: count_keys(s) if s.info("replication")["role"] == "master" else 0
     )
-    if count or (count is None and holds_data(directory)):
+    if count or (count is None and any(map(holds_data, files))):
+        directory, names = files[0].parent, shlex.join(file.name for file in files)
+        aside = f"cd {shlex.quote(str(directory))} && for f in {names}; do {SET_ASIDE}; done"
         what = f"{count} keys" if count else f"data in `{directory}`"
         raise CannotReplicate(
             f"Redis at {own} has {what}, which it would lose as a replica of {master}",
-            f"sudo systemctl stop redis-server && sudo mv {directory} {directory}.before",
+            f"sudo systemctl stop redis-server && sudo sh -c {shlex.quote(aside)}",
         )

@@ -21,8 +21,10 @@ from .client import NotReady, Refused, Session, context_of, wait
 CUMULATIVE = ("save",)
 # Directives for the start, which the running server does not list.
 NOT_LISTED = ("include", "loadmodule", "rename-command", "user")
+# The settings that name the files in the data directory, with their defaults.
+DATA_FILES = {"dbfilename": "dump.rdb", "appendfilename": "appendonly.aof", "appenddirname": "appendonlydir"}
 # Where Redis writes: intruders change these to make Redis write files of their choice.
-GUARDED = ("dir", "dbfilename", "appenddirname", "appendfilename")
+GUARDED = ("dir", *DATA_FILES)
 UNITS = {"": 1, "b": 1, "k": 1000, "kb": 1024, "m": 10**6, "mb": 2**20, "g": 10**9, "gb": 2**30}
 SIZE = re.compile(r"(\d+)([kmg]?b?)\Z", re.I)
 ESCAPED = re.compile(r"\\(.)")

@@ -46,11 +46,13 @@ class Data:
     """How to recognise a service's data.
 
     `own` are patterns for the data that the service will open; `others` for data that it opens only with the
-    setting `keep` (`name: %s`). `stop` is the command that stops the service.
+    setting `keep` (`name: %s`), and `beside` for further files that move with the data. `stop` is the command
+    that stops the service.
     """
 
     service: str
     own: Sequence[str]
+    beside: Sequence[str] = ("*",)
     others: Sequence[str] = ()
     keep: str = ""
     stop: str = ""
@@ -71,11 +73,12 @@ def check(path: Path, earlier: Sequence[Path], data: Data) -> None:
             message = f"`{data.service}` would start empty as `{wanted}`: `{path}` holds `{names[0]}`"
             raise DataElsewhere(message, data.keep.replace("%s", names[0]))
         if names:
-            old, new = shlex.quote(str(directory)), shlex.quote(str(path))
+            moved = {*names, *(one.name for pattern in data.beside for one in directory.glob(pattern))}
+            old, new = shlex.join(str(directory / name) for name in sorted(moved)), shlex.quote(str(path))
             message = (
                 f"`{data.service}` would start empty in `{path}`: `{directory}` has its data (`{names[0]}`)"
             )
-            raise DataElsewhere(message, f"{data.stop} && mkdir -p {new} && mv {old}/* {new}/")
+            raise DataElsewhere(message, f"{data.stop} && mkdir -p {new} && mv {old} {new}/")
 
 
 def recorded(ledger: Ledger) -> list[Path]:

@@ -10,6 +10,7 @@
   vars:
     __redis_member_files:
       data: "{{ __redis_data }}"
+      names: "{{ __redis_data_files }}"
       redis: "{{ __redis_node }}"
       sentinel: "{{ __redis_sentinel_state }}"
       user: "{{ __redis_user }}"

@@ -77,17 +77,22 @@ __redis_unit_sandbox:
   relaxed: "{{ __redis_sandbox_relaxed }}"
 __redis_links: []
 __redis_own_file: {user: "{{ __redis_user }}", group: "{{ __redis_group }}", directory_mode: "0750", file_mode: "0640"}
+# Another Redis may have its files in the same directory, so the data is known by its names.
+__redis_data_files:
+  - "{{ redis_settings.dbfilename | default('dump.rdb') }}"
+  - "{{ redis_settings.appenddirname | default('appendonlydir') }}"
+  - "{{ redis_settings.appendfilename | default('appendonly.aof') }}"
 __redis_trees:
-  # Another Redis may have its files in the same directory: they keep their owners.
+  # The files of another Redis keep their owners.
   # A mode is an upper bound, so 0775 takes from such files only what lets everybody write.
   - path: "{{ __redis_data }}"
     directory_mode: "0775"
     file_mode: "0775"
     rules:
       - "{{ {'name': '.'} | combine(__redis_own_file) }}"
-      - "{{ {'name': redis_settings.dbfilename | default('dump.rdb')} | combine(__redis_own_file) }}"
-      - "{{ {'name': redis_settings.appenddirname | default('appendonlydir')} | combine(__redis_own_file) }}"
-      - "{{ {'name': redis_settings.appendfilename | default('appendonly.aof')} | combine(__redis_own_file) }}"
+      - "{{ {'name': __redis_data_files[0]} | combine(__redis_own_file) }}"
+      - "{{ {'name': __redis_data_files[1]} | combine(__redis_own_file) }}"
+      - "{{ {'name': __redis_data_files[2]} | combine(__redis_own_file) }}"
       - "{{ {'name': 'node.conf'} | combine(__redis_own_file) }}"
       - "{{ {'name': 'sentinel'} | combine(__redis_own_file) }}"
 __redis_data: "{{ redis_data_dir or __redis_data_dir }}"
