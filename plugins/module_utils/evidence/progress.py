@@ -6,7 +6,6 @@ import json
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
-from urllib.parse import quote
 
 from .. import files
 from ..broker_figures import QueueFigures
@@ -83,8 +82,7 @@ def tasks_ended(api: Management, queues: Iterable[QueueFigures]) -> dict[tuple[s
     try:
         for queue in queues:
             if queue["ready"] and queue["unacknowledged"] and queue["consumers"]:
-                place = quote(queue["vhost"], safe=""), quote(queue["name"], safe="")
-                answer = api.request("GET", f"/api/queues/{place[0]}/{place[1]}?columns=message_stats.ack")
+                answer = api.statistics(queue["vhost"], queue["name"], "message_stats.ack")
                 count = (answer.get("message_stats") or {}).get("ack")
                 if isinstance(count, int):
                     found[queue["vhost"], queue["name"]] = count

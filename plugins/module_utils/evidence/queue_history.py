@@ -12,7 +12,6 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from urllib.parse import quote
 
 from .. import files
 from ..broker_figures import QueueFigures
@@ -159,8 +158,7 @@ def _in_rabbitmq(api: Management, queues: Sequence[QueueFigures], now: float) ->
     flows = {}
     try:
         for queue in queues:
-            path = "/".join(quote(name, safe="") for name in _place(queue))
-            answer = api.request("GET", f"/api/queues/{path}?columns=message_stats,messages_ready")
+            answer = api.statistics(*_place(queue), "message_stats,messages_ready")
             if counters := answer.get("message_stats"):
                 ready = answer.get("messages_ready", queue["ready"])
                 flows[_place(queue)] = Flow(

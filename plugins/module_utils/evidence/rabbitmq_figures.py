@@ -124,11 +124,9 @@ def _weigh_dead_letters(
     """Set `bytes` on each dead-letter queue in `shown` that has a limit, since that also limits its size."""
     limited = {(app.vhost, app.dead_letters) for app in apps if app.dead_letter_limit}
     for queue in (one for one in shown if one["ready"] and (one["vhost"], one["name"]) in limited):
-        path = f"{quote(queue['vhost'], safe='')}/{quote(queue['name'], safe='')}"
         with suppress(management_api.ApiError):
-            queue["bytes"] = api.request("GET", f"/api/queues/{path}?columns=message_bytes").get(
-                "message_bytes", 0
-            )
+            answer = api.statistics(queue["vhost"], queue["name"], "message_bytes")
+            queue["bytes"] = answer.get("message_bytes", 0)
 
 
 def _entries(answer: Any) -> list[Any]:

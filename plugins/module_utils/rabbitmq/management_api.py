@@ -8,7 +8,7 @@ import json
 import ssl
 import time
 from typing import Any
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
 from .. import tls
 from .exported import EXCHANGES, lacks_exchanges, whole
@@ -110,6 +110,12 @@ class Management:
             answer = _decoded(text)
             raise ManagementError(response.status, _reason(answer) or response.reason, answer)
         return json.loads(text) if text else None
+
+    def statistics(self, vhost: str, queue: str, columns: str) -> Any:
+        """Those of a queue's `columns` that the broker has; it has none for some seconds after a start."""
+        path = f"/api/queues/{quote(vhost, safe='')}/{quote(queue, safe='')}?columns={columns}"
+        # RabbitMQ sends an empty object as `[]`.
+        return self.request("GET", path) or {}
 
     def close(self) -> None:
         """Close the connection; the next request opens another.

@@ -17,7 +17,8 @@ def test_only_queues_with_waiting_and_held_tasks_are_asked() -> None:
     class Broker(http.server.BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             asked.append(self.path)
-            body = json.dumps({"message_stats": {"ack": 7}} if "mails" in self.path else {}).encode()
+            # RabbitMQ answers with a list if it has none of the columns.
+            body = json.dumps({"message_stats": {"ack": 7}} if "mails" in self.path else []).encode()
             self.send_response(200)
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
