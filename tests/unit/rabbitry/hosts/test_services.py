@@ -11,7 +11,7 @@ import pytest
 
 from rabbitry.commands.diagnosis import logs
 from rabbitry.commands.servers import secrets
-from rabbitry.connections import supervisors
+from rabbitry.connections import connect, supervisors
 from rabbitry.controller import programs
 from rabbitry.errors import StackError
 from rabbitry.hosts import services
@@ -77,6 +77,19 @@ def test_every_supervisor_has_its_commands(stack: Stack) -> None:
     assert supervisors.logs(systemd, ["stack-worker-a"], 5)[-1] == "--unit=stack-worker-a.temporary.service"
     with pytest.raises(StackError, match="unknown supervisor `openrc`"):
         supervisors.logs(replace(systemd, supervisor="openrc"), ["a"], 5)
+
+
+def test_a_busy_service_does_not_push_the_lines_of_another_out(
+    stack: Stack, environment: Environment, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    journal = ["a 1", "a 2", "a 3", "b 1", "b 2", "b 3"]
+
+    def journalctl(_, argv):
+        return "\n".join([line for line in journal if f"--unit={line[0]}" in argv][-2:])
+
+    (connection,) = connect.to_all(environment, stack, stack.hosts[:1])
+    monkeypatch.setattr(type(connection), "output", journalctl)
+    assert connection.log(["a", "b"], 2) == ["==> a <==", "a 2", "a 3", "==> b <==", "b 2", "b 3"]
 
 
 def test_of_several_hosts_the_hint_follows_the_logs_of_the_first(
