@@ -286,10 +286,11 @@ class Supervisord(Control):
         by_name = {service.name: service for service in services}
         if not pid():
             return
-        for name in reversed(by_name):
-            _change("stopProcess", name, "stopped", "NOT_RUNNING", "BAD_NAME")
 
         def running() -> list[str]:
+            # Each time: a program that has just died is NOT_RUNNING, and supervisord then starts it again.
+            for name in reversed(by_name):
+                _change("stopProcess", name, "stopped", "NOT_RUNNING", "BAD_NAME")
             return [name for name, state in self.states(services).items() if state.state not in ENDED]
 
         if left := wait_while(running, max((s.stop_timeout for s in services), default=0) + 15):
