@@ -6,6 +6,7 @@ import hashlib
 import os
 import stat
 from collections.abc import Mapping
+from contextlib import suppress
 from pathlib import Path
 
 from .errors import HintedError
@@ -82,7 +83,8 @@ def write(
                     os.setxattr(descriptor, name, value)
             os.rename(temporary, path.name, src_dir_fd=directory, dst_dir_fd=directory)
         except BaseException:
-            os.unlink(temporary, dir_fd=directory)
+            with suppress(FileNotFoundError):  # Ctrl-C may come just after the rename
+                os.unlink(temporary, dir_fd=directory)
             raise
     finally:
         os.close(directory)
@@ -98,7 +100,7 @@ def link(path: Path, target: str) -> None:
     try:
         temporary.replace(path)
     except BaseException:
-        temporary.unlink()
+        temporary.unlink(missing_ok=True)
         raise
 
 
