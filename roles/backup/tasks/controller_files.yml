@@ -7,6 +7,11 @@
         owner: backup
         names: "{{ __backup_packages }}"
 
+    - name: Create the directory for the inventory
+      rabbitry.stack.place:
+        owner: backup
+        directories: "{{ __backup_files.directories }}"
+
     - name: Encrypt the inventory and the passwords for the backups
       rabbitry.stack.backup_inventory:
         directory: "{{ __backup_state }}"
