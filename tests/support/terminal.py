@@ -112,7 +112,12 @@ class Shell:
             try:
                 shell = cls(ours)
                 shell._until_prompt((), (), 30)
-                yield shell
+                pid = shell.type("echo $$").text.split()[-1]
+                try:
+                    yield shell
+                finally:
+                    # Docker leaves the shell running when its client has gone.
+                    host.run(f"kill -KILL {pid}", check=False)
             finally:
                 process.kill()
                 os.close(ours)
