@@ -124,10 +124,12 @@ class Machine:
         records = self.host.run(f"cat {STATE}/projects/*.json", check=False).out
         return {name: int(db) for name, db in re.findall(r'"name": "(\w+)".*?"db": (\d+)', records, re.S)}
 
-    def put_key(self, db: int, text: str) -> None:
+    def put_key(self, db: int, text: str, *, has_default_logins: bool = False) -> None:
         """Write `note:neighbour` into a database of the stack's Redis, as another program would."""
-        login = f'REDISCLI_AUTH="$(cat {STATE}/secrets/redis)" ' * (self.servers == "own")
-        assert "OK" in self.host.run(f"{login}redis-cli -n {db} set note:neighbour {text}").out
+        needs_password = self.servers == "own" and not has_default_logins
+        login = f'REDISCLI_AUTH="$(cat {STATE}/secrets/redis)" ' * needs_password
+        # After a refused login redis-cli goes on, in database 0.
+        assert self.host.run(f"{login}redis-cli -n {db} set note:neighbour {text}").text == "OK\n"
 
     def holdings(self) -> dict[str, Holdings]:
         """By project; keys in a database that is no project's are under its number."""

@@ -73,7 +73,8 @@ class Model:
         """Every project has what the model expects, and its `status` is of itself alone."""
 
         def is_as_expected() -> bool:
-            assert self.machine.holdings() == self.expected, self.done
+            found = self.machine.holdings()
+            assert found == self.expected, f"after {self.done}\nfound {found}\nexpected {self.expected}"
             return True
 
         wait_until(is_as_expected, 30, "the projects have what the model has")
@@ -103,7 +104,7 @@ class Model:
         """Another program writes into the database that the next project would get."""
         taken = self.machine.databases().values()
         db = next(db for db in range(1, 16) if db not in taken and f"database {db}" not in self.expected)
-        self.machine.put_key(db, "kept")
+        self.machine.put_key(db, "kept", has_default_logins=self.has_default_logins)
         self.expected[f"database {db}"] = Holdings({"neighbour": "kept"})
 
     def on_found_servers(self, name: str) -> None:
