@@ -39,6 +39,7 @@ def test_the_stacks_files_get_owner_and_mode_and_others_keep_theirs(tmp_path: Pa
     role = load("roles/redis/vars/main.yml")
     variables = {"__redis_data": str(tmp_path), "__redis_user": "daemon", "__redis_group": "daemon"}
     variables |= {"__redis_own_file": rendered(role["__redis_own_file"], variables), "redis_settings": {}}
+    variables["__redis_data_files"] = rendered(role["__redis_data_files"], variables)
     (options,) = rendered(role["__redis_trees"], variables)
     wanted = {one.path: one.after for one in Walk(Tree.from_options(options), Owners())}
     assert wanted == {
