@@ -249,12 +249,7 @@ class Connection(ABC):
 
     def log(self, names: Sequence[str], count: int) -> list[str]:
         """The last lines of each service's log; of several services, each has a heading."""
-        lines = []
-        # One call of journalctl would count the lines of all services together.
-        for name in names:
-            lines += [f"==> {name} <=="] if len(names) > 1 else []
-            lines += self.output(supervisors.logs(self.host, [name], count)).splitlines()
-        return lines
+        return self.output(supervisors.logs(self.host, names, count)).splitlines()
 
     def timed_log(self, names: Sequence[str], wanted: Wanted) -> list[Line]:
         """Return the log lines of the services `names` that pass the filter `wanted`, with their times."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Sequence
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import log_lines
@@ -30,6 +31,12 @@ def control(host: Host, action: str, names: Sequence[str]) -> list[str]:
 def logs(host: Host, names: Sequence[str], count: int, *, follow: bool = False) -> list[str]:
     """The command that prints the last log lines of services, and with `follow` also new ones."""
     match host.supervisor:
+        case "systemd" if len(names) > 1 and not follow:
+            # One journalctl would count the lines of all services together. The headings are those of tail.
+            steps = (
+                step for name in names for step in (["echo", f"==> {name} <=="], logs(host, [name], count))
+            )
+            return ["sh", "-c", " && ".join(map(shlex.join, steps))]
         case "systemd":
             units = log_lines.units(names)
             extra = ["--follow"] if follow else []

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 import json
+import subprocess
 from dataclasses import replace
 from pathlib import Path
 
@@ -11,7 +12,7 @@ import pytest
 
 from rabbitry.commands.diagnosis import logs
 from rabbitry.commands.servers import secrets
-from rabbitry.connections import connect, supervisors
+from rabbitry.connections import supervisors
 from rabbitry.controller import programs
 from rabbitry.errors import StackError
 from rabbitry.hosts import services
@@ -79,17 +80,16 @@ def test_every_supervisor_has_its_commands(stack: Stack) -> None:
         supervisors.logs(replace(systemd, supervisor="openrc"), ["a"], 5)
 
 
-def test_a_busy_service_does_not_push_the_lines_of_another_out(
-    stack: Stack, environment: Environment, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    journal = ["a 1", "a 2", "a 3", "b 1", "b 2", "b 3"]
-
-    def journalctl(_, argv):
-        return "\n".join([line for line in journal if f"--unit={line[0]}" in argv][-2:])
-
-    (connection,) = connect.to_all(environment, stack, stack.hosts[:1])
-    monkeypatch.setattr(type(connection), "output", journalctl)
-    assert connection.log(["a", "b"], 2) == ["==> a <==", "a 2", "a 3", "==> b <==", "b 2", "b 3"]
+def test_a_busy_service_does_not_push_the_lines_of_another_out(stack: Stack, tmp_path: Path) -> None:
+    journalctl = tmp_path / "journalctl"
+    journalctl.write_text(
+        "#!/bin/sh\n"
+        'for word; do case $word in --unit=*) seq -f "${word#*=} %g" 3;; esac; done | tail -n "${3#*=}"\n'
+    )
+    journalctl.chmod(0o755)
+    argv = supervisors.logs(stack.hosts[0], ["a", "b"], 2)
+    printed = subprocess.check_output(argv, env={"PATH": f"{tmp_path}:/usr/bin:/bin"}, text=True)
+    assert printed.splitlines() == ["==> a <==", "a 2", "a 3", "==> b <==", "b 2", "b 3"]
 
 
 def test_of_several_hosts_the_hint_follows_the_logs_of_the_first(
