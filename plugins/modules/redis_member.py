@@ -147,8 +147,8 @@ def join(group: Group, params: Params, check: bool) -> Result:
         return {"changed": bool(moved), "written": moved}
     master = group.master()
     if redis in missing:
-        names = files.get("names", DATA_FILES.values())
-        refuse_loss(group, address, master, [Path(files["data"], name) for name in names])
+        names = files.get("names", [*DATA_FILES.values()])
+        refuse_loss(group, address, master, Path(files["data"]), names)
     replica = "" if master == address else f"replicaof {master} {port}\n"
     texts = {
         redis: f"# Redis writes the address of its master to this file.\n{replica}",

@@ -81,11 +81,11 @@ options:
       path: {description: Data directory that the service is going to use., type: path, required: true}
       usual: {description: Default data directory of the platform's package., type: path, required: true}
       content: {description: Name patterns of the service's data., type: list, elements: str, required: true}
-      beside:
-        description: Name patterns of further files that move with the data.
+      files:
+        description: Names of all the service's files, where another server may use the same directory.
         type: list
         elements: str
-        default: ["*"]
+        default: []
       others:
         description: Name patterns of data that the service opens only with the setting O(data.keep).
         type: list

@@ -121,8 +121,8 @@ def _redis(ledgers: AllLedgers) -> tuple[list[str], list[str]]:
     entry = ledgers.find("settings", "redis")
     declared: dict[str, list[str]] = entry.get("declared", {}) if entry else {}
     snapshot, log, folder = (
-        glob.escape(str(next(iter(declared.get(setting, ())), "") or default))
-        for setting, default in DATA_FILES.items()
+        glob.escape(str(next(iter(declared.get(setting, ())), "") or DATA_FILES[setting]))
+        for setting in ("dbfilename", "appendfilename", "appenddirname")
     )
     return [*REDIS, snapshot, log, f"{folder}/{log}.*", f"{folder}/temp-{log}.*"], [folder]
 

@@ -13,12 +13,12 @@ from typing import TypeVar
 
 from .. import tls
 from ..errors import HintedError
+from ..services.data_dir import move_command
 from .client import NotReady, Refused, Session
 
 Answer = TypeVar("Answer")
 # The lines of Redis and of Sentinel that have the master's port.
 MASTER = re.compile(r"^((?:replicaof|slaveof|sentinel monitor \S+) \S+) (\d+)", re.M)
-SET_ASIDE = '[ ! -e "$f" ] || mv "$f" "$f.before"'
 
 
 class CannotReplicate(HintedError):
@@ -149,19 +149,18 @@ def holds_data(path: Path) -> bool:
     return any(file.stat().st_size for file in files)
 
 
-def refuse_loss(group: Group, own: str, master: str, files: Sequence[Path]) -> None:
+def refuse_loss(group: Group, own: str, master: str, directory: Path, names: Sequence[str]) -> None:
     """Raise CannotReplicate when this host's Redis has data that it would lose as a replica of `master`.
 
-    `own` is its address in the `group`, and `files` are those in which it keeps its data.
+    `own` is its address in the `group`, and `names` are its data files in `directory`.
     """
     if own == master:
         return
     count = group.ask(
         own, group.port, lambda s: count_keys(s) if s.info("replication")["role"] == "master" else 0
     )
-    if count or (count is None and any(map(holds_data, files))):
-        directory, names = files[0].parent, shlex.join(file.name for file in files)
-        aside = f"cd {shlex.quote(str(directory))} && for f in {names}; do {SET_ASIDE}; done"
+    if count or (count is None and any(holds_data(directory / name) for name in names)):
+        aside = move_command(directory, names, '"$f.before"')
         what = f"{count} keys" if count else f"data in `{directory}`"
         raise CannotReplicate(
             f"Redis at {own} has {what}, which it would lose as a replica of {master}",

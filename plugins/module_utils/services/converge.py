@@ -86,7 +86,7 @@ class DataOptions(TypedDict):
     path: str
     usual: str
     content: list[str]
-    beside: list[str]
+    files: list[str]
     others: list[str]
     keep: str
     brought: list[str]
@@ -156,7 +156,7 @@ class Converge:
         wanted = data_dir.Data(
             service=data["service"],
             own=data["content"],
-            beside=data["beside"],
+            files=data["files"],
             others=data["others"],
             keep=data["keep"],
             stop=data_dir.STOP[self.control.kind].format(data["service"]),

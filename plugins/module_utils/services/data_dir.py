@@ -46,13 +46,13 @@ class Data:
     """How to recognise a service's data.
 
     `own` are patterns for the data that the service will open; `others` for data that it opens only with the
-    setting `keep` (`name: %s`), and `beside` for further files that move with the data. `stop` is the command
-    that stops the service.
+    setting `keep` (`name: %s`). `files` names all that the service keeps in a directory that it may share
+    with another server. `stop` is the command that stops the service.
     """
 
     service: str
     own: Sequence[str]
-    beside: Sequence[str] = ("*",)
+    files: Sequence[str] = ()
     others: Sequence[str] = ()
     keep: str = ""
     stop: str = ""
@@ -73,12 +73,21 @@ def check(path: Path, earlier: Sequence[Path], data: Data) -> None:
             message = f"`{data.service}` would start empty as `{wanted}`: `{path}` holds `{names[0]}`"
             raise DataElsewhere(message, data.keep.replace("%s", names[0]))
         if names:
-            moved = {*names, *(one.name for pattern in data.beside for one in directory.glob(pattern))}
-            old, new = shlex.join(str(directory / name) for name in sorted(moved)), shlex.quote(str(path))
+            old, new = shlex.quote(str(directory)), shlex.quote(str(path))
+            move = move_command(directory, data.files, f"{new}/") if data.files else f"mv {old}/* {new}/"
             message = (
                 f"`{data.service}` would start empty in `{path}`: `{directory}` has its data (`{names[0]}`)"
             )
-            raise DataElsewhere(message, f"{data.stop} && mkdir -p {new} && mv {old} {new}/")
+            raise DataElsewhere(message, f"{data.stop} && mkdir -p {new} && {move}")
+
+
+def move_command(directory: Path, names: Sequence[str], target: str) -> str:
+    """The command that moves those of `names` that exist when it runs: a server writes files as it stops.
+
+    `target` is text for the shell, in which `$f` is the file's path.
+    """
+    paths = shlex.join(str(directory / name) for name in names)
+    return f'for f in {paths}; do [ ! -e "$f" ] || mv "$f" {target}; done'
 
 
 def recorded(ledger: Ledger) -> list[Path]:

@@ -15,7 +15,7 @@
       path: "{{ __redis_data }}"
       usual: "{{ __redis_data_dir }}"
       content: "{{ __redis_data_files }}"
-      beside: [node.conf, sentinel]
+      files: "{{ __redis_data_files + ['node.conf', 'sentinel'] }}"
       brought: "{{ [__redis_data] | difference([__redis_data_dir]) }}"
     service_place:
       directories: "{{ __redis_directories + (__redis_sentinel_directories if __redis_replicated else []) }}"

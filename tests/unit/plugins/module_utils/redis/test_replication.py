@@ -69,6 +69,9 @@ def net(monkeypatch: pytest.MonkeyPatch) -> Callable[..., Net]:
     return make
 
 
+DATA = ["dump.rdb", "appendonlydir", "appendonly.aof"]
+
+
 def group(*passwords: str) -> Group:
     return Group(
         name="stack",
@@ -107,15 +110,11 @@ def test_the_former_password_lets_in_too(net: Callable[..., Net]) -> None:
     assert group("new", "old").master() == "b" and group("new").master() == "a"
 
 
-def data_files(directory: Path) -> list[Path]:
-    return [directory / name for name in ("dump.rdb", "appendonlydir", "appendonly.aof")]
-
-
 def test_a_server_with_data_of_its_own_is_made_no_replica(net: Callable[..., Net], tmp_path: Path) -> None:
     net(b={"replication": MASTER, "keyspace": {"db0": "keys=2,expires=0", "db3": "keys=5,expires=1"}})
     with pytest.raises(CannotReplicate, match="Redis at b has 7 keys, which it would lose as a replica of a"):
-        replication.refuse_loss(group(), "b", "a", data_files(tmp_path))
-    replication.refuse_loss(group(), "b", "b", data_files(tmp_path))
+        replication.refuse_loss(group(), "b", "a", tmp_path, DATA)
+    replication.refuse_loss(group(), "b", "b", tmp_path, DATA)
 
 
 # The second one is how Redis 6.2 has it.
@@ -128,18 +127,18 @@ def test_one_that_does_not_run_is_judged_by_its_files(
     (tmp_path / "dump-of-another.rdb").write_text("REDIS")
     file = tmp_path / written
     file.touch()
-    replication.refuse_loss(group(), "b", "a", data_files(tmp_path))
+    replication.refuse_loss(group(), "b", "a", tmp_path, DATA)
     file.write_text("*2")
     with pytest.raises(CannotReplicate, match="Redis at b has data in") as refusal:
-        replication.refuse_loss(group(), "b", "a", data_files(tmp_path))
+        replication.refuse_loss(group(), "b", "a", tmp_path, DATA)
     subprocess.run(refusal.value.hint.partition(" && sudo ")[2], shell=True, check=True)
-    replication.refuse_loss(group(), "b", "a", data_files(tmp_path))
+    replication.refuse_loss(group(), "b", "a", tmp_path, DATA)
     assert (tmp_path / "dump-of-another.rdb").exists()
 
 
 def test_a_replica_may_be_one_again(net: Callable[..., Net], tmp_path: Path) -> None:
     net(b={"replication": {"role": "slave"}, "keyspace": {"db0": "keys=2,expires=0"}})
-    replication.refuse_loss(group(), "b", "a", data_files(tmp_path))
+    replication.refuse_loss(group(), "b", "a", tmp_path, DATA)
 
 
 def test_another_port_of_the_master_is_written_down_and_sentinel_finds_the_others_again() -> None:

@@ -37,24 +37,21 @@ def test_data_elsewhere_is_named_with_the_way_to_move_it(tmp_path: Path) -> None
     with pytest.raises(DataElsewhere) as refusal:
         data_dir.check(new, [tmp_path / "none", old], NODE)
     assert f"would start empty in `{new}`: `{old}` has its data (`rabbit@localhost`)" in str(refusal.value)
-    before = sorted(path.name for path in old.iterdir())
-    subprocess.run(
-        refusal.value.hint.removeprefix("systemctl stop rabbitmq-server && "), shell=True, check=True
-    )
-    assert sorted(path.name for path in new.iterdir()) == before
+    assert refusal.value.hint == f"systemctl stop rabbitmq-server && mkdir -p {new} && mv '{old}'/* {new}/"
 
 
 def test_the_files_of_another_server_are_no_data_and_are_not_moved(tmp_path: Path) -> None:
-    redis = data_dir.Data(service="redis-server", own=["dump.rdb"], beside=["node.conf"], stop="true")
+    own, stop = ["dump.rdb", "appendonly.aof"], f"touch {tmp_path}/dump.rdb"
+    redis = data_dir.Data(service="redis-server", own=own, files=[*own, "node.conf", "sentinel"], stop=stop)
     old, new = tmp_path, tmp_path / "new"
     (old / "dump-other.rdb").write_text("REDIS")
     data_dir.check(new, [old], redis)
-    (old / "dump.rdb").write_text("REDIS")
+    (old / "appendonly.aof").write_text("REDIS")
     (old / "node.conf").touch()
     with pytest.raises(DataElsewhere) as refusal:
         data_dir.check(new, [old], redis)
     subprocess.run(refusal.value.hint, shell=True, check=True)
-    assert sorted(path.name for path in new.iterdir()) == ["dump.rdb", "node.conf"]
+    assert sorted(path.name for path in new.iterdir()) == ["appendonly.aof", "dump.rdb", "node.conf"]
 
 
 def test_another_nodes_data_is_named_with_the_setting_that_keeps_it(tmp_path: Path) -> None:
