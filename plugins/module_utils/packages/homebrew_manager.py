@@ -15,8 +15,11 @@ from .errors import PackageError, failure, packages_to_blame, quoted
 # Where a formula has a directory of its own name outside of its keg, as etc/rabbitmq.
 OUTSIDE = ("etc", "var/lib", "var/db", "var/log", "var/run")
 # The single files that the formulae of the servers have there.
-FILES = {
-    "redis": ("etc/redis.conf", "etc/redis.conf.default", "etc/redis-sentinel.conf", "var/log/redis.log"),
+FILES = {"redis": ("etc/redis.conf", "etc/redis-sentinel.conf", "var/log/redis.log")}
+# What the formulae ship in etc. An upgrade writes NAME.default beside each of these that was changed.
+SHIPPED = {
+    "redis": ("redis.conf", "redis-sentinel.conf"),
+    "rabbitmq": ("rabbitmq/rabbitmq-env.conf", "rabbitmq/enabled_plugins"),
 }
 COOKIE = ".erlang.cookie"
 _POURED = re.compile(r"^==> Pouring (\S+?)--", re.MULTILINE)
@@ -104,7 +107,7 @@ class Homebrew(Manager):
         return needed
 
     def purge(self, names: Sequence[str], keep_configuration: Sequence[str] = ()) -> None:
-        """Uninstall formulae, and delete their `FILES` except for `keep_configuration`.
+        """Uninstall formulae, and delete their single files except for `keep_configuration`.
 
         brew itself does not delete configuration and data. Their directories go by the ledger.
         """
@@ -136,6 +139,7 @@ class Homebrew(Manager):
 
     def _files(self, name: str) -> list[Path]:
         paths = [self.prefix / file for file in FILES.get(name, ())]
+        paths += [self.prefix / f"etc/{file}.default" for file in SHIPPED.get(name, ())]
         return [path for path in paths if path.is_file() and not path.is_symlink()]
 
     def _cookie(self, names: Sequence[str]) -> set[Path]:

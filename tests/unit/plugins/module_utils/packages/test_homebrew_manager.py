@@ -116,6 +116,17 @@ def test_a_purge_keeps_what_was_there_before(homebrew: Homebrew, monkeypatch: py
     assert (homebrew.prefix / "etc/rabbitmq").is_dir() and cookie.exists()
 
 
+def test_what_an_upgrade_wrote_beside_a_changed_file_goes(
+    homebrew: Homebrew, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    folder = homebrew.prefix / "etc/rabbitmq"
+    for name in ("enabled_plugins.default", "rabbitmq-env.conf.default", "mine.default"):
+        (folder / name).touch()
+    answers(monkeypatch)
+    homebrew.purge(["rabbitmq"])
+    assert [path.name for path in folder.glob("*.default")] == ["mine.default"]
+
+
 def test_only_names_that_are_the_formulas_go(homebrew: Homebrew, monkeypatch: pytest.MonkeyPatch) -> None:
     keg(homebrew.prefix, "redis", "8.10.0")
     for name in ("redisinsight", "redis.conf.default", "my-redis.conf", "redis-stack.conf"):
