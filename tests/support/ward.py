@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -53,6 +54,9 @@ class Ward:
 
     def show(self, command: str, text: str) -> str:
         """Return what `command` prints as soon as `text` is in it."""
+        # The countdown tasks of the last `smoke` run 8 s after it, and write more than the usual 50 lines.
+        if re.fullmatch(r"\./inv logs \S*worker\S*", command):
+            command += " --lines 150"
 
         def shown() -> str:
             said = self.host.run(command, seconds=60, check=False, env=ENVIRONMENT, cwd=CLONE).text
