@@ -24,9 +24,10 @@ class NotYet(Exception):
 
 
 # Tasks are acknowledged late: one whose worker dies runs again, so write tasks that may run twice.
-@shared_task(bind=True, autoretry_for=(NotYet,), retry_backoff=True, retry_backoff_max=60, max_retries=5)
+# With jitter a retry may run at once, and Celery can then write the state RETRY over the retry's result.
+@shared_task(bind=True, autoretry_for=(NotYet,), retry_backoff=True, retry_jitter=False, max_retries=5)
 def fetch(self: Task, fails: int = 2) -> str:
-    """Fails `fails` times, then succeeds; waits 1, 2, 4 … seconds between the tries, a random part of it."""
+    """Fails `fails` times, then succeeds; waits 1, 2, 4 … seconds between the tries."""
     if self.request.retries < fails:
         raise NotYet(f"try {self.request.retries + 1}")
     return f"fetched after {self.request.retries} retries"
