@@ -85,6 +85,7 @@ def test_the_commands_of_the_manual_give_a_database_whose_login_is_tried(bare: C
     docker("cp", str(tmp_path), f"{bare.host.name}:/srv/pythons")
     commands = re.findall(r"^\$ (.*)", (REPOSITORY / "docs/database.md").read_text(), re.MULTILINE)
     bare.host.run("apt-get update && apt-get install --yes sudo", seconds=300)
+    bare.host.expect("files: ~ /etc/ssl/private:")  # by ssl-cert, which PostgreSQL needs
     for command in commands:
         bare.host.run(command, seconds=300, stdin=f"{PASSWORD}\n{PASSWORD}\n", cwd="/")
     said = refused(bare, stack_app_database_url=f"postgresql://shop:{PASSWORD}x@127.0.0.1/shop")
