@@ -7,6 +7,7 @@ from pathlib import Path
 
 from ..ledger import Ledger
 from ..rabbitmq import management_api
+from ..rabbitmq.queue_totals import COUNT_AGE
 from ..rabbitmq.queue_totals import queues as totals
 from ..redis import client, queues
 from .request import FormerBrokers
@@ -28,9 +29,10 @@ def tasks_left(root: Path, asked: FormerBrokers) -> dict[str, dict[str, int]]:
     ):
         return {}
     counts = _count(root, asked)
-    if not counts and asked.get("settle"):
-        # A countdown task goes through several queues, and is in none of the counts meanwhile.
-        time.sleep(asked["settle"])
+    # RabbitMQ's counts lack the newest tasks, and a countdown task that is between two of its queues.
+    is_late = "rabbitmq" in asked.get("kinds", ()) and _management_url(Ledger("rabbitmq", root))
+    if not counts and (pause := asked.get("settle") or (COUNT_AGE if is_late else 0)):
+        time.sleep(pause)
         counts = _count(root, asked)
     return counts
 
@@ -41,11 +43,16 @@ def _count(root: Path, asked: FormerBrokers) -> dict[str, dict[str, int]]:
     return {kind: counts for kind, counts in found.items() if counts}
 
 
-def _in_rabbitmq(ledger: Ledger, asked: FormerBrokers) -> dict[str, int]:
+def _management_url(ledger: Ledger) -> str:
+    """The address of the API of the RabbitMQ that Rabbitry has set up here; "" without one."""
     entry = ledger.find("definitions", "rabbitmq")
-    if not entry or not ledger.find("service", "rabbitmq-server"):
+    return entry["url"] if entry and ledger.find("service", "rabbitmq-server") else ""
+
+
+def _in_rabbitmq(ledger: Ledger, asked: FormerBrokers) -> dict[str, int]:
+    if not (url := _management_url(ledger)):
         return {}
-    api = management_api.Management(entry["url"], asked["username"], asked["password"], timeout=TIMEOUT)
+    api = management_api.Management(url, asked["username"], asked["password"], timeout=TIMEOUT)
     try:
         every = totals(lambda path: api.request("GET", path))
     except management_api.ApiError:

@@ -41,6 +41,13 @@ class Api:
         return QUEUES
 
 
+@pytest.fixture(autouse=True)
+def paused(monkeypatch: pytest.MonkeyPatch) -> list[float]:
+    seconds: list[float] = []
+    monkeypatch.setattr(tasks_left.time, "sleep", seconds.append)
+    return seconds
+
+
 @pytest.fixture
 def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The ledgers of a host on which RabbitMQ is set up."""
@@ -73,10 +80,17 @@ def test_once_rabbitmq_is_set_up_redis_is_not_asked(root: Path, monkeypatch: pyt
     assert tasks_left.tasks_left(root, {**back, "unless": "rabbitmq"}) == {}
 
 
-def test_a_countdown_task_between_two_queues_is_found(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    counts = iter([[], QUEUES[1:2], []])
+def test_a_task_that_the_first_count_lacks_is_found(
+    root: Path, paused, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    counts = iter([[], QUEUES[1:2]])
     monkeypatch.setattr(Api, "request", lambda *_: next(counts))
-    paused: list[int] = []
-    monkeypatch.setattr(tasks_left.time, "sleep", paused.append)
-    assert tasks_left.tasks_left(root, {**ASKED, "settle": 6}) == {"rabbitmq": {"(countdown)": 1}}
-    assert tasks_left.tasks_left(root, ASKED) == {} and paused == [6]
+    assert tasks_left.tasks_left(root, ASKED) == {"rabbitmq": {"(countdown)": 1}}
+    assert paused == [6]
+
+
+def test_a_host_that_leaves_no_rabbitmq_waits_only_on_request(root: Path, paused) -> None:
+    assert tasks_left.tasks_left(root / "none", ASKED) == {}
+    assert tasks_left.tasks_left(root, {**ASKED, "kinds": ["redis"]}) == {}
+    assert tasks_left.tasks_left(root / "none", {**ASKED, "settle": 2}) == {}
+    assert paused == [2]
