@@ -28,7 +28,8 @@ APPS = [
     {**APP, "name": "early", "environment": {"OWN_SETTINGS": "yes"}},
 ]
 STARTER = "/opt/rabbitry/libexec/supervisor-start"
-ENTRYPOINT = f'#!/bin/sh\n[ -x {STARTER} ] && exec {STARTER} --foreground\nexec "$@"\n'
+# The test host's own command starts the neighbours, and says that the host has booted.
+ENTRYPOINT = f'#!/bin/sh\n[ -x {STARTER} ] || exec "$@"\nsetsid --fork "$@"\nexec {STARTER} --foreground\n'
 
 
 @pytest.fixture(scope="module", params=["systemd", "noinit"])
