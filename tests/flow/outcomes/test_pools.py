@@ -42,14 +42,23 @@ def test_each_ending_is_counted_once(host, python, pool):
     check(json.loads(host.run([python, *words, pool], seconds=300).out), pool)
 
 
-@pytest.mark.parametrize("pool", ["prefork", "threads", "gevent"])
-def test_reserved_tasks_go_back_to_redis(host, python, pool):
+def with_redis(host, python, program):
+    """What a program of this folder prints, with a Redis of its own as the broker."""
     server = (
         "redis-server --port 0 --unixsocket /srv/redis.socket --save '' --dir /srv >&2 & trap 'kill $!' EXIT"
     )
-    script = f"{server}; {python} -B {CLONE}/tests/flow/outcomes/giving_back.py {pool}"
+    script = f"{server}; {python} -B {CLONE}/tests/flow/outcomes/{program}"
     env = {"CELERY_BROKER_URL": "redis+socket:///srv/redis.socket", "PYTHONPATH": "/srv/lib"}
-    assert json.loads(host.run(script, env=env, seconds=300).out) == EXPECTED
+    return json.loads(host.run(script, env=env, seconds=300).out)
+
+
+@pytest.mark.parametrize("pool", ["prefork", "threads", "gevent"])
+def test_reserved_tasks_go_back_to_redis(host, python, pool):
+    assert with_redis(host, python, f"giving_back.py {pool}") == EXPECTED
+
+
+def test_a_stop_among_short_tasks_repeats_none(host, python):
+    assert with_redis(host, python, "stopping.py") == {}
 
 
 def check(printed, pool):

@@ -162,3 +162,9 @@ def test_reserved_tasks_go_back_to_rabbitmq(shop, pool):
     shop.host.write("/srv/giving_back.py", Path(__file__).with_name("giving_back.py").read_text())
     words = application.command("python", "/srv/giving_back.py", pool)
     assert json.loads(shop.host.run(words, user="celery", seconds=300).out) == EXPECTED
+
+
+def test_a_stop_among_short_tasks_repeats_none(shop):
+    shop.host.write("/srv/stopping.py", Path(__file__).with_name("stopping.py").read_text())
+    words = application.command("python", "/srv/stopping.py")
+    assert json.loads(shop.host.run(words, user="celery", seconds=300).out) == {}

@@ -1,21 +1,26 @@
 """The remote control command by which a worker returns to the broker each task that it has not begun.
 
-Celery does that only when the worker's connection closes, which is after its last running task.
+Celery does that only when the worker's connection closes, which is after its last running task. A worker
+that stops does it too, if a task is on its way to a process.
 """
 
 from __future__ import annotations
 
 import logging
+import time
 from functools import partial
 from typing import Any
 from weakref import WeakKeyDictionary, ref
 
-from celery.signals import task_received
+from celery.bootsteps import StartStopStep
+from celery.signals import task_received, worker_init
 from celery.worker.control import control_command
-from celery.worker.state import reserved_requests, task_ready
+from celery.worker.state import active_requests, reserved_requests, task_ready
 from rabbitry_patches import switched_off
 
 BEGUN, WITHHELD = "begun", "withheld"
+# How long a stop waits to hear of the tasks that are on their way to a process.
+LAST_SECONDS = 5
 
 logger = logging.getLogger(__name__)
 # The requests that this worker has, in the order of their arrival.
@@ -81,10 +86,9 @@ def requeue(consumer: Any) -> None:
         logger.info("Task %s[%s] returned to its queue", request.name, request.id)
 
 
-def rabbitry_give_back(state: Any) -> dict[str, str]:
-    """Begin no further task, and return the reserved ones to their queues; the running ones go on."""
+def give_back(consumer: Any) -> None:
     global is_giving_back
-    is_giving_back, consumer = True, state.consumer
+    is_giving_back = True
     waiting = [request for request in received if not request.time_start]
     for request in waiting:
         if has_processes(consumer) and request in reserved_requests:
@@ -96,9 +100,43 @@ def rabbitry_give_back(state: Any) -> dict[str, str]:
         # All that wait for a free process come to the pool now.
         consumer.controller.semaphore.grow(len(waiting))
     consumer.call_soon(requeue, consumer)
+
+
+def rabbitry_give_back(state: Any) -> dict[str, str]:
+    """Begin no further task, and return the reserved ones to their queues; the running ones go on."""
+    give_back(state.consumer)
     return {"ok": "no further task begins"}
+
+
+def may_be_on_its_way(worker: Any) -> bool:
+    """Whether a process may have been given a task, and has not yet said that it began."""
+    is_free = len(active_requests) < worker.pool.num_processes
+    return is_free and any(not request.time_start for request in reserved_requests)
+
+
+class LastTasks(StartStopStep):
+    """Holds a stop until the worker knows of each task that its processes have begun.
+
+    Celery forgets the others when it stops. They run unacknowledged, and so run again in the next worker.
+    """
+
+    def close(self, worker: Any) -> None:
+        if not (worker.hub and has_processes(worker.consumer) and may_be_on_its_way(worker)):
+            return
+        deadline = time.monotonic() + LAST_SECONDS
+        try:
+            give_back(worker.consumer)
+            while may_be_on_its_way(worker) and time.monotonic() < deadline:
+                worker.hub.run_once()
+        except Exception as error:
+            logger.warning("A task that has just begun may run twice: %r", error)
+
+
+def add_step(sender: Any, **_: object) -> None:
+    sender.app.steps["worker"].add(LastTasks)
 
 
 if "all" not in switched_off():
     control_command(visible=False)(rabbitry_give_back)
     task_received.connect(receive)
+    worker_init.connect(add_step)
