@@ -30,8 +30,8 @@ def tasks_left(root: Path, asked: FormerBrokers) -> dict[str, dict[str, int]]:
         return {}
     counts = _count(root, asked)
     # RabbitMQ's counts lack the newest tasks, and a countdown task that is between two of its queues.
-    is_late = "rabbitmq" in asked.get("kinds", ()) and _management_url(Ledger("rabbitmq", root))
-    if not counts and (pause := asked.get("settle") or (COUNT_AGE if is_late else 0)):
+    is_rabbitmq = "rabbitmq" in asked.get("kinds", ()) and _management_url(Ledger("rabbitmq", root))
+    if not counts and (pause := asked.get("settle") or (COUNT_AGE if is_rabbitmq else 0)):
         time.sleep(pause)
         counts = _count(root, asked)
     return counts

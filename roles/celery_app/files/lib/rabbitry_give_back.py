@@ -1,7 +1,6 @@
-"""The remote control command by which a worker returns to the broker each task that it has not begun.
+"""Returns to the broker each task that a worker has not begun, by remote control or when the worker stops.
 
-Celery does that only when the worker's connection closes, which is after its last running task. A worker
-that stops does it too, if a task is on its way to a process.
+Celery does that only when the worker's connection closes, which is after its last running task.
 """
 
 from __future__ import annotations
@@ -87,6 +86,7 @@ def requeue(consumer: Any) -> None:
 
 
 def give_back(consumer: Any) -> None:
+    """Begin no further task, and return the reserved ones to their queues; the running ones go on."""
     global is_giving_back
     is_giving_back = True
     waiting = [request for request in received if not request.time_start]
@@ -103,7 +103,7 @@ def give_back(consumer: Any) -> None:
 
 
 def rabbitry_give_back(state: Any) -> dict[str, str]:
-    """Begin no further task, and return the reserved ones to their queues; the running ones go on."""
+    """The remote control command for `give_back`."""
     give_back(state.consumer)
     return {"ok": "no further task begins"}
 
