@@ -18,8 +18,8 @@ from celery.worker.state import active_requests, reserved_requests, task_ready
 from rabbitry_patches import switched_off
 
 BEGUN, WITHHELD = "begun", "withheld"
-# How long a stop waits to hear of the tasks that are on their way to a process.
-LAST_SECONDS = 5
+# Seconds that a stop waits for the pool's processes to accept the tasks that were sent to them.
+ACCEPT_TIMEOUT = 5
 
 logger = logging.getLogger(__name__)
 # The requests that this worker has, in the order of their arrival.
@@ -108,32 +108,32 @@ def rabbitry_give_back(state: Any) -> dict[str, str]:
     return {"ok": "no further task begins"}
 
 
-def may_be_on_its_way(worker: Any) -> bool:
+def may_have_unaccepted_task(worker: Any) -> bool:
     """Whether a process may have been given a task, and has not yet said that it began."""
     is_free = len(active_requests) < worker.pool.num_processes
     return is_free and any(not request.time_start for request in reserved_requests)
 
 
-class LastTasks(StartStopStep):
+class WaitUntilAccepted(StartStopStep):
     """Holds a stop until the worker knows of each task that its processes have begun.
 
-    Celery forgets the others when it stops. They run unacknowledged, and so run again in the next worker.
+    At a stop Celery discards unaccepted tasks. These run unacknowledged, and again in the next worker.
     """
 
     def close(self, worker: Any) -> None:
-        if not (worker.hub and has_processes(worker.consumer) and may_be_on_its_way(worker)):
+        if not (worker.hub and has_processes(worker.consumer) and may_have_unaccepted_task(worker)):
             return
-        deadline = time.monotonic() + LAST_SECONDS
+        deadline = time.monotonic() + ACCEPT_TIMEOUT
         try:
             give_back(worker.consumer)
-            while may_be_on_its_way(worker) and time.monotonic() < deadline:
+            while may_have_unaccepted_task(worker) and time.monotonic() < deadline:
                 worker.hub.run_once()
         except Exception as error:
             logger.warning("A task that has just begun may run twice: %r", error)
 
 
 def add_step(sender: Any, **_: object) -> None:
-    sender.app.steps["worker"].add(LastTasks)
+    sender.app.steps["worker"].add(WaitUntilAccepted)
 
 
 if "all" not in switched_off():
