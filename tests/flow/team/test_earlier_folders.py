@@ -13,6 +13,7 @@ from tests.support.terminal import Shell
 pytestmark = [pytest.mark.hosts, pytest.mark.long, pytest.mark.steps]
 
 RELEASE, SECONDS = "1b5cec70", 900
+NEIGHBOURS_DUMP = "/var/lib/redis/dump-gazette.rdb"
 TASKS = (
     'from celery import Celery\n\napp = Celery("shop")\n\n\n@app.task\ndef price(net):\n    return net * 2\n'
 )
@@ -36,6 +37,9 @@ def user(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Shell]:
                 "cp /srv/prod.yml inventory && rabbitry up --env prod",
             ):
                 shell.type(line, seconds=SECONDS)
+            for host in site.hosts:
+                # That release took over each file in Redis's directory. Today's command must not.
+                host.run(f"chown root: {NEIGHBOURS_DUMP} && chmod 644 {NEIGHBOURS_DUMP}")
             Tool.by_root(laptop, later(folder, "1.99.0"))
             yield shell
 
