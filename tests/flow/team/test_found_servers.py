@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 import pytest
@@ -66,9 +67,8 @@ class TestGuest:
         laptop.start("--yes")
         assert "shop.tasks.add" in daily_commands_work(laptop)
         keys = laptop.host.run("redis-cli -n 7 --scan").out.split()
-        assert "rabbitry:schedule" in keys and all(
-            key.startswith(("rabbitry:", "celery-task-")) for key in keys
-        )
+        assert any(re.fullmatch(r"rabbitry:\w+:schedule", key) for key in keys)
+        assert all(key.startswith(("rabbitry:", "celery-task-")) for key in keys)
         (counts,) = laptop.host.run("redis-cli info keyspace | grep ^db").out.split()
         assert counts.startswith(f"db7:keys={len(keys)},expires={len(keys)},")
 
