@@ -31,6 +31,8 @@ VAULT = "move it into a vault (docs/tls.md)"
 TEMPLATE = re.compile(r"\{\{(?:(?!\{\{).)*?\}\}", re.S)
 # A text within a template that can become its value.
 LITERAL = re.compile(r"""(?:\{\{|\bdefault\(|\bd\()\s*(['"])(.+?)\1""")
+# What an example in a comment has in place of a URL's login, as in the settings of release 1.1.0.
+PLACEHOLDER = re.compile(r"(?<=[:/])(?:PASSWORD|TOKEN|…)(?=@)")
 
 
 def open_to_git(environment: Environment) -> list[tuple[str, str]]:
@@ -83,10 +85,14 @@ def secret_lines(path: Path) -> list[int]:
     """The numbers of the lines of a YAML file that may have a secret in clear, in a value or in a comment."""
     text, root = _parsed(path)
     lines = text.split("\n")
-    comments = ((number, re.search(r"(?:^|\s)#(.*)", line)) for number, line in enumerate(lines, 1))
-    found = {number for number, comment in comments if comment and _is_in_clear("", comment[1])}
+    found = {number for number, line in enumerate(lines, 1) if _has_secret_comment(line)}
     found.update(_secret_lines(root, ""))
     return sorted(number for number in found if not lines[number - 1].rstrip().endswith(NO_SECRET))
+
+
+def _has_secret_comment(line: str) -> bool:
+    comment = re.search(r"(?:^|\s)#(.*)", line)
+    return comment is not None and _is_in_clear("", PLACEHOLDER.sub(masking.MASK, comment[1]))
 
 
 def _parsed(path: Path) -> tuple[str, yaml.Node | None]:

@@ -82,7 +82,7 @@ class TestGuest:
         )
         laptop.type("rm .venv")
         assert "p%40ss" not in laptop.start(answers=1)
-        assert "not checked: the memory" in daily_commands_work(laptop)
+        assert "the memory and persistence of Redis could not be checked" in daily_commands_work(laptop)
         assert "GREETING=2" in laptop.type("rabbitry env")
 
     def test_a_server_that_stops_is_a_finding_and_dev_names_its_command(self, laptop: Laptop) -> None:

@@ -44,6 +44,7 @@ PROMISE = "git leaves passwords"
         'DB_PASSWORD: !unsafe "{{hush}}"',
         "# DB_PASSWORD: hush",
         "A: 1  # was postgresql://shop:hush@db/shop",
+        "A: 1  # was postgresql://shop:MYPASSWORD@db/shop",
         "A: 1  # the old password is swordfish",
         "A: 1  # password hunter2 until May",
         f"A: {'a' * 400}",
@@ -69,6 +70,8 @@ def test_a_line_that_may_have_a_secret_is_found(tmp_path, line):
         "SOURCE: git+ssh://git@example.org/shop.git@0123456789abcdef0123456789abcdef01234567",
         '# API_TOKEN: ""  # needed, shop/secrets.py:4',
         "# The password is in the vault.",
+        "# Your database, such as postgresql://shop:PASSWORD@db1/shop.",
+        "# Where your application is: a directory, `git+https://…@ref`, a wheel",
         "KEYCLOAK_REALM: shop  # no secret",
     ],
 )
