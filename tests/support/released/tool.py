@@ -39,6 +39,7 @@ class Tool:
         host.run(f"[ -e {VENV} ] || python3 -m venv {VENV}; {pip}", seconds=180)
         tool = cls(host, "root", "/root", f"{VENV}/bin/rabbitry")
         host.run(["mkdir", "-p", tool.team])
+        host.expect(rf"files: . ({VENV}|{tool.team})[/: ]")
         return tool
 
     @property
