@@ -55,7 +55,7 @@ class TestWheel:
         assert by_root.changed() == 0
 
     def test_two_folders_of_one_installation_lock_each_other_out(self, by_root: Tool) -> None:
-        host, second = by_root.host, replace(by_root, home="/root/second")
+        host, second = by_root.host, replace(by_root, home="/srv/second")
         host.run(["mkdir", second.home])
         host.run(["cp", "-a", by_root.team, second.team])
         host.run(["rm", "-r", f"{second.team}/.state"])
