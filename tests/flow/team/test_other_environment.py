@@ -60,7 +60,9 @@ def test_a_new_clone_is_told_what_goes_and_keeps_the_data(running: Checkout) -> 
     running.host.run(f"rm -r {CLONE}/.state")
     asked = running.inv("destroy", check=False)
     assert asked.out.startswith("This removes the stack of the environment `local` on localhost.")
-    assert len(asked.out.splitlines()) < 10 and "unknown" not in asked.out
+    labels = [line[:14].strip() for line in asked.out.splitlines()[1:]]
+    assert labels == ["messages", "keys", "files", "also goes", *["stays"] * 4, "whole list"]
+    assert "unknown" not in asked.out
     said = running.inv("destroy", "--yes", seconds=UP).out
     (kept,) = re.findall(r"are in (/var/backups/rabbitry-data/local-\S+)", said)
     assert running.host.read(f"{kept}/db.sqlite3") == "orders"
