@@ -112,6 +112,8 @@ class TestApart:
         assert example.changed() == 0
 
     def test_destroy_leaves_nothing_of_any(self, example: Example) -> None:
+        # The Django examples' own databases, which are not Rabbitry's to delete.
+        example.host.expect(r"files: \+ /var/tmp/rabbitry-(shop|market)[\w-]*\.sqlite3 ")
         example.inv("destroy", "--yes", seconds=180)
         for path in ("/opt/rabbitry", "/etc/rabbitry", "/var/lib/rabbitry"):
             assert not example.host.exists(path)
