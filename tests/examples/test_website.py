@@ -43,6 +43,7 @@ class TestWebsite(Deployed):
     name = "website"
 
     def test_a_browser_shows_the_result_of_a_task_behind_nginx(self, example: Example) -> None:
+        example.host.expect(r"files: ~ /(etc/pam\.d|var/lib/pam)/")  # by a package that Chromium needs
         example.host.run(INSTALL, seconds=600)
         example.host.run("rm /etc/nginx/sites-enabled/default")
         example.host.run(f"cp {CLONE}/examples/website/nginx.conf /etc/nginx/conf.d/website.conf")
