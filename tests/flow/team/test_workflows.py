@@ -43,8 +43,9 @@ class Shop(unittest.TestCase):
 
 @pytest.fixture
 def container() -> Iterator[Host]:
-    """A bare Debian 13 without an init system."""
+    """A Debian 13 without an init system."""
     host = Host.start("trixie", "noinit", label="team")
+    host.expect("marks: ~ procps")  # the examples' first commands ask for it
     try:
         Checkout.clone_into(host)
         yield host
