@@ -80,6 +80,8 @@ class Mac:
         host.expect(r"files: ~ /usr/(sbin/sysctl|lib/python\S+/platform\.py)|files: ~ /etc/python")
         try:
             mac = cls(host, PREFIXES[machine])
+            # Homebrew gives its prefix to the user; on an Intel Mac that directory is there before.
+            host.expect(rf"files: ~ {mac.prefix}(/\w+)?:")
             host.run(["mkdir", "-p", "/usr/local/libexec"])
             host.copy_in(STANDINS, LIBEXEC)
             variables = {"PREFIX": mac.prefix, "MACHINE": machine, "BREW": brew, "SERVERS": folder}
