@@ -1,8 +1,12 @@
-# Exports the broker's definitions to the environment's state. A broker that is down is started for the export.
+# Exports the broker's definitions to the environment's state. Each host asks its own node, and one answer is enough.
+# If no node answers, the broker is started for the export.
 - name: Export
   hosts: brokers
   gather_facts: false
   become: true
+  vars:
+    export_hosts: "{{ ansible_play_hosts | map('extract', hostvars) }}"
+    export_firsts: "{{ export_hosts | map(attribute='export_first') | selectattr('json', 'defined') | selectattr('status', 'eq', 200) }}"
   tasks:
     - name: Ask the broker for its definitions
       ansible.builtin.uri: &request
@@ -21,7 +25,7 @@
       when: rabbitry_plan.broker.is_own_rabbitmq
 
     - name: Start a broker that is down, for its definitions
-      when: export_first.status | default(200) != 200
+      when: rabbitry_plan.broker.is_own_rabbitmq and export_firsts | length == 0
       block:
         - name: Start the broker
           rabbitry.stack.services:
@@ -71,10 +75,11 @@
         directory: "{{ stack_state_dir }}/backup"
         documents: "{{ {'definitions-' ~ now(fmt='%Y%m%d-%H%M%S') ~ '.json': export_whole} }}"
       vars:
-        export_answer: "{{ export_first if export_first.status | default(0) == 200 else export_second }}"
-        export_internal: "{{ export_exchanges.json if export_exchanges.status | default(0) == 200 else [] }}"
-        export_whole: "{{ export_answer.json | rabbitry.stack.whole_export(export_internal) }}"
-      when: export_answer.status | default(0) == 200
-      # All hosts have asked the same broker.
+        export_answers: >-
+          {{ export_firsts or export_hosts | map(attribute='export_second') | selectattr('json', 'defined') | selectattr('status', 'eq', 200) }}
+        export_internal: >-
+          {{ export_hosts | map(attribute='export_exchanges') | selectattr('json', 'defined') | selectattr('status', 'eq', 200) }}
+        export_whole: "{{ export_answers[0].json | rabbitry.stack.whole_export(export_internal[0].json | default([])) }}"
+      when: export_answers | length > 0
       run_once: true
       register: export_kept

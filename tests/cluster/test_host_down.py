@@ -164,7 +164,7 @@ def test_a_stack_is_changed_stopped_and_removed_without_a_host(three: Three) -> 
         stopped = three.inv("down", "--without", DOWN, seconds=CHANGE)
         assert f"the stack stays on {DOWN}" in stopped.err, stopped
         assert [name for name in NAMES if workers[name].pid()] == [DOWN]
-        three.inv("destroy", "--yes", "--without", DOWN, seconds=CHANGE)
+        assert "definitions-" in three.inv("destroy", "--yes", "--without", DOWN, seconds=CHANGE).out
         assert [name for name in NAMES if three.site.targets[name].exists("/opt/rabbitry")] == [DOWN]
     three.inv("destroy", "--yes", seconds=CHANGE)
     assert not three.site.targets[DOWN].exists("/opt/rabbitry")

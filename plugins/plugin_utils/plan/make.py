@@ -31,7 +31,7 @@ class Broker:
     port: int
     tls: bool
     api: str
-    """The address of the management API; "" without one."""
+    """The address of the management API, in a cluster that of the host's own node; "" without one."""
     api_ca_file: str
     """Where a host with RabbitMQ has the CA for that address."""
     trusted: str
@@ -116,6 +116,7 @@ def plan(inputs: Inputs, current: str = "", also_kept: Sequence[str] = ()) -> Pl
 
 def _broker(servers: Servers) -> Broker:
     ca_file = f"{servers.inputs.host.layout['configuration']}/certificates/rabbitmq-ca.crt"
+    has_own_node = servers.inputs.host.name in servers.rabbitmq_on and not servers.is_contained
     return Broker(
         is_own_rabbitmq=bool(servers.rabbitmq_on),
         is_managed="brokers" in servers.managed,
@@ -123,7 +124,7 @@ def _broker(servers: Servers) -> Broker:
         hosts=servers.managed_broker["hosts"] or servers.broker_addresses,
         port=servers.amqp.port,
         tls=servers.amqp.tls,
-        api=servers.management.url(),
+        api=servers.management.url(servers.brokers_for_clients[0] if has_own_node else ""),
         api_ca_file=ca_file if servers.clients_use_tls else "",
         trusted=servers.inputs.stored.trusted,
     )
