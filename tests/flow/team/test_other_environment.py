@@ -72,6 +72,7 @@ def test_a_new_clone_is_told_what_goes_and_keeps_the_data(running: Checkout) -> 
 def test_the_host_is_free_for_the_other_one_and_an_older_redis_package_keeps_no_data(
     running: Checkout,
 ) -> None:
+    running.host.expect("files: ~ /(etc|var/lib)/redis:")  # the package gives these to its account
     running.host.run("apt-get install -y -qq redis-server && systemctl stop redis-server", seconds=UP)
     running.host.run("rm -f /var/lib/redis/dump.rdb")
     running.inv("up", "--env", "staging", seconds=UP)
