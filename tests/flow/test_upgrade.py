@@ -15,11 +15,11 @@ from tests.support.upgrading import (
     NEW,
     OLD,
     QUEUE,
-    SOURCES,
     api,
     is_back,
     is_proven,
     make_by_hand,
+    use_debian_13_sources,
     version,
 )
 
@@ -40,8 +40,7 @@ def up(label: str) -> Iterator[Checkout]:
         make_by_hand(host, checkout.inv)
         message = MESSAGE | {"payload_encoding": "string"}
         api(host, checkout.inv, ("POST", "/api/exchanges/attic/amq.default/publish", message))
-        host.expect(r"(packages|marks|files): . (?!\S*gazette)")  # the system becomes Debian 13
-        host.run(SOURCES, seconds=300)
+        use_debian_13_sources(host)
         yield checkout
     finally:
         host.remove()

@@ -9,7 +9,6 @@ from tests.support.docker import Result
 from tests.support.hosts import Host
 
 OLD, NEW = "3.10.8", "4.0.5"
-SOURCES = "sed -i s/bookworm/trixie/g /etc/apt/sources.list && apt-get -q update"
 PASSWORD = "kept-as-it-was"
 # An account, a virtual host, a policy, and one that 4.0 does not know.
 BY_HAND = f"""
@@ -47,6 +46,12 @@ def make_by_hand(host: Host, inv: Inv) -> None:
     """Make what no inventory declares, a queue among it."""
     host.run(BY_HAND, seconds=120)
     api(host, inv, ("PUT", QUEUE, QUORUM))
+
+
+def use_debian_13_sources(host: Host) -> None:
+    """Let apt install from Debian 13. Any package and its files may change from now on, but no neighbour."""
+    host.expect(r"(packages|marks|files): . (?!\S*gazette)")
+    host.run("sed -i s/bookworm/trixie/g /etc/apt/sources.list && apt-get -q update", seconds=300)
 
 
 def version(host: Host) -> str:
