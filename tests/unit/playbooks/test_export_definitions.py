@@ -1,4 +1,4 @@
-"""The definitions of a cluster are exported from any node that answers; the modules are played."""
+"""The definitions of a cluster are exported from any node that answers; the modules are stand-ins."""
 
 import json
 import threading
@@ -6,8 +6,9 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 
+from tests.support.repository import ROOT
 from tests.unit.plans import CLUSTER, SERVERS, planned
-from tests.unit.played import play
+from tests.unit.stand_in_modules import play
 
 # Notes its name and its documents. After `services` every node answers.
 NOTING = """#!/usr/bin/python
@@ -53,7 +54,7 @@ def test_one_answer_is_enough_and_only_without_any_the_broker_is_started(
     variables = {"stack_admin_user": "a", "stack_state_dir": str(tmp_path), "wiring_contained": False}
     variables["rabbitry_plan"] = {"broker": broker, "accounts": {"passwords": {"admin": "b"}}}
     groups = {"brokers": {"hosts": {"q1": None, "q2": None}}}
-    done = play(tmp_path, "playbooks/steps/export_definitions.yml", modules, groups, variables)
+    done = play(tmp_path, ROOT / "playbooks/steps/export_definitions.yml", modules, groups, variables)
     assert done.returncode == 0, done.stdout + done.stderr
     *started, (name, (document,)) = map(json.loads, log.read_text().splitlines())
     assert (started, name, document["from"]) == ([["services", []]] * starts, "document", answers)

@@ -1,4 +1,4 @@
-"""`down --drain` stops beat first, and no worker before all tasks have ended; the modules are played."""
+"""`down --drain` stops beat first, and no worker before all tasks have ended; the modules are stand-ins."""
 
 from __future__ import annotations
 
@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.played import play
+from tests.support.repository import ROOT
+from tests.unit.stand_in_modules import play
 
 # Notes what it was called for; each look of `probe` finds one task less.
 NOTING = """#!/usr/bin/python
@@ -41,7 +42,7 @@ def test_workers_are_not_stopped_while_tasks_wait(
         },
     }  # fmt: skip
     groups = {name: {"hosts": {"one": None}} for name in ("backends", "scheduler")}
-    done = play(tmp_path, "playbooks/steps/drain.yml", modules, groups, variables)
+    done = play(tmp_path, ROOT / "playbooks/steps/drain.yml", modules, groups, variables)
     assert (done.returncode == 0) is ends, done.stdout + done.stderr
     calls = [json.loads(line) for line in (tmp_path / "log").read_text().splitlines()]
     assert calls[0] == ["services", ["stack-beat"]]

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 import json
-import os
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 
 from rabbitry.stack.environment import ROOT
+from tests.unit import stand_in_modules
 
 # WANT_JSON: Ansible gives the arguments as a file of that format.
 NOTING = """#!/usr/bin/python
@@ -50,61 +47,31 @@ TURN = """
 """
 
 
-@pytest.fixture
-def stack(tmp_path: Path) -> Path:
-    """A copy of the collection whose modules note that they were called, and do nothing."""
-    collection = tmp_path / "collections/ansible_collections/rabbitry/stack"
-    (collection / "plugins/modules").mkdir(parents=True)
-    for name in (
-        "roles",
-        "galaxy.yml",
-        *(f"plugins/{one}" for one in ("filter", "module_utils", "plugin_utils")),
-    ):
-        (collection / name).symlink_to(ROOT / name)
-    for name in MODULES:
-        text = NOTING.replace("LOG", repr(str(tmp_path / "log"))).replace("NAME", repr(name))
-        (collection / f"plugins/modules/{name}.py").write_text(text)
-    return tmp_path
-
-
-def play(stack: Path, commands: list[str], in_turn: bool = False, broken: str = "") -> list[tuple[Any, ...]]:
+def play(folder: Path, commands: list[str], in_turn: bool = False, broken: str = "") -> list[tuple[Any, ...]]:
     """What the plays of `up` did with a release on two hosts: (host, what)."""
     for name in ("one", "two"):
-        (stack / name).mkdir()
+        (folder / name).mkdir()
     if broken:
-        (stack / broken / "broken").touch()
+        (folder / broken / "broken").touch()
     app = {"label": "app", "release_commands": commands, "packages": []}
     hosts = {
-        name: {"celery_app_home": str(stack / name), "celery_app_release_first": name == "one"}
+        name: {"celery_app_home": str(folder / name), "celery_app_release_first": name == "one"}
         for name in ("one", "two")
     }
     groups = ["workers", "rabbitry_stale", *(["rabbitry_in_turn"] if in_turn else [])]
     variables = {
-        "ansible_connection": "local", "ansible_python_interpreter": sys.executable, "ansible_become": False,
         "celery_app_release_commands": commands, "celery_app_release_shared": True,
         "rabbitry_plan": {"apps": [app], "kept": [], "groups": "{{ group_names }}"},
         "wiring_released_apps": [app],
     }  # fmt: skip
-    children = {name: {"hosts": dict.fromkeys(hosts)} for name in groups}
+    children = {name: {"hosts": hosts} for name in groups}
     children["brokers"] = {"hosts": {"one": None}}
-    inventory = {"all": {"hosts": hosts, "vars": variables, "children": children}}
-    (stack / "inventory.yml").write_text(yaml.safe_dump(inventory))
-    (stack / "site.yml").write_text(SITE + TURN)
-    done = subprocess.run(
-        [
-            str(Path(sys.executable).parent / "ansible-playbook"),
-            "-i",
-            str(stack / "inventory.yml"),
-            str(stack / "site.yml"),
-        ],
-        env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(stack / "collections")},
-        cwd=stack,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
+    (folder / "site.yml").write_text(SITE + TURN)
+    noting = NOTING.replace("LOG", repr(str(folder / "log")))
+    modules = {name: noting.replace("NAME", repr(name)) for name in MODULES}
+    done = stand_in_modules.play(folder, folder / "site.yml", modules, children, variables)
     assert bool(done.returncode) == bool(broken), done.stdout + done.stderr
-    return [seen(*json.loads(line)) for line in (stack / "log").read_text().splitlines()]
+    return [seen(*json.loads(line)) for line in (folder / "log").read_text().splitlines()]
 
 
 def seen(name: str, given: dict[str, Any]) -> tuple[Any, ...]:
@@ -132,8 +99,8 @@ def both(*what: str) -> set[tuple[str, ...]]:
     return {("one", *what), ("two", *what)}
 
 
-def test_commands_run_once_when_the_servers_run_and_before_any_host_uses_the_release(stack: Path) -> None:
-    assert phases(play(stack, ["migrate"])) == [
+def test_commands_run_once_when_the_servers_run_and_before_any_host_uses_the_release(tmp_path: Path) -> None:
+    assert phases(play(tmp_path, ["migrate"])) == [
         both("tries"),
         {("one", "services", "rabbitmq-server")},
         both("tries"),
@@ -142,17 +109,19 @@ def test_commands_run_once_when_the_servers_run_and_before_any_host_uses_the_rel
     ]
 
 
-def test_without_commands_nothing_waits_for_the_servers(stack: Path) -> None:
-    assert phases(play(stack, [])) == [both("uses")]
+def test_without_commands_nothing_waits_for_the_servers(tmp_path: Path) -> None:
+    assert phases(play(tmp_path, [])) == [both("uses")]
 
 
-def test_no_server_is_touched_for_a_release_that_one_host_cannot_import(stack: Path) -> None:
-    assert phases(play(stack, ["migrate"], broken="two")) == [both("tries")]
+def test_no_server_is_touched_for_a_release_that_one_host_cannot_import(tmp_path: Path) -> None:
+    assert phases(play(tmp_path, ["migrate"], broken="two")) == [both("tries")]
 
 
 @pytest.mark.parametrize("commands", [[], ["migrate"]])
-def test_where_programs_are_replaced_in_turn_a_release_is_used_then(stack: Path, commands: list[str]) -> None:
-    found = phases(play(stack, commands, in_turn=True))
+def test_where_programs_are_replaced_in_turn_a_release_is_used_then(
+    tmp_path: Path, commands: list[str]
+) -> None:
+    found = phases(play(tmp_path, commands, in_turn=True))
     assert found[-1] == both("rollout", "r1")
     assert not any(one[1] == "uses" for phase in found for one in phase)
     assert ({("one", "tries", "migrate")} in found) == bool(commands)

@@ -1,4 +1,4 @@
-"""Runs a playbook of ours on local hosts, with scripts in the place of our modules."""
+"""Runs a playbook on local hosts, with stand-ins in the place of our modules."""
 
 from __future__ import annotations
 
@@ -12,14 +12,15 @@ import yaml
 from tests.support.repository import ROOT
 
 LOCAL = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, "ansible_become": False}
+# Without meta/runtime.yml, which would route the modules to an action.
+LINKED = ("roles", "galaxy.yml", "plugins/filter", "plugins/module_utils", "plugins/plugin_utils")
 
 
-def play(folder: Path, playbook: str, modules: dict[str, str], groups: dict, variables: dict):
+def play(folder: Path, playbook: Path, modules: dict[str, str], groups: dict, variables: dict, *options: str):
     """Run `playbook` with {module: its source} on an inventory of `groups`; returns the ended process."""
     collection = folder / "collections/ansible_collections/rabbitry/stack"
     (collection / "plugins/modules").mkdir(parents=True)
-    # Without meta/runtime.yml, which would route the modules to an action.
-    for name in ("galaxy.yml", *(f"plugins/{one}" for one in ("filter", "module_utils", "plugin_utils"))):
+    for name in LINKED:
         (collection / name).symlink_to(ROOT / name)
     for name, text in modules.items():
         (collection / f"plugins/modules/{name}.py").write_text(text)
@@ -27,7 +28,7 @@ def play(folder: Path, playbook: str, modules: dict[str, str], groups: dict, var
     (folder / "inventory.yml").write_text(yaml.safe_dump(inventory))
     program = Path(sys.executable).parent / "ansible-playbook"
     return subprocess.run(
-        [program, "-i", folder / "inventory.yml", ROOT / playbook],
+        [program, "-i", folder / "inventory.yml", *options, playbook],
         env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(folder / "collections")},
         cwd=folder, capture_output=True, text=True, check=False,
     )  # fmt: skip
