@@ -6,7 +6,8 @@
   become: true
   vars:
     export_hosts: "{{ ansible_play_hosts | map('extract', hostvars) }}"
-    export_firsts: "{{ export_hosts | map(attribute='export_first') | selectattr('json', 'defined') | selectattr('status', 'eq', 200) }}"
+    export_replies: "{{ export_hosts | map(attribute='export_first') + export_hosts | map(attribute='export_second', default={}) }}"
+    export_answers: "{{ export_replies | selectattr('json', 'defined') | selectattr('status', 'eq', 200) }}"
   tasks:
     - name: Ask the broker for its definitions
       ansible.builtin.uri: &request
@@ -25,7 +26,7 @@
       when: rabbitry_plan.broker.is_own_rabbitmq
 
     - name: Start a broker that is down, for its definitions
-      when: rabbitry_plan.broker.is_own_rabbitmq and export_firsts | length == 0
+      when: rabbitry_plan.broker.is_own_rabbitmq and export_answers | length == 0
       block:
         - name: Start the broker
           rabbitry.stack.services:
@@ -75,8 +76,6 @@
         directory: "{{ stack_state_dir }}/backup"
         documents: "{{ {'definitions-' ~ now(fmt='%Y%m%d-%H%M%S') ~ '.json': export_whole} }}"
       vars:
-        export_answers: >-
-          {{ export_firsts or export_hosts | map(attribute='export_second') | selectattr('json', 'defined') | selectattr('status', 'eq', 200) }}
         export_internal: >-
           {{ export_hosts | map(attribute='export_exchanges') | selectattr('json', 'defined') | selectattr('status', 'eq', 200) }}
         export_whole: "{{ export_answers[0].json | rabbitry.stack.whole_export(export_internal[0].json | default([])) }}"
