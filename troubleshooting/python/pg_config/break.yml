@@ -19,4 +19,5 @@
           uv=/root/rabbitry/.venv/bin/uv
           export UV_SYSTEM_CERTS=1
           $uv -q venv --clear --python /usr/bin/python3 /tmp/rabbitry-trouble/venv
-          $uv pip install --no-cache --python /tmp/rabbitry-trouble/venv/bin/python "${1:-psycopg2==2.9.10}"
+          # A host with PostgreSQL has pg_config, and the build looks for it on PATH.
+          PATH=/nonexistent $uv pip install --no-cache --python /tmp/rabbitry-trouble/venv/bin/python "${1:-psycopg2==2.9.10}"
