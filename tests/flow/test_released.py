@@ -118,4 +118,4 @@ class TestRelease100(Steps):
 @pytest.mark.long
 class TestRelease120(Steps):
     commit = RELEASES[2]
-    restarted: ClassVar[dict[str, str]] = {}
+    restarted = dict.fromkeys(CLIENTS, "the patches of Celery, which it loads at its start, have changed")
