@@ -19,7 +19,7 @@ UV = f"{CLONE}/.venv/bin/uv"
 # What `inv` finds by itself, for the tools of the application's author.
 CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt"
 TRUST = {"UV_SYSTEM_CERTS": "1", "SSL_CERT_FILE": CERTIFICATES, "REQUESTS_CA_BUNDLE": CERTIFICATES}
-POETRY = f"{UV} tool run --quiet --from poetry==2.5.1 poetry"
+POETRY = f"UV_TOOL_DIR={APPS}/tools {UV} tool run --quiet --from poetry==2.5.1 poetry"
 CODE = """\
 import tabulate
 from celery import Celery
@@ -233,6 +233,7 @@ def test_what_is_not_on_the_host_or_not_for_the_account_is_refused(checkout: Che
     origin.decide("existing:/srv/nowhere", stack_app_python="3.10", stack_app_venv="/srv/no/venv")
     origin.refused("`existing:/srv/nowhere`", "is not a directory there", "`3.10`", "/srv/no/venv")
     checkout.host.run("mkdir -p /root/shop && touch /root/shop/shop.py && chmod 700 /root")
+    checkout.host.expect(r"files: \+ /root/shop[/ ]")
     origin.decide("existing:/root/shop")
     origin.refused("cannot be read by the user `celery`")
 
