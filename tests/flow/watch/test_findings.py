@@ -34,7 +34,8 @@ CANCEL = "/opt/rabbitry/venv/bin/celery -A sample control cancel_consumer math -
 SEND = "/opt/rabbitry/venv/bin/python /srv/send.py"
 PROGRAM = (
     application.CLIENT
-    + 'for _ in range(9):\n    app.send_task("sample.tasks.add", (1, 1), queue=sys.argv[1])\n'
+    + 'sent = [app.send_task("sample.tasks.add", (1, 1), queue=sys.argv[1]) for _ in range(9)]\n'
+    + 'if "--wait" in sys.argv:\n    [task.get(timeout=60) for task in sent]\n'
 )
 BACKUP = "$(ls -d /var/backups/rabbitry/* | tail -n 1)"
 FREE = "$(df --output=avail -B1 /var/lib/rabbitmq | tail -n 1)"
@@ -121,12 +122,14 @@ GROUPS = {
             240,
             f"{AS_APPLICATION}; {CANCEL} && {SEND} math",
         ),
-        # Its only child holds a task for ever.
+        # Its only child holds a task for ever. It works until then: a worker that has been idle for longer
+        # than `wait_seconds` is alerted as `celery/queue_stalled` first.
         Problem(
             "celery/no_answer",
             "stack-worker-held",
             LONGEST_TASK + 210,
-            f"pkill -STOP -P $(systemctl show -P MainPID stack-worker-held); {AS_APPLICATION}; {SEND} held",
+            f"{AS_APPLICATION}; {SEND} held --wait"
+            f" && pkill -STOP -P $(systemctl show -P MainPID stack-worker-held) && {SEND} held",
         ),
     ),
 }
