@@ -7,7 +7,7 @@
   vars:
     export_hosts: "{{ ansible_play_hosts | map('extract', hostvars) }}"
     export_replies: "{{ export_hosts | map(attribute='export_first') + export_hosts | map(attribute='export_second', default={}) }}"
-    export_answers: "{{ export_replies | selectattr('json', 'defined') | selectattr('status', 'eq', 200) }}"
+    export_successes: "{{ export_replies | selectattr('json', 'defined') | selectattr('status', 'eq', 200) }}"
   tasks:
     - name: Ask the broker for its definitions
       ansible.builtin.uri: &request
@@ -26,7 +26,7 @@
       when: rabbitry_plan.broker.is_own_rabbitmq
 
     - name: Start a broker that is down, for its definitions
-      when: rabbitry_plan.broker.is_own_rabbitmq and export_answers | length == 0
+      when: rabbitry_plan.broker.is_own_rabbitmq and export_successes | length == 0
       block:
         - name: Start the broker
           rabbitry.stack.services:
@@ -78,7 +78,7 @@
       vars:
         export_internal: >-
           {{ export_hosts | map(attribute='export_exchanges') | selectattr('json', 'defined') | selectattr('status', 'eq', 200) }}
-        export_whole: "{{ export_answers[0].json | rabbitry.stack.whole_export(export_internal[0].json | default([])) }}"
-      when: export_answers | length > 0
+        export_whole: "{{ export_successes[0].json | rabbitry.stack.whole_export(export_internal[0].json | default([])) }}"
+      when: export_successes | length > 0
       run_once: true
       register: export_kept

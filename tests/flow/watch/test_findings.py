@@ -122,8 +122,8 @@ GROUPS = {
             240,
             f"{AS_APPLICATION}; {CANCEL} && {SEND} math",
         ),
-        # Its only child holds a task for ever. It works until then: a worker that has been idle for longer
-        # than `wait_seconds` is alerted as `celery/queue_stalled` first.
+        # Its only child holds a task for ever. The worker runs tasks until then: a worker that has been idle
+        # for longer than `wait_seconds` is alerted as `celery/queue_stalled` first.
         Problem(
             "celery/no_answer",
             "stack-worker-held",
