@@ -7,6 +7,7 @@ import http.client
 import json
 import re
 import socket
+import ssl
 import time
 import urllib.error
 import urllib.request
@@ -108,10 +109,8 @@ def _status(url: str, opener: urllib.request.OpenerDirector) -> int:
 
 def _http(url: str, wanted: int) -> str:
     # Ignore http_proxy: the service is on this host or in the same network.
-    handlers: list[urllib.request.BaseHandler] = [urllib.request.ProxyHandler({})]
-    if url.startswith("https:"):
-        handlers.append(urllib.request.HTTPSHandler(context=tls.context()))
-    opener = urllib.request.build_opener(*handlers)
+    make_context = tls.context if url.startswith("https:") else ssl.create_default_context
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), tls.LazyHTTPSHandler(make_context))
     try:
         status = _status(url, opener)
     except urllib.error.HTTPError as error:

@@ -19,7 +19,7 @@ from email.message import EmailMessage
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from .. import programs
+from .. import programs, tls
 from .message import Message
 
 # Seconds for one try.
@@ -84,7 +84,8 @@ def call(url: str, body: bytes = b"", kind: str = "text/plain; charset=utf-8") -
     if login:
         pair = f"{unquote(parts.username or '')}:{unquote(parts.password or '')}"
         request.add_unredirected_header("Authorization", f"Basic {_base64(pair)}")
-    opener = urllib.request.build_opener(_NoRedirect) if body else urllib.request.build_opener()
+    redirects = _NoRedirect if body else urllib.request.HTTPRedirectHandler
+    opener = urllib.request.build_opener(redirects, tls.LazyHTTPSHandler(ssl.create_default_context))
     opener.open(request, timeout=DEADLINE).close()
 
 

@@ -152,6 +152,8 @@ def test_a_browser_shows_the_page_on_a_phone(site: Watched) -> None:
     host = site.checkout.host
     site.checkout.inv("status", "--html", "/srv/page.html", check=False)
     host.write("/srv/phone.html", PHONE.replace("PAGE", html.escape(host.read("/srv/page.html"))))
+    # Chromium brings libpam-systemd.
+    host.expect("files: ~ (/etc/pam.d/common-session|/var/lib/pam/)")
     host.run("apt-get install -qy --no-install-recommends chromium", seconds=300)
     width = host.run(BROWSER, seconds=60).out.split("<title>")[1].split("<")[0]
     assert 300 < int(width) <= 360, "it is wider than the screen"

@@ -9,6 +9,7 @@ import http.server
 import json
 import socket
 import socketserver
+import ssl
 import threading
 from collections.abc import Iterator
 from pathlib import Path
@@ -26,6 +27,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch.message impor
     message,
     trial_message,
 )
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import authority
 
 from tests.support.wait import wait_until
 
@@ -137,6 +139,31 @@ def test_a_web_address_gets_a_document(web: Web, news: Message) -> None:
     assert (path, document["text"], document["host"]) == ("/hook?key=1", TEXT, "web1")
     (found,) = document["findings"]
     assert (found["state"], found["slug"], found["command"]) == ("new", "celery/no_answer", "./inv fix w")
+
+
+def test_an_address_without_tls_loads_no_cas(web, news, monkeypatch) -> None:
+    loaded = []
+    monkeypatch.setattr(ssl.SSLContext, "load_default_certs", lambda *given: loaded.append(given))
+    targets.send(web.url, news)
+    assert (len(web.got), loaded) == (1, [])
+
+
+def test_an_address_with_tls_needs_a_ca_of_the_system(news, tmp_path, monkeypatch) -> None:
+    ca, context = authority.new_ca(), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    pair = authority.issue(ca, "web1", ["127.0.0.1"])
+    (tmp_path / "server.pem").write_text(pair.certificate + pair.key)
+    (tmp_path / "ca.crt").write_text(ca.certificate)
+    context.load_cert_chain(tmp_path / "server.pem")
+    with Web() as web:
+        web.socket = context.wrap_socket(web.socket, server_side=True)
+        threading.Thread(target=web.serve_forever, args=(0.01,), daemon=True).start()
+        url = web.url.replace("http:", "https:")
+        with pytest.raises(targets.NotSent, match="CERTIFICATE_VERIFY_FAILED"):
+            targets.send(url, news)
+        monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "ca.crt"))
+        targets.send(url, news)
+        web.shutdown()
+    assert len(web.got) == 1
 
 
 def test_slack_gets_its_own_form(web: Web, news: Message) -> None:
