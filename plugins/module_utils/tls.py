@@ -72,7 +72,7 @@ class LazyHTTPSHandler(urllib.request.HTTPSHandler):
     """
 
     def __init__(self, make_context: Callable[[], ssl.SSLContext]) -> None:
-        super().__init__(context=ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
+        # Without `super().__init__`, which makes a context.
         self.make_context = make_context
 
     def https_open(self, request: urllib.request.Request) -> HTTPResponse:

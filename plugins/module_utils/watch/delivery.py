@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable
 
 from . import targets
-from .message import Message
+from .message import Message, NotSent
 
 TRIES = 3
 # Seconds between two tries.
@@ -24,7 +24,7 @@ def deliver(target: str, message: Message) -> str:
         try:
             targets.send(target, message)
             return ""
-        except targets.NotSent as error:
+        except NotSent as error:
             fault = str(error)
     return fault
 

@@ -14,6 +14,10 @@ from .findings import Alert, News
 SCHEMA = 1
 
 
+class NotSent(Exception):
+    """Raised when an alert could not be sent to a target. Its text omits the address, which may be secret."""
+
+
 @dataclass(frozen=True)
 class Message:
     """An alert: `subject` is one line, `text` has all problems, `document` the same for programs."""

@@ -11,7 +11,7 @@ from ..waiting import in_time
 from . import quick_check, samples, service, targets
 from .documents import Report, TrialResult
 from .findings import Alerts
-from .message import trial_message
+from .message import NotSent, trial_message
 from .settings import FILE, SERVICE, STATE, Settings
 
 
@@ -63,7 +63,7 @@ def try_targets(file: Path = FILE) -> TrialResult:
     def send(target: str) -> str:
         try:
             targets.send(target, trial_message(str(settings.stack["env"]), settings.host))
-        except targets.NotSent as error:
+        except NotSent as error:
             return str(error)
         return ""
 

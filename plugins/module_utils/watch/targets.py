@@ -6,35 +6,24 @@ import base64
 import http.client
 import json
 import os
-import re
-import smtplib
 import ssl
 import subprocess
 import tempfile
 import urllib.error
 import urllib.request
 from collections.abc import Callable, Mapping
-from email import policy, utils
-from email.message import EmailMessage
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 from .. import programs, tls
-from .message import Message
+from .message import Message, NotSent
 
 # Seconds for one try.
 DEADLINE = 10.0
 # Apprise sends to its service itself, in a program that has to start first.
 APPRISE = ("/usr/bin/apprise", "/opt/homebrew/bin/apprise", "/usr/local/bin/apprise")
-# A mail server's answers during a login.
-GO_ON, LOGGED_IN = 334, 235
-THIS_HOST = ("127.0.0.1", "::1", "localhost")
 # The text of such an error would have a part of the address, which may be a password.
 UNUSABLE = "its address cannot be used: write special characters of a login as in a URL, `/` as `%2F`"
-
-
-class NotSent(Exception):
-    """Raised when an alert could not be sent to a target. Its text omits the address, which may be secret."""
 
 
 def send(target: str, message: Message) -> None:
@@ -83,7 +72,7 @@ def call(url: str, body: bytes = b"", kind: str = "text/plain; charset=utf-8") -
     request = urllib.request.Request(url.replace(parts.netloc, place, 1), data=body or None, headers=headers)
     if login:
         pair = f"{unquote(parts.username or '')}:{unquote(parts.password or '')}"
-        request.add_unredirected_header("Authorization", f"Basic {_base64(pair)}")
+        request.add_unredirected_header("Authorization", f"Basic {base64.b64encode(pair.encode()).decode()}")
     redirects = _NoRedirect if body else urllib.request.HTTPRedirectHandler
     opener = urllib.request.build_opener(redirects, tls.LazyHTTPSHandler(ssl.create_default_context))
     opener.open(request, timeout=DEADLINE).close()
@@ -94,86 +83,9 @@ def _json(url: str, document: Mapping[str, object]) -> None:
 
 
 def _mail(target: str, message: Message) -> None:
-    """Send an alert to a target such as `mailto:ops@example.org`, through this host's mail server or the one
-    that `?via=` names.
+    from . import mail  # a watcher that sends no mail does not load Python's modules for it
 
-    That is `smtp://user:password@mail.example.org:587`, where TLS begins when it is offered, or `smtps://`.
-    A password goes to another host without TLS only with `&tls=optional`.
-    """
-    address, _, query = target.removeprefix("mailto:").partition("?")
-    # Nothing is decoded or split further yet: a password may have any character.
-    options = dict(part.partition("=")[::2] for part in re.split(r"&(?=\w+=)", query))
-    via = options.get("via") or "smtp://127.0.0.1:25"
-    scheme, _, rest = (via if "://" in via else unquote(via)).partition("://")
-    login, _, place = rest.rpartition("@")
-    server = urlsplit(f"//{place}")
-    user = unquote(login.partition(":")[0])
-    # Providers take mail only from the address that has logged in.
-    sender = user if "@" in user else f"rabbitry@{message.document['host']}"
-    mail = _build_mail(message, unquote(options.get("from", "")) or sender, unquote(address))
-    host, is_safe = server.hostname or "", scheme.lower() == "smtps"
-    with (
-        smtplib.SMTP_SSL(host, server.port or 465, timeout=DEADLINE, context=ssl.create_default_context())
-        if is_safe
-        else smtplib.SMTP(host, server.port or 25, timeout=DEADLINE)
-    ) as session:
-        session.ehlo()
-        # The certificate of this host's own mail server is mostly one that nobody has signed.
-        if not is_safe and host not in THIS_HOST:
-            if session.has_extn("starttls"):
-                session.starttls(context=ssl.create_default_context())
-                session.ehlo()
-            elif login and options.get("tls") != "optional":
-                raise NotSent(
-                    "the mail server offers no TLS, and so gets no password: use `smtps://`, or add"
-                    " `&tls=optional` to send the password in clear"
-                )
-        if login:
-            _log_in(session, login)
-        session.send_message(mail)
-
-
-def _build_mail(message: Message, sender: str, to: str) -> EmailMessage:
-    """Build the alert's e-mail, in ASCII and with the headers without which large providers refuse it."""
-    mail = EmailMessage(policy.default.clone(cte_type="7bit"))
-    mail["To"], mail["From"], mail["Subject"] = to, sender, message.subject
-    mail["Date"] = utils.formatdate(localtime=True)
-    mail["Message-ID"] = utils.make_msgid(domain=utils.parseaddr(sender)[1].rpartition("@")[2])
-    mail["Auto-Submitted"] = "auto-generated"
-    mail.set_content(message.text)
-    return mail
-
-
-def _log_in(session: smtplib.SMTP, login: str) -> None:
-    """Log in as `user:password`, both quoted as in a URL; or quoted twice, as release 1.0.0 needed them."""
-    user, password = map(unquote, login.partition(":")[::2])
-    try:
-        _authenticate(session, user, password)
-    except smtplib.SMTPAuthenticationError:
-        if (unquote(user), unquote(password)) == (user, password):
-            raise
-        _authenticate(session, unquote(user), unquote(password))
-
-
-def _authenticate(session: smtplib.SMTP, user: str, password: str) -> None:
-    """Log in at a mail server, also with a user or password outside ASCII, which smtplib's `login`
-    refuses.
-    """
-    if f"{user}{password}".isascii():
-        session.login(user, password)
-        return
-    if "PLAIN" in session.esmtp_features.get("auth", "").upper().split():
-        lines = [f"AUTH PLAIN {_base64(chr(0).join(('', user, password)))}"]
-    else:
-        lines = ["AUTH LOGIN", _base64(user), _base64(password)]
-    for line in lines:
-        code, answer = session.docmd(line)
-        if code not in (GO_ON, LOGGED_IN):
-            raise smtplib.SMTPAuthenticationError(code, answer)
-
-
-def _base64(text: str) -> str:
-    return base64.b64encode(text.encode()).decode()
+    mail.send(target, message, DEADLINE)
 
 
 def _apprise(url: str, message: Message) -> None:

@@ -231,7 +231,7 @@ def test_a_server_that_is_quoted_as_a_whole_is_reached(mail: Mail, news: Message
 def test_no_password_goes_to_another_host_in_clear(
     mail: Mail, news: Message, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(targets, "THIS_HOST", ())
+    monkeypatch.setattr(f"{targets.__package__}.mail.THIS_HOST", ())
     mail.password = "secret"
     with pytest.raises(targets.NotSent, match="offers no TLS"):
         targets.send(mail.target("me:secret@"), news)
