@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import socket
 import ssl
-import urllib.request
-from collections.abc import Callable
-from http.client import HTTPConnection, HTTPResponse, HTTPSConnection
+from http.client import HTTPConnection, HTTPSConnection
 from pathlib import Path
 
 from .layout import HERE
@@ -63,17 +61,3 @@ def http(host: str, port: int, timeout: float, context: ssl.SSLContext | None = 
     if context is None:
         return HTTPConnection(host, port, timeout=timeout)
     return HTTPSConnection(host, port, timeout=timeout, context=context)
-
-
-class LazyHTTPSHandler(urllib.request.HTTPSHandler):
-    """A handler for urllib that calls `make_context` only when it opens an `https:` URL.
-
-    urllib's own handler loads the system's CAs for every opener, which costs each thread 2 MB.
-    """
-
-    def __init__(self, make_context: Callable[[], ssl.SSLContext]) -> None:
-        # Without `super().__init__`, which makes a context.
-        self.make_context = make_context
-
-    def https_open(self, request: urllib.request.Request) -> HTTPResponse:
-        return urllib.request.HTTPSHandler(context=self.make_context()).https_open(request)

@@ -17,6 +17,7 @@ from pathlib import Path
 
 from .. import tls
 from ..errors import Fault
+from ..lazy_https import LazyHTTPSHandler
 from ..tracebacks import with_first_cause
 from ..waiting import wait_while
 from . import deadlines, site
@@ -110,7 +111,7 @@ def _status(url: str, opener: urllib.request.OpenerDirector) -> int:
 def _http(url: str, wanted: int) -> str:
     # Ignore http_proxy: the service is on this host or in the same network.
     make_context = tls.context if url.startswith("https:") else ssl.create_default_context
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), tls.LazyHTTPSHandler(make_context))
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), LazyHTTPSHandler(make_context))
     try:
         status = _status(url, opener)
     except urllib.error.HTTPError as error:

@@ -15,7 +15,8 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from .. import programs, tls
+from .. import programs
+from ..lazy_https import LazyHTTPSHandler
 from .message import Message, NotSent
 
 # Seconds for one try.
@@ -74,7 +75,7 @@ def call(url: str, body: bytes = b"", kind: str = "text/plain; charset=utf-8") -
         pair = f"{unquote(parts.username or '')}:{unquote(parts.password or '')}"
         request.add_unredirected_header("Authorization", f"Basic {base64.b64encode(pair.encode()).decode()}")
     redirects = _NoRedirect if body else urllib.request.HTTPRedirectHandler
-    opener = urllib.request.build_opener(redirects, tls.LazyHTTPSHandler(ssl.create_default_context))
+    opener = urllib.request.build_opener(redirects, LazyHTTPSHandler(ssl.create_default_context))
     opener.open(request, timeout=DEADLINE).close()
 
 
