@@ -17,12 +17,12 @@ from pathlib import Path
 
 from .. import tls
 from ..errors import Fault
-from ..lazy_https import LazyHTTPSHandler
 from ..tracebacks import with_first_cause
 from ..waiting import wait_while
 from . import deadlines, site
 from .control import Control, State, size_of
 from .description import Ready, Service
+from .lazy_https import LazyHTTPSHandler
 from .site import SECONDS, UNIX
 from .supervisor import log_of
 from .supervisord import UnixConnection

@@ -16,7 +16,7 @@ from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 from .. import programs
-from ..lazy_https import LazyHTTPSHandler
+from ..services.lazy_https import LazyHTTPSHandler
 from .message import Message, NotSent
 
 # Seconds for one try.
