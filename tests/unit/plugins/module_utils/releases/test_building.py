@@ -123,7 +123,8 @@ def test_built_files_are_no_change_by_hand_and_are_put_back(host: Host) -> None:
 
 @as_root
 def test_a_build_that_fails_leaves_what_runs_as_it_is(host: Host) -> None:
-    failing = [["sh", "-c", 'echo half >> half; case $PATH in *two*) echo "error: no" >&2; exit 3;; esac']]
+    script = 'echo half >> half; case $PATH in */venvs/two/*) echo "error: no" >&2; exit 3;; esac'
+    failing = [["sh", "-c", script]]
     first = host.up(build_commands=failing)["digest"]
     with pytest.raises(DeploymentError, match=r"the build command `sh …` ended with status 3.*error: no"):
         host.up("two", build_commands=failing)
