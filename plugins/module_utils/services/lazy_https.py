@@ -1,4 +1,4 @@
-"""HTTPS for urllib, which loads no CAs until a request needs them."""
+"""An HTTPS handler for urllib that loads no CAs until a request needs them."""
 
 from __future__ import annotations
 
