@@ -17,14 +17,17 @@ UP, QUICK = 900, 300
 ENV = "shop"
 APPLICATION, KEY, PLACE = (f"{ssh.HOME}/{name}" for name in ("shop", "key", "kept"))
 HOLDINGS = Path(__file__).parents[1] / "support" / "holdings.py"
-# Written down at once, for the test; the entry is of no other interest than when it was sent.
+# Beat saves its counts at once. On the new hosts `counted` is daily, so a high count is that of the backup.
 CODE = """
 from celery import Celery
 
 app = Celery("shop")
 app.config_from_object("stack_settings")
 app.conf.beat_sync_every = 1
-app.conf.beat_schedule = {"often": {"task": "shop.nothing", "schedule": 1.0, "options": {"expires": 5}}}
+app.conf.beat_schedule = {
+    name: {"task": "shop.nothing", "schedule": seconds, "options": {"expires": 5}}
+    for name, seconds in (("often", 1.0), ("counted", COUNTED))
+}
 
 
 @app.task(name="shop.nothing", ignore_result=True)
@@ -48,7 +51,7 @@ class Drill:
             site.write(f"inventory/{ENV}.yml", cls.inventory())
             site.write(f"inventory/group_vars/{ENV}.yml", VARIABLES + cls.decisions())
             site.run(["mkdir", "-p", APPLICATION])
-            site.controller.write(f"{APPLICATION}/shop.py", CODE)
+            site.controller.write(f"{APPLICATION}/shop.py", CODE.replace("COUNTED", "1.0"))
             site.controller.write(KEY, "a key of the user's\n")
             site.controller.run(["chown", "-R", f"{ssh.USER}:", KEY, APPLICATION])
             yield site
@@ -73,17 +76,17 @@ class Drill:
         said = host.run(["sh", "-c", line, "sh", *words], env={"ADMIN_PASSWORD": password}, seconds=90).out
         return dict(json.loads(said.splitlines()[-1]))
 
-    def times_sent(self, site: ssh.Site) -> int:
-        """How often beat has sent its entry, as it has written down itself."""
+    def times_sent(self, site: ssh.Site, entry: str) -> int:
+        """How often beat has sent an entry, as it has written down itself."""
         host = site.targets[self.names[0]]
         if len(self.names) == 1:
             program = ["/opt/rabbitry/venv/bin/python", "/opt/rabbitry/lib/rabbitry_schedule.py"]
             found = json.loads(host.run([*program, "read", "/var/lib/rabbitry/beat"]).out)
-            return int(found["often"][1])
+            return int(found[entry][1])
         line = 'set -a; . /etc/rabbitry/celery.env; exec /opt/rabbitry/venv/bin/python -c "$1"'
         ask = (
             "from celery import Celery; app = Celery(); app.config_from_object('stack_settings');"
-            "print((app.backend.client.hget('redbeat:often', 'meta') or b'{}').decode())"
+            f"print((app.backend.client.hget('redbeat:{entry}', 'meta') or b'{{}}').decode())"
         )
         found = json.loads(host.run(["sh", "-c", line, "sh", ask]).out.splitlines()[-1])
         return int(found.get("total_run_count", 0))
@@ -95,7 +98,8 @@ class Drill:
         self.told["result"] = filled["result"]
         self.told["holdings"] = self.holdings(site, "look", filled["result"])
         self.told["passwords"] = self.inv(site, "secrets", "app").out
-        self.told["sent"] = wait_until(lambda: self.times_sent(site) > 20 and self.times_sent(site), 60)
+        wait_until(lambda: self.times_sent(site, "counted") > 5, 60, "beat counts")
+        self.told["sent"] = self.times_sent(site, "counted")
         listed = ["rabbitmqctl", "-q", "list_queues", "-p", "ledger", "messages", "--formatter", "json"]
         broker = site.targets[self.names[0]]
         wait_until(lambda: json.loads(broker.run(listed).out) == [{"messages": 3}], 30, "they are counted")
@@ -129,12 +133,15 @@ class Drill:
         assert site.run("stat -c %a .state .state/shop/secrets/redis").out.split() == ["700", "600"]
 
     def test_new_hosts_get_all_of_it(self, site: ssh.Site) -> None:
+        site.controller.write(f"{APPLICATION}/shop.py", CODE.replace("COUNTED", "86400.0"))
         self.inv(site, "up", seconds=UP)
         assert self.inv(site, "secrets", "app").out == self.told["passwords"]
-        assert self.times_sent(site) < self.told["sent"]
+        assert self.times_sent(site, "counted") < self.told["sent"]
         self.inv(site, "restore", PLACE, "--key", KEY, "--yes")
         assert self.holdings(site, "look", self.told["result"]) == self.told["holdings"]
-        wait_until(lambda: self.times_sent(site) > self.told["sent"], 30, "beat goes on where it was")
+        restored = self.times_sent(site, "often")
+        wait_until(lambda: self.times_sent(site, "often") > restored, 30, "beat goes on")
+        assert self.times_sent(site, "counted") >= self.told["sent"]
 
     def test_smoke_is_green_and_nothing_is_left_to_do(self, site: ssh.Site) -> None:
         assert "checks passed" in self.inv(site, "smoke").text
