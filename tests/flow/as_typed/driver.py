@@ -128,7 +128,7 @@ def typed(lines, variables):
     return {"views": seen, "survived": survived}
 
 
-def under_dev(command, variables, names, endings):
+def under_dev(command, variables, names, endings, says):
     result = {"survived": {}, "screens": []}
     for how in endings:
         forget()
@@ -137,6 +137,9 @@ def under_dev(command, variables, names, endings):
         terminal.until(lambda: views().keys() == names, f"{names} have started")
         if "process-web" in names:
             terminal.shows("` is at ")
+        # `dev` says some of these only after the workers are ready, and a save would come first.
+        for pattern in says if how == endings[0] else ():
+            terminal.shows(pattern)
         result.setdefault("views", views())
         result.setdefault("imports", len(list(SEEN.glob("import-*"))))
         result["survived"][how] = survivors(terminal, how)
@@ -160,7 +163,8 @@ def main(project, rabbitry, *endings):
         return {"dev": refused(command, variables)}
     lines = case.get("typed") or re.findall(r"(?m)^\w+: (.*)", (SHOP / "Procfile").read_text())
     alone = typed(lines, variables)
-    return {"typed": alone, "dev": under_dev(command, variables, alone["views"].keys(), endings)}
+    dev = under_dev(command, variables, alone["views"].keys(), endings, case.get("says", []))
+    return {"typed": alone, "dev": dev}
 
 
 if __name__ == "__main__":

@@ -7,7 +7,7 @@ queue `celery`, and a `case.toml` whose keys are all optional:
     packages  what it needs beside Celery
     shell     the variables of the developer's shell
     typed     the commands that the developer types, if not the lines of the Procfile
-    says      patterns that the screen of `dev` has
+    says      patterns that the screen of `dev` has at its first start; the driver waits for each
     refused   the address for which `dev` stops the worker
 """
 
@@ -68,7 +68,7 @@ def run(host: Host, name: str, *endings: str) -> dict:
     return found
 
 
-def compare(name: str, typed: dict, dev: dict) -> None:
+def compare(typed: dict, dev: dict) -> None:
     screen = dev["screens"][0]
     named = " ".join(re.findall(r"(?m)^dev +\| variables [^:]*: (.*)", screen)).split()
     for process, alone in typed["views"].items():
@@ -83,7 +83,6 @@ def compare(name: str, typed: dict, dev: dict) -> None:
     assert dev["survived"] == dict.fromkeys(dev["survived"], typed["survived"])
     # Only a project that counts its imports has any.
     assert dev["imports"] <= 1
-    assert [pattern for pattern in CASES[name].get("says", []) if not re.search(pattern, screen)] == []
     assert not re.findall(r"ended with status|killed, since|Traceback", "".join(dev["screens"]))
 
 
@@ -91,13 +90,13 @@ def compare(name: str, typed: dict, dev: dict) -> None:
     "name", [name for name, case in CASES.items() if case.get("quick") and "refused" not in case]
 )
 def test_a_quick_project_runs_as_typed_and_keeps_its_tasks_at_a_save(host: Host, name: str) -> None:
-    compare(name, **run(host, name, "save"))
+    compare(**run(host, name, "save"))
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("name", [name for name, case in CASES.items() if "refused" not in case])
 def test_a_project_runs_as_typed_and_keeps_its_tasks_at_each_end(host: Host, name: str) -> None:
-    compare(name, **run(host, name, "save", "ctrl-c", "closed"))
+    compare(**run(host, name, "save", "ctrl-c", "closed"))
 
 
 @pytest.mark.parametrize(
