@@ -9,6 +9,7 @@ import pytest
 
 from rabbitry.contributing.filters import INTERNAL
 from tests.released import comparison, interface
+from tests.released.record import offered
 from tests.support.repository import ROOT, files, load, text
 
 RECORDS = [path for path in files() if path.match("tests/released/*/interface.json")]
@@ -21,6 +22,10 @@ def today() -> dict[str, Any]:
 
 def test_there_are_records() -> None:
     assert RECORDS
+
+
+def test_the_last_commit_can_be_recorded() -> None:
+    assert "up" in offered("HEAD")["verbs"]
 
 
 @pytest.mark.parametrize("record", RECORDS, ids=lambda path: path.parent.name)
