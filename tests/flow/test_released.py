@@ -119,3 +119,9 @@ class TestRelease100(Steps):
 class TestRelease120(Steps):
     commit = RELEASES[2]
     restarted = dict.fromkeys(CLIENTS, "the patches of Celery, which it loads at its start, have changed")
+
+
+@pytest.mark.long
+class TestRelease130(Steps):
+    commit = RELEASES[3]
+    restarted: ClassVar[dict[str, str]] = {}
