@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import TEMPORARY
 
 from rabbitry.commands.diagnosis import status
@@ -153,6 +155,13 @@ def test_a_consumer_that_is_no_worker_is_a_finding_unless_it_is_allowed(app):
     assert not slugs(worker(quiet=1, age=3), **two), "the broker may still count the process before it"
     assert not slugs(ours, **two, run={"at_work": True}), "a deployment"
     assert not slugs(ours, answer=consumed_by(PORT, PORT), app=app), "it replaces its consumer"
+
+
+def test_a_worker_that_root_has_started_is_one_problem_and_not_two():
+    overview = seen(worker(quiet=1), answer=consumed_by(PORT, 50000))
+    (outside,) = overview.findings
+    as_root = Finding("`celery worker` (pid 7) runs as root", slug="host/daemon_as_root", host=outside.host)
+    assert judge_of(overview.stack).causes([outside, as_root]) == [as_root]
 
 
 def test_the_temporary_worker_of_a_deployment_is_one_of_the_stacks():
