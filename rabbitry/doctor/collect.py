@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import json
 import os
+import time
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TypedDict
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import SCHEMA, Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import SHORT_LIFE
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import HostDocument
 
 from rabbitry.ansible.current_model import current
@@ -56,6 +58,18 @@ def from_hosts(environment: Environment) -> StackEvidence:
         scope.other_apps(environment, stack),
     )
     return StackEvidence(stack.without_apps(others), evidence, faults, document, others)
+
+
+def after_fix(environment: Environment) -> StackEvidence:
+    """Collect the evidence of every host when it can show whether a crash loop has ended.
+
+    A service that its supervisor has just restarted counts as crashing until it has run for SHORT_LIFE.
+    """
+    collected = from_hosts(environment)
+    if any(host.runs(name) and host.crashes(name) for host in collected.evidence for name in host.services):
+        time.sleep(SHORT_LIFE)
+        return from_hosts(environment)
+    return collected
 
 
 def read(path: Path) -> StackEvidence:

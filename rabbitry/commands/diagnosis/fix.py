@@ -43,7 +43,7 @@ def fix_one(
     entry = entries()[slug]
     if entry.fix == "by hand":
         raise StackError(f"`{slug}` has to be fixed by hand: `./inv help {slug}` says how", entry.command)
-    found = _current_findings(environment, slug, host) if entry.check else []
+    found = _findings_of(slug, collect.from_hosts(environment), host) if entry.check else []
     if entry.check and not found:
         report.line(f"{slug} is not found{f' on {host}' if host else ''}: nothing to fix")
         return
@@ -58,7 +58,7 @@ def fix_one(
     with report.progress() as progress:
         _carry_out(environment, entry, [finding.host for finding in found] or [host], progress)
         with progress.step("Doctor"):
-            if left := _current_findings(environment, slug, host) if entry.check else []:
+            if left := _findings_of(slug, collect.after_fix(environment), host) if entry.check else []:
                 raise StackError(
                     f"`{slug}` is still there on {left[0].host}: {left[0].wrong}",
                     f"./inv help {slug}",
@@ -76,7 +76,8 @@ def fix_all(environment: Environment, *, host: str = "", check: bool = False, ye
     done: list[Entry] = []
     with report.progress() as progress:
         for _ in range(ROUNDS):
-            findings = _examine(environment, host)
+            collected = collect.after_fix(environment) if done else collect.from_hosts(environment)
+            findings = doctor.examine(collected, doctor.choose(()), host)
             fixed = {entry.slug for entry in done}
             slugs = dict.fromkeys(finding.slug for finding in findings)
             safe = _causes_first([slug for slug in slugs if _is_safe(slug) and slug not in fixed])
@@ -147,12 +148,8 @@ def _is_safe(slug: str) -> bool:
     return slug in entries() and entries()[slug].fix == "automatic"
 
 
-def _examine(environment: Environment, host: str, slugs: Sequence[str] = ()) -> Sequence[Finding]:
-    return doctor.examine(collect.from_hosts(environment), doctor.choose(slugs), host)
-
-
-def _current_findings(environment: Environment, slug: str, host: str) -> Sequence[Finding]:
-    findings = _examine(environment, host, [slug])
+def _findings_of(slug: str, collected: collect.StackEvidence, host: str) -> Sequence[Finding]:
+    findings = doctor.examine(collected, doctor.choose([slug]), host)
     mine = [finding for finding in findings if finding.slug == slug]
     if not mine and (blind := [finding for finding in findings if finding.blind]):
         # If the check was not possible, it does not mean that the problem is gone.

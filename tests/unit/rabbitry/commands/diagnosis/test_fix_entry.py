@@ -19,6 +19,7 @@ from rabbitry.doctor import collect, entries
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
+from tests.unit.typed_evidence import app_evidence
 
 ENVIRONMENT = Environment("local", Path("inventory/local.yml"))
 
@@ -48,6 +49,7 @@ class Site:
         self.stays: set[str] = set()
         self.did: list[str] = []
         self.whole: set[str] = set()
+        self.evidence = []
 
     def has(self, *slugs: str, host: str = "web1") -> None:
         self.found += [
@@ -81,7 +83,7 @@ def site(monkeypatch: pytest.MonkeyPatch) -> Site:
         monkeypatch.setattr(module, "entries", lambda: KNOWN)
     monkeypatch.setattr(fix, "_is_for_all", lambda one: bool(one.fixed_by) or one.slug in made.whole)
     monkeypatch.setattr(fix, "explanation", lambda one: f"do what {one.slug} says")
-    monkeypatch.setattr(collect, "from_hosts", lambda environment: None)
+    monkeypatch.setattr(collect, "from_hosts", lambda environment: SimpleNamespace(evidence=made.evidence))
     monkeypatch.setattr(
         doctor,
         "choose",
@@ -174,6 +176,35 @@ def test_a_problem_that_stays_is_no_success(site: Site) -> None:
     site.stays = {"redis/asked"}
     with pytest.raises(StackError, match="`redis/asked` is still there on web1"):
         fix.fix(ENVIRONMENT, "redis/asked", yes=True)
+
+
+def beat_after_crashes(is_running):
+    state = {"running": is_running, "state": "running" if is_running else "crashing", "restarts": 4}
+    return app_evidence("web1", 1000.0, {"pulse": {"services": {"stack-beat": {**state, "since": 992.0}}}})
+
+
+@pytest.mark.parametrize("which", [{"name": "redis/save"}, {"all": True}], ids=["one", "all"])
+def test_a_service_that_has_just_recovered_gets_the_time_to_show_it(site, monkeypatch, which):
+    def wait(seconds):
+        site.did.append(f"wait {seconds:g} s")
+        site.found, site.evidence = [], []
+
+    monkeypatch.setattr("time.sleep", wait)
+    site.has("redis/save")
+    site.stays, site.evidence = {"redis/save"}, [beat_after_crashes(is_running=True)]
+    assert fix.fix(ENVIRONMENT, yes=True, **which) == 0
+    assert site.did == ["redis/save on web1", "wait 20 s", "proof", "smoke redis"]
+
+
+@pytest.mark.parametrize(("is_running", "waits"), [(True, 1), (False, 0)])
+def test_a_service_that_goes_on_crashing_is_no_success(site, monkeypatch, is_running, waits):
+    waited = []
+    monkeypatch.setattr("time.sleep", waited.append)
+    site.has("redis/save")
+    site.stays, site.evidence = {"redis/save"}, [beat_after_crashes(is_running)]
+    with pytest.raises(StackError, match="is still there"):
+        fix.fix(ENVIRONMENT, "redis/save", yes=True)
+    assert len(waited) == waits
 
 
 def test_a_promise_that_is_not_kept_is_no_success(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
