@@ -61,7 +61,7 @@ def from_hosts(environment: Environment) -> StackEvidence:
 
 
 def after_fix(environment: Environment) -> StackEvidence:
-    """Collect the evidence of every host when it can show whether a crash loop has ended.
+    """Collect the evidence of every host after a fix, late enough to show whether a crash loop has ended.
 
     A service that its supervisor has just restarted counts as crashing until it has run for SHORT_LIFE.
     """
