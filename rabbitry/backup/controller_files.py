@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup import archive
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.controller_files import (
     File,
@@ -95,5 +96,4 @@ def _write(path: Path, file: File) -> None:
     if file.link:
         path.symlink_to(file.link)
         return
-    path.touch(mode=file.mode)
-    path.write_text(file.text, encoding="utf-8", errors="surrogateescape")
+    files.write(path, file.text.encode(errors="surrogateescape"), file.mode & 0o755)

@@ -96,3 +96,13 @@ def test_an_inventory_elsewhere_and_its_links_come_back_where_they_were(tmp_path
     assert unpack(packed, checkout.root, checkout.state) == []
     assert (place / "group_vars/all").readlink() == checkout.root / "inventory/group_vars/all"
     assert (place / "shop.yml").exists()
+
+
+def test_a_file_that_was_read_only_comes_back_so(tmp_path: Path) -> None:
+    old, new = machine(tmp_path / "one", FILES), machine(tmp_path / "two", {})
+    old.inventory.chmod(0o444)
+    unpack(pack(old), new.root, new.state)
+    assert (new.inventory.read_text(), new.inventory.stat().st_mode & 0o777) == (
+        old.inventory.read_text(),
+        0o444,
+    )
