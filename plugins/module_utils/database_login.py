@@ -6,6 +6,7 @@ import base64
 import contextlib
 import hashlib
 import hmac
+import re
 import secrets
 import socket
 import ssl
@@ -49,9 +50,10 @@ class Address:
     @classmethod
     def of(cls, url: str) -> Address:
         """Parse a database's URL. Raises ValueError, whose text may have a part of the password."""
-        parts = urlsplit(url)
+        login, _, hosts = re.split("[/?#]", url.partition("://")[2])[0].rpartition("@")
+        # `urlsplit` refuses a list of hosts that has an IPv6 address.
+        parts = urlsplit(url.replace(hosts, "hosts") if "," in hosts else url)
         kind, options = parts.scheme.partition("+")[0], dict(parse_qsl(parts.query))
-        login, _, hosts = parts.netloc.rpartition("@")
         if "@" in parts.path + parts.fragment or (not login and ":" in hosts and "@" in parts.query):
             raise ValueError("the password ends too early")
         places = []

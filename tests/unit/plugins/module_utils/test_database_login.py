@@ -37,6 +37,7 @@ def test_the_proof_is_that_of_rfc_7677() -> None:
     [
         ("postgresql+asyncpg://u:a%2Fb@DB1/shop", [("db1", 5432)], "a/b"),
         ("postgres://u:p@ss@one:6000,[::1]/shop", [("one", 6000), ("::1", 5432)], "p@ss"),
+        ("postgres://u:p@[::1]:6000,[::2],db/shop", [("::1", 6000), ("::2", 5432), ("db", 5432)], "p"),
         ("postgresql:///shop?host=/run/pg&port=6000", [("/run/pg", 6000)], ""),
         ("postgresql://%2Frun%2Fpg/shop", [("/run/pg", 5432)], ""),
         ("mysql://u:p@db/shop", [("db", 3306)], "p"),
