@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import dbm
 import importlib
 import json
+import shutil
 import sys
 from datetime import UTC, datetime
 from pathlib import Path
@@ -12,7 +14,6 @@ from typing import Any
 
 import pytest
 from celery import Celery
-from celery.beat import PersistentScheduler
 from celery.schedules import crontab
 
 from tests.support.celery_faults.library import LIB
@@ -28,12 +29,14 @@ def rabbitry_schedule(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
 
 
 def beat(folder: Path, *names: str) -> Any:
-    """A scheduler whose file is in `folder`."""
+    """The stack's scheduler, whose file is in `folder`."""
     folder.mkdir(exist_ok=True)
     app = Celery("shop", set_as_current=False, set_by_user=True)
     app.conf.result_expires = None
     app.conf.beat_schedule = {name: {"task": name, "schedule": crontab(hour=3, minute=0)} for name in names}
-    scheduler = PersistentScheduler(app=app, schedule_filename=str(folder / "schedule"))
+    scheduler = importlib.import_module("rabbitry_beat").scheduler(
+        app, schedule_filename=f"{folder}/schedule"
+    )
     assert scheduler.schedule.keys() == set(names)
     return scheduler
 
@@ -54,6 +57,30 @@ def test_another_beat_goes_on_where_one_went(rabbitry_schedule: ModuleType, tmp_
     assert not (tmp_path / "two" / rabbitry_schedule.LEFT).exists()
     second.close()
     assert rabbitry_schedule.read(tmp_path / "two")["daily"] == (THEN.isoformat(), 7)
+
+
+def has(database: str) -> bool:
+    try:
+        return bool(importlib.import_module(database))
+    except ImportError:
+        return False
+
+
+@pytest.mark.parametrize("database", list(filter(has, ["dbm.ndbm", "dbm.gnu", "dbm.sqlite3", "dbm.dumb"])))
+def test_a_killed_beat_remembers_its_last_sync(rabbitry_schedule, tmp_path, monkeypatch, database) -> None:
+    whichever = dbm.open
+    monkeypatch.setattr(dbm, "open", importlib.import_module(database).open)
+    running = beat(tmp_path / "running", "daily")
+    for runs in (1, 2):
+        sent = running.reserve(running.schedule["daily"]).last_run_at
+        running.sync()
+        # What is on the disk now is what a kill leaves.
+        killed = shutil.copytree(tmp_path / "running", tmp_path / f"killed-{runs}")
+        assert rabbitry_schedule.read(killed) == {"daily": (sent.isoformat(), runs)}
+    running.close()
+    monkeypatch.setattr(dbm, "open", whichever)
+    entry = beat(killed, "daily").schedule["daily"]
+    assert (entry.last_run_at, entry.total_run_count) == (sent, 2)
 
 
 def test_a_task_that_was_sent_since_is_not_sent_again(rabbitry_schedule: ModuleType, tmp_path: Path) -> None:

@@ -70,6 +70,7 @@ def scheduler(app: Celery, **arguments: object) -> Scheduler:
         is not added to the schedule, which may be a table that people edit.
         """
 
+        persistence = rabbitry_schedule.persistence_of(base)
         announced = False
         clock = Clock()
         rabbitry_record = rabbitry_entries.Record()

@@ -4,6 +4,7 @@ As a program: `read DIRECTORY` prints {entry: [time, how often]} as JSON; `leave
 document from standard input. Beats that agree by Redis keep all this there; a table is the application's own.
 """
 
+import dbm
 import json
 import os
 import shelve
@@ -13,6 +14,7 @@ import tempfile
 from collections.abc import Mapping
 from datetime import datetime
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 from celery.beat import PersistentScheduler, Scheduler
@@ -21,6 +23,32 @@ SCHEDULE = "schedule"
 LEFT = "restored.json"
 # Beat may write while its file is copied.
 TRIES = 5
+
+
+class SyncedShelf(shelve.DbfilenameShelf):  # type: ignore[type-arg]
+    """Beat's schedule file, whose `sync` writes to the disk with each of Python's databases.
+
+    ndbm, which Debian 12's Python takes, writes only when it is closed. A killed beat would forget all that
+    it has sent since its start, and a backup would not see it.
+    """
+
+    dict: Any
+
+    def __init__(self, name: str, *, writeback: bool) -> None:
+        super().__init__(name, writeback=writeback)
+        self.name = name
+
+    def sync(self) -> None:
+        super().sync()
+        if type(self.dict).__module__ == "_dbm":
+            self.dict.close()
+            self.dict = dbm.open(self.name, "c")  # noqa: SIM115 - `close` closes it
+
+
+def persistence_of(scheduler: type) -> object:
+    """Return the `persistence` of a scheduler class, with SyncedShelf in the place of Celery's `shelve`."""
+    own = getattr(scheduler, "persistence", None)
+    return SimpleNamespace(open=SyncedShelf) if own is shelve else own
 
 
 def read(folder: Path) -> dict[str, tuple[str, int]] | None:
