@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib
 import os
+import shutil
 import sys
 from collections.abc import Generator
 from pathlib import Path
@@ -24,6 +25,7 @@ sys.path[:0] = [str(REPOSITORY), str(COLLECTIONS)]
 from rabbitry.report import complete_commands  # noqa: E402 - it is importable only from here on
 from tests.support import evidence, images  # noqa: E402 - the same
 from tests.support.hosts import Host  # noqa: E402 - the same
+from tests.support.isolation import isolated  # noqa: E402 - the same
 from tests.support.lived_in.watch import WATCH  # noqa: E402 - the same
 
 FAILED_STEP = pytest.StashKey[dict[str, str]]()
@@ -36,6 +38,11 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         "--require-hosts",
         action="store_true",
         help="fail, instead of leaving tests out, when hosts cannot be started",
+    )
+    parser.addoption(
+        "--account",
+        choices=("root", "ordinary"),
+        help="only the tests that need root or test hosts, or only the others",
     )
     parser.addoption(
         "--whole", action="store_true", help="run what is marked long, and every scenario of every role"
@@ -52,9 +59,12 @@ def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "long: runs only with --whole, that is, when its suite is asked for")
     config.addinivalue_line("markers", "ci: runs in the shard `ci`, and not in a plain `./inv test`")
     config.addinivalue_line("markers", "calls(*commands): runs these on a host, and asserts what they did")
+    config.addinivalue_line("markers", "programs(*names): runs these of the machine; skipped without them")
+    config.addinivalue_line("markers", "root(why): its subject is what only root may do; skipped for others")
     config.stash[FAILED_STEP] = {}
     WATCH.on = True
-    if config.getoption("--require-hosts") and (reason := images.why_not_built()):
+    wants_hosts = config.getoption("--require-hosts") and config.getoption("--account") != "ordinary"
+    if wants_hosts and (reason := images.why_not_built()):
         raise pytest.UsageError(f"--require-hosts: {reason}")
 
 
@@ -66,10 +76,18 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    if not config.getoption("--whole"):
-        # Deselected and not skipped: the default run has a budget, and nothing is missing for them.
-        config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("long")])
-        items[:] = [item for item in items if not item.get_closest_marker("long")]
+    def is_wanted(item: pytest.Item) -> bool:
+        account = "root" if any(map(item.get_closest_marker, ("hosts", "root"))) else "ordinary"
+        is_too_long = item.get_closest_marker("long") and not config.getoption("--whole")
+        return not is_too_long and config.getoption("--account") in (None, account)
+
+    # Deselected and not skipped: the default run has a budget, and nothing is missing for them.
+    config.hook.pytest_deselected(items=[item for item in items if not is_wanted(item)])
+    items[:] = filter(is_wanted, items)
+    if hasattr(config, "workerinput"):
+        from tests.support.scheduling import longest_first  # a run without workers needs no xdist
+
+        items[:] = longest_first(items)
     wanting = [item for item in items if item.get_closest_marker("hosts")]
     if wanting and (reason := images.why_not_built()):
         for item in wanting:
@@ -97,7 +115,20 @@ def no_environment_selected() -> Generator[None]:
     complete_commands(None)
 
 
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
+    """A test without hosts, with its fixtures, neither sees nor touches what is on this machine."""
+    if item.get_closest_marker("hosts") or not item.nodeid.startswith(("tests/unit/", "tests/repo/")):
+        return (yield)
+    with isolated(*_programs(item)):
+        return (yield)
+
+
 def pytest_runtest_setup(item: pytest.Item) -> None:
+    if (mark := item.get_closest_marker("root")) and os.geteuid():
+        pytest.skip(mark.args[0])
+    if missing := [name for name in _programs(item) if not shutil.which(name)]:
+        pytest.skip(f"{missing[0]} is not installed")
     # Other tests also run earlier releases of ours, whose warnings nobody can mend.
     is_default = not (item.get_closest_marker("long") or item.get_closest_marker("ci"))
     WATCH.filters = item.config.getini("filterwarnings") if is_default else ()
@@ -140,6 +171,10 @@ def pytest_terminal_summary(terminalreporter: Any) -> None:
     if terminalreporter.stats.get("skipped") and (reason := images.why_not_built()):
         terminalreporter.section("left out")
         terminalreporter.write_line(f"Everything that needs test hosts: {reason}")
+
+
+def _programs(item: pytest.Item) -> list[str]:
+    return [name for mark in item.iter_markers("programs") for name in mark.args]
 
 
 def _sequence(item: pytest.Item) -> str:

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import io
 import subprocess
 import sys
-import tarfile
 import tempfile
 from pathlib import Path
 from typing import Any
@@ -20,8 +18,7 @@ def offered(commit: str) -> dict[str, Any]:
     archive = subprocess.run(["git", "archive", commit], cwd=HERE.parents[1], capture_output=True, check=True)
     with tempfile.TemporaryDirectory() as folder:
         root = Path(folder)
-        with tarfile.open(fileobj=io.BytesIO(archive.stdout)) as tar:
-            tar.extractall(root, filter="data")
+        subprocess.run(["tar", "-x", "-C", root], input=archive.stdout, check=True)
         link = root / interface.COLLECTIONS / "ansible_collections/rabbitry/stack"
         if not link.exists():  # Releases up to 1.2.1 lack the link.
             link.parent.mkdir(parents=True)

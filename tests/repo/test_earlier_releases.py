@@ -12,6 +12,8 @@ from tests.released import comparison, interface
 from tests.released.record import offered
 from tests.support.repository import ROOT, files, load, text
 
+pytestmark = pytest.mark.ci
+
 RECORDS = [path for path in files() if path.match("tests/released/*/interface.json")]
 
 

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import layout
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import lsof, processes
 from ansible_collections.rabbitry.stack.plugins.module_utils.probe import host_facts
 
 from tests.repo.imports import loads_in_all, name_of
@@ -82,6 +83,8 @@ def test_a_probe_on_an_old_python_loads_nothing_else(
     monkeypatch: pytest.MonkeyPatch, here: layout.Layout
 ) -> None:
     monkeypatch.setattr(host_facts, "PYTHON", (sys.version_info[0] + 1, 0))
+    monkeypatch.setattr(lsof, "list_sockets", list)
+    monkeypatch.setattr(processes, "by_ps", lambda *pids: {})
     for module in (layout, host_facts):
         monkeypatch.setattr(module, "HERE", here)
     for path in set(python_files("plugins/module_utils/")) - set(FILES):

@@ -8,7 +8,6 @@ import re
 import shutil
 import subprocess
 import sys
-import tarfile
 import tomllib
 import zipfile
 from pathlib import Path
@@ -18,6 +17,8 @@ import pytest
 import yaml
 
 from tests.support.repository import ROOT, files, load, text
+
+pytestmark = pytest.mark.ci
 
 STACK = "ansible_collections/rabbitry/stack"
 INVENTORY = {f"inventory/group_vars/all/{name}.yml" for name in ("connection", "stack")}
@@ -74,8 +75,8 @@ def site(used: Path) -> Path:
 
 
 def unpacked(archive: Path, folder: Path) -> Path:
-    with tarfile.open(archive) as tar:
-        tar.extractall(folder, filter="data")
+    folder.mkdir(parents=True, exist_ok=True)
+    subprocess.run(["tar", "-xf", archive, "-C", folder], check=True)
     return folder
 
 

@@ -19,6 +19,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import layout
 
 from tests.support.repository import ROOT, files
 
+pytestmark = pytest.mark.ci
+
 RELEASE, IMAGE = "8e389a4b", "rabbitmq:4.2.9-management"
 
 GROUPS = ("brokers", "backends", "workers", "scheduler", "dashboard")

@@ -13,6 +13,8 @@ import pytest
 from tests.repo import test_plan_as_released as inventories
 from tests.support.repository import ROOT, load
 
+pytestmark = pytest.mark.ci
+
 PROGRAMS = ("celery_worker", "celery_beat")
 ENTRIES = {"celery_app": "client", **dict.fromkeys(PROGRAMS, "contained")}
 # What only the user knows.

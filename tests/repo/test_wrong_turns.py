@@ -20,6 +20,8 @@ import pytest
 
 from tests.support.released.tool import wheel
 
+pytestmark = pytest.mark.ci
+
 HINT = re.compile(r"^(?:hint:|next) +(.*?)(?:   #.*)?$", re.M)
 # These would change this machine or a host.
 GOAL = re.compile(r"rabbitry (up|dev)\b")

@@ -1,8 +1,14 @@
-"""Which tests stay together on one worker of a parallel run: what shares a test host, and nothing else."""
+"""Which tests of a parallel run stay together on one worker, and which of these groups start first."""
 
 from __future__ import annotations
 
+import json
+
+import pytest
 from xdist.scheduler import LoadScopeScheduling  # type: ignore[import-untyped]
+
+from rabbitry.contributing.shards import DURATIONS, GUESS
+from tests.support.repository import text
 
 EXAMPLES = "tests/examples/"
 # Each of these tests has hosts of its own.
@@ -22,6 +28,14 @@ def group_of(nodeid: str) -> str:
     if nodeid.startswith(EXAMPLES):
         return EXAMPLES
     return nodeid.partition("[")[0].rsplit("::", 1)[0]
+
+
+def longest_first(items: list[pytest.Item]) -> list[pytest.Item]:
+    """Sort tests by the seconds of their groups, so that a run does not end with one long group alone."""
+    known = json.loads(text(DURATIONS))
+    with_hosts = (group_of(item.nodeid) for item in items if item.get_closest_marker("hosts"))
+    seconds = dict.fromkeys(with_hosts, GUESS) | known
+    return sorted(items, key=lambda item: -seconds.get(group_of(item.nodeid), 0))
 
 
 class Scheduling(LoadScopeScheduling):  # type: ignore[misc]

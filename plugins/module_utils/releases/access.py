@@ -39,7 +39,7 @@ def _seal(path: Path, group: int) -> None:
     """
     status = path.lstat()
     if stat.S_ISLNK(status.st_mode):
-        os.chown(path, 0, 0, follow_symlinks=False)
+        os.chown(path, os.geteuid(), os.getegid(), follow_symlinks=False)
         return
     is_folder = stat.S_ISDIR(status.st_mode)
     if not is_folder and not stat.S_ISREG(status.st_mode):
@@ -53,7 +53,7 @@ def _seal(path: Path, group: int) -> None:
         copy.replace(path)
     mode = 0o755 if is_folder or status.st_mode & stat.S_IXUSR else 0o644
     is_closed = not status.st_mode & (stat.S_IXOTH if is_folder else stat.S_IROTH)
-    os.chown(path, 0, group if is_closed else 0)
+    os.chown(path, os.geteuid(), group if is_closed else os.getegid())
     path.chmod(mode & 0o750 if is_closed else mode)
     for inner in list(path.iterdir()) if is_folder else ():
         _seal(inner, group)
@@ -64,7 +64,7 @@ def acting_as(account: Account) -> Iterator[None]:
     """Run the block with only the rights of the application's account, since that account's data may have
     links that lead anywhere.
     """
-    if not account:
+    if not account or account["user"] == os.geteuid():
         yield
         return
     user, group, groups = os.geteuid(), os.getegid(), os.getgroups()

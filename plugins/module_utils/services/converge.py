@@ -23,7 +23,6 @@ from .description import LAUNCH, LOGS, RUN, Service
 from .readiness import ServiceFault
 from .started_with import STARTED
 
-OWNED: TreeOptions = {"user": HERE.owner["user"], "group": HERE.owner["group"], "guarded": False}
 PROGRAMS: TreeOptions = {
     "directory_mode": "0755",
     "file_mode": "0755",
@@ -38,19 +37,20 @@ def shared_directories(
     """The owners and modes of the directories that all services share, as `trees` for the module `place`. The
     log directory is included only if it is among the supervisor's `directories`.
     """
+    owned: TreeOptions = {"user": ROOT["user"], "group": ROOT["group"], "guarded": False}
     items: list[TreeOptions] = [
         # Ledgers have backups of the host's earlier files, which may be secret.
-        {"path": str(ledgers), "directory_mode": "0700", "file_mode": "0600", **OWNED},
-        {"path": str(ledgers.parent / "packages"), "directory_mode": "0700", "file_mode": "0644", **OWNED},
-        {"path": str(Path(LAUNCH).parent), **PROGRAMS, **OWNED},
+        {"path": str(ledgers), "directory_mode": "0700", "file_mode": "0600", **owned},
+        {"path": str(ledgers.parent / "packages"), "directory_mode": "0700", "file_mode": "0644", **owned},
+        {"path": str(Path(LAUNCH).parent), **PROGRAMS, **owned},
         # supervisord, which runs as root, starts what the files here say; each file's group can read secrets
         # in it.
-        {"path": HERE.configuration, "directory_mode": "0755", "file_mode": "0644", **OWNED, "group": ""},
-        {"path": RUN, "directory_mode": "0755", "directory_least": "0755", "depth": 0, **OWNED},
-        {"path": str(STARTED), "directory_mode": "0755", "file_mode": "0600", **OWNED},
+        {"path": HERE.configuration, "directory_mode": "0755", "file_mode": "0644", **owned, "group": ""},
+        {"path": RUN, "directory_mode": "0755", "directory_least": "0755", "depth": 0, **owned},
+        {"path": str(STARTED), "directory_mode": "0755", "file_mode": "0600", **owned},
     ]
     if LOGS in directories:
-        items.append({"path": LOGS, "directory_mode": "0750", "file_mode": "0644", **OWNED})
+        items.append({"path": LOGS, "directory_mode": "0750", "file_mode": "0644", **owned})
     return items + [
         {
             "path": f"{RUN}/{name}",

@@ -10,6 +10,8 @@ from tests.support.repository import ROOT
 from tests.unit.plans import CLUSTER, SERVERS, planned
 from tests.unit.stand_in_modules import play
 
+pytestmark = pytest.mark.ci
+
 # Notes its name and its documents. After `services` every node answers.
 NOTING = """#!/usr/bin/python
 # WANT_JSON

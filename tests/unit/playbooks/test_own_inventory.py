@@ -14,6 +14,8 @@ import yaml
 
 from tests.support.repository import ROOT
 
+pytestmark = pytest.mark.ci
+
 HOSTS = """\
 [all:vars]
 ansible_connection=local

@@ -24,6 +24,8 @@ from rabbitry.events import Answers, Event, Play, Result, Task, faults, notes, p
 from rabbitry.stack.environment import ROOT, Environment
 from tests.support.wait import wait_until
 
+pytestmark = pytest.mark.ci
+
 PLAYBOOK = """
 - name: Broker
   hosts: all

@@ -10,6 +10,8 @@ import pytest
 from tests.support.repository import ROOT
 from tests.unit.stand_in_modules import play
 
+pytestmark = pytest.mark.ci
+
 # Notes what it was called for; each look of `probe` finds one task less.
 NOTING = """#!/usr/bin/python
 # WANT_JSON

@@ -11,6 +11,8 @@ import pytest
 from rabbitry.stack.environment import ROOT
 from tests.unit import stand_in_modules
 
+pytestmark = pytest.mark.ci
+
 # WANT_JSON: Ansible gives the arguments as a file of that format.
 NOTING = """#!/usr/bin/python
 # WANT_JSON

@@ -5,6 +5,7 @@ from __future__ import annotations
 import importlib
 import json
 import logging
+import os
 import subprocess
 import sys
 import time
@@ -63,7 +64,7 @@ def test_a_running_task_is_named_until_it_ends(one):
 
 @pytest.mark.parametrize("is_reused", [False, True])
 def test_the_tasks_of_a_killed_worker_are_lost_at_once_and_stay_so(one, is_reused):
-    if is_reused and not record_format.birth(1):
+    if is_reused and not record_format.birth(os.getpid()):
         pytest.skip("this system does not tell when a process began")
     leave(one, request("7c1e", 5), **({"born": "0"} if is_reused else {"pid": ended_process()}))
     (before,) = one.read().lost

@@ -154,7 +154,11 @@ def test_a_run_refuses_all_bad_input_at_once(tmp_path: Path) -> None:
         "RABBITRY_STATE": str(tmp_path / "state"),
     }
     command = [str(Path(sys.executable).with_name("ansible-playbook")), "-i", "inventory/local.yml"]
-    extra = ["-e", json.dumps({**BAD, "answer": str(answer)}), str(tmp_path / "play.yml")]
+    extra = [
+        "-e",
+        json.dumps({**BAD, "answer": str(answer), "ansible_become": False}),
+        str(tmp_path / "play.yml"),
+    ]
     run = subprocess.run(
         [*command, *extra], cwd=ROOT, env=environment, capture_output=True, text=True, timeout=120
     )

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import files, ledger, seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.drift import differences
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, LedgerError
-from ansible_collections.rabbitry.stack.plugins.module_utils.packages import dpkg
+from ansible_collections.rabbitry.stack.plugins.module_utils.packages import dpkg, managers
 
 USER = pwd.getpwuid(os.geteuid()).pw_name
 GROUP = grp.getgrgid(os.getegid()).gr_name
@@ -188,6 +188,7 @@ def test_other_things_drift_too(tmp_path: Path) -> None:
 
 def test_a_package_drifts_by_version_and_absence(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     known = {"redis-server": "7.0"}
+    monkeypatch.setattr(managers, "manager_or_none", managers.Apt)
     monkeypatch.setattr(dpkg.Dpkg, "installed", lambda *_: known)
     assert differences.drift(entry("package", "redis-server", version="7.0")) is None
     assert differences.drift(entry("package", "redis-server")) is None

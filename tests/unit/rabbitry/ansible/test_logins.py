@@ -20,6 +20,8 @@ from tests.unit.looked_up import WAYS, Project, encrypted, inline_vault, write
 from tests.unit.rabbitry.test_events import PLAYBOOK, environment  # noqa: F401
 from tests.unit.stack_document import document
 
+pytestmark = pytest.mark.ci
+
 HERE = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
 USER = "ansible_user"
 VARS_PLUGIN = """

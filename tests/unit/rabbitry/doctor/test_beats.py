@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 import signal
 import subprocess
 import sys
@@ -64,7 +63,7 @@ def test_a_beat_is_known_by_the_sender_of_its_messages(
     assert is_at_work(sender, tmp_path) is works
 
 
-@pytest.mark.skipif(not shutil.which("ps"), reason="needs ps")
+@pytest.mark.programs("ps")
 def test_on_a_mac_ps_says_whether_a_beat_works(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(programs, "is_mac", lambda: True)
     command = [sys.executable, "-c", "input()", "rabbitry_beat:scheduler"]

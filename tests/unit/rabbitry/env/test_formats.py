@@ -61,13 +61,15 @@ def read_by_compose(file: Path) -> dict[str, str]:
     project = file.with_name("compose.yaml")
     project.write_text(f"services: {{one: {{image: none, env_file: {file.name}}}}}", encoding="utf-8")
     command = ["docker", "compose", "-f", str(project), "config", "--format=json"]
-    if not shutil.which("docker") or subprocess.run([*command[:2], "version"], check=False).returncode:
+    if subprocess.run([*command[:2], "version"], check=False).returncode:
         pytest.skip("docker compose is not installed")
     shown = subprocess.run(command, capture_output=True, check=True, timeout=60).stdout
     return json.loads(shown.replace(b"$$", b"$"))["services"]["one"]["environment"]
 
 
-@pytest.mark.parametrize("read", [read_by_uv, dotenv_values, read_by_compose])
+@pytest.mark.parametrize(
+    "read", [read_by_uv, dotenv_values, pytest.param(read_by_compose, marks=pytest.mark.programs("docker"))]
+)
 def test_each_reader_of_a_dotenv_file_gets_the_values(tmp_path: Path, read) -> None:
     signs = ["$", "${HOME}", "$HOME", "$(id)", "'", '"', "\\", "\n", " #", "\t", "ä", "n"]
     values = ["it's$ecret", *map("".join, itertools.product(signs, repeat=3))]

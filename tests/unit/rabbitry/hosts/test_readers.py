@@ -22,6 +22,8 @@ from rabbitry.stack.environment import ROOT, Environment
 from tests.unit.rabbitry.test_events import PLAYBOOK, environment, no_password  # noqa: F401
 from tests.unit.stack_document import document
 
+pytestmark = pytest.mark.ci
+
 HERE = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
 # Stands in for a command that changes the stack, until its input ends.
 CHANGING = """

@@ -18,6 +18,8 @@ from rabbitry.hosts import code_change, unchanged
 from rabbitry.hosts.unchanged import ALL_BUT_SOURCES, HOST
 from tests.unit.looked_up import WAYS, Project, encrypted, inline_vault, there_or_not, write
 
+pytestmark = pytest.mark.ci
+
 GROUPS = ("brokers", "backends", "workers", "scheduler", "dashboard")
 HERE = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
 # Where the variable that has a value is written.

@@ -19,6 +19,8 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 from tests.unit.stack_document import SECRETS, document, stack
 
+pytestmark = pytest.mark.ci
+
 TIMEOUT = 0.2
 NEEDS_NO_SERVER = {"no other beat of the application runs"}
 

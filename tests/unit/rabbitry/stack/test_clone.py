@@ -10,7 +10,7 @@ import pytest
 from rabbitry.stack import clone
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="only root gives files another group")
+@pytest.mark.root("only root gives files another group")
 def test_containers_can_read_the_copies_of_their_files(tmp_path: Path) -> None:
     original, team = tmp_path / "clone", tmp_path / "team"
     mounted = Path(".state/local/compose/files/redis.conf")

@@ -12,12 +12,13 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.changes import Chan
 from ansible_collections.rabbitry.stack.plugins.module_utils.drift import root_daemons, verify
 from ansible_collections.rabbitry.stack.plugins.module_utils.drift.ownership import Ownership
 from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused, mode_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import Layout
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, load_all
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import persistence
 
 from tests.unit.places import GROUP, MINE, USER, Place, directory, file
 
-AS_ROOT = pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files away")
+AS_ROOT = pytest.mark.root("only root can give files away")
 
 
 @pytest.fixture
@@ -136,7 +137,8 @@ def test_a_run_without_changes_notices_both_and_a_redis_that_takes_no_writes(
     assert len(suspicions) == 1
 
 
-def test_everything_that_the_ledgers_name_is_put_right(place: Place, data: Path) -> None:
+def test_everything_that_the_ledgers_name_is_put_right(place: Place, data: Path, monkeypatch) -> None:
+    monkeypatch.setattr(f"{Ownership.__module__}.HERE", Layout(**MINE))  # who owns a link
     etc = data.parent / "etc"
     place(
         directories=[directory(etc)],

@@ -38,7 +38,7 @@ ENTRIES = [
     {"kind": "file", "name": "/etc/redis/redis.conf"},
 ]
 
-pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="made-up processes belong to who runs the tests")
+pytestmark = pytest.mark.root("made-up processes belong to who runs the tests")
 
 
 @pytest.fixture

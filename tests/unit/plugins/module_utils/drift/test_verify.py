@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import files, seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.drift import verify
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, unseal
-from ansible_collections.rabbitry.stack.plugins.module_utils.packages import dpkg
+from ansible_collections.rabbitry.stack.plugins.module_utils.packages import dpkg, managers
 from ansible_collections.rabbitry.stack.plugins.module_utils.probe import host_facts
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import declared
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.definitions import digest
@@ -42,6 +42,7 @@ def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     seal.seal("local", "code=1", root)
     monkeypatch.setattr(verify, "states", states(running=True, enabled=True))
     monkeypatch.setattr(declared, "Management", management(lambda: EXPORTED))
+    monkeypatch.setattr(managers, "manager_or_none", managers.Apt)
     monkeypatch.setattr(dpkg.Dpkg, "installed", lambda *_: PACKAGES)
     return root
 

@@ -6,6 +6,7 @@ import os
 import socket
 import time
 
+import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import lsof, processes
 from ansible_collections.rabbitry.stack.plugins.module_utils.host.ports import of_sockets
 
@@ -66,6 +67,7 @@ def test_families_and_ancestors() -> None:
     assert 934 not in processes.ancestors(1004, table)
 
 
+@pytest.mark.programs("ps")
 def test_the_ps_of_this_machine_knows_this_process() -> None:
     process = processes.by_ps(os.getpid())[os.getpid()]
     assert process.uid == os.getuid() and abs(process.since - time.time()) < 86400
@@ -73,6 +75,7 @@ def test_the_ps_of_this_machine_knows_this_process() -> None:
     assert os.getpid() in processes.by_ps()
 
 
+@pytest.mark.programs("ps")
 def test_proc_says_the_same_as_ps() -> None:
     own = processes.find(os.getpid())
     by_ps = processes.by_ps(os.getpid())[os.getpid()]

@@ -63,6 +63,7 @@ def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.setattr(request, "load_all", lambda: load_all(tmp_path / "ledger"))
     monkeypatch.setattr(request, "Transactions", FakeTransactions)
     monkeypatch.setattr(request, "OWNER", MINE)
+    monkeypatch.setattr(Apt, "provided", lambda self, names: set())
     FakeTransactions.started = []
     return tmp_path
 

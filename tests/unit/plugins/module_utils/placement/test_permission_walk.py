@@ -19,7 +19,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permissio
 
 from tests.unit.places import GROUP, MINE, USER
 
-AS_ROOT = pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files away")
+AS_ROOT = pytest.mark.root("only root can give files away")
 
 
 def walk(path: Path, act: bool = False, **options: Any) -> list[Deviation | Sign]:

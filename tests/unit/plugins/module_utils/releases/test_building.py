@@ -20,7 +20,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error impo
 IS_ROOT = os.geteuid() == 0
 # An interpreter that the account `nobody` can run.
 PYTHON = "/usr/bin/python3" if IS_ROOT else sys.executable
-as_root = pytest.mark.skipif(not IS_ROOT, reason="only root gives an application an account of its own")
+as_root = pytest.mark.root("only root gives an application an account of its own")
 # In place of trial.py, which needs Celery.
 TRIAL = (
     Path(writes.__file__).read_text()

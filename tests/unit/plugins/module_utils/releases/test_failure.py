@@ -190,8 +190,8 @@ def test_a_folder_elsewhere_is_to_be_declared(tmp_path: Path) -> None:
     assert explain(said, tmp_path).hint == "celery_app_directories: [/srv/no-such-media]"
     made = ["Traceback (most recent call last):", "    os.mkdir(path)", said[0].replace("/new.txt", "")]
     assert explain(made, tmp_path).hint == "celery_app_directories: [/srv/no-such-media]"
-    there = ["PermissionError: [Errno 13] Permission denied: '/etc/hosts'"]
-    assert explain(there, tmp_path).hint == "ls -ld /etc/hosts"
+    there = ["PermissionError: [Errno 13] Permission denied: '/dev/null'"]
+    assert explain(there, tmp_path).hint == "ls -ld /dev/null"
 
 
 def test_packages_of_the_system_are_named(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

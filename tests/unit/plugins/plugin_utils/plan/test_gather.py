@@ -14,6 +14,8 @@ import pytest
 
 from tests.support.repository import ROOT
 
+pytestmark = pytest.mark.ci
+
 PLAYBOOK = f"""
 - hosts: workers
   gather_facts: false
