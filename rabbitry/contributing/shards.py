@@ -116,7 +116,7 @@ class Shards:
             file.write("\n".join(groups))
             file.flush()
             own = [f"--groups={file.name}", f"--record-to={self.record}", f"--commit={self.commit}"]
-            own += ["--numprocesses=0"] if suite in ONE_AT_A_TIME else ["--no-loadscope-reorder"]
+            own += ["--numprocesses=0"] if suite in ONE_AT_A_TIME else []
             return self.pytest(suite, ["-p", "tests.shards", *own])
 
     def _last_runs(self) -> dict[str, GroupRun]:

@@ -16,9 +16,9 @@ from rabbitry.stack.environment import ROOT
 PLAIN = ("unit", "repo")
 NO_TESTS_RAN = 5
 OPENING = """\
-This takes about 18 minutes on two cores, and longer when the test hosts' images must be built.
-A test that sets up a host prints nothing for a minute or two.
-Left out: older releases, containers, molecule and Celery's versions (./inv test --shard ci),
+On two cores this takes 8 to 18 minutes, or 2 to 6 without Docker. The first run also builds the images
+of the test hosts. A test that sets up a host prints nothing for a minute or two.
+Left out: what only maintainers need, such as older releases and molecule (./inv test --shard ci),
 and the long tests of each suite (./inv test --shard list).
 """
 
@@ -66,9 +66,10 @@ def test(suite: str = "", verbose: bool = False, shard: str = "") -> int:
 
 def _pytest(names: list[str], further: list[str], verbose: bool) -> int:
     """Run pytest on the suites `names`; a single one fails when its test hosts cannot be started."""
-    # `loadscope` keeps the tests of a class, which share a test host, in one process. Without the third one
-    # the run would wait for ever after one of its processes has crashed.
-    arguments = ["--numprocesses=auto", "--dist=loadscope", "--max-worker-restart=0", *["-vv"] * verbose]
+    # `loadscope` keeps the tests that share a test host in one process, in tests/conftest.py's order.
+    arguments = ["--numprocesses=auto", "--dist=loadscope", "--no-loadscope-reorder"]
+    # Without this the run would wait for ever after one of its processes has crashed.
+    arguments += ["--max-worker-restart=0", *(["-vv"] if verbose else [])]
     arguments += ["--require-hosts"] if len(names) == 1 and names[0] not in PLAIN else []
     folders = [f"tests/{name}" for name in names]
     command = [sys.executable, "-m", "pytest", *arguments, *further, *folders]

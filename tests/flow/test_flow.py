@@ -197,6 +197,12 @@ class TestDebian12(Steps):
 class TestDebian13(Steps):
     kind = ("trixie", "systemd")
 
+
+@pytest.mark.hosts
+@pytest.mark.ci
+class TestCeilings:
+    kind, bare = ("trixie", "systemd"), False
+
     def test_over_ssh_no_command_is_above_its_ceiling(self, flow: Flow) -> None:
         found = ceilings.over_ssh(flow.checkout)
         above = {name: found[name].above(ceiling) for name, ceiling in ceilings.OVER_SSH.items()}

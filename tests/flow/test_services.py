@@ -14,7 +14,7 @@ from tests.support.repository import ROOT
 from tests.support.wait import wait_until
 from tests.unit.nasty import CONTROL, ONE_LINE
 
-pytestmark = pytest.mark.hosts
+pytestmark = [pytest.mark.hosts, pytest.mark.ci]
 SIGN = "/run/rabbitry/probe/ready"
 PROBE = f"""\
 import json, os, pwd, signal, sys

@@ -19,11 +19,16 @@ import pytest
 
 class Calls:
     def pytest_collection_finish(self, session):
+        from tests.support.scheduling import group_of
+
         hosts = [item for item in session.items if item.get_closest_marker("hosts")]
+        print("groups:", *{group_of(item.nodeid) for item in hosts})
         print("calls:", *(one for item in hosts for mark in item.iter_markers("calls") for one in mark.args))
 
 raise SystemExit(pytest.main(["--collect-only", "-qq", "-m", "not ci", "tests/flow"], [Calls()]))
 """
+# Each costs a minute or more.
+GROUPS_WITH_HOSTS = 6
 PIKA = "BlockingConnection is deprecated and will be removed in Pika 2.0. Use Connection instead"
 # A module, the warning that its call causes, and whether the run fails.
 WARNINGS = [
@@ -39,12 +44,20 @@ WARNINGS = [
 WARN = 'exec("import warnings; warnings.warn(%r, DeprecationWarning)", {"__name__": %r})'
 
 
-def test_it_calls_each_everyday_command_and_those_that_undo_a_loss() -> None:
+@pytest.fixture(scope="module")
+def collected() -> dict[str, list[str]]:
     done = subprocess.run([sys.executable, "-c", COLLECT], cwd=ROOT, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
-    (called,) = (line.split() for line in done.stdout.splitlines() if line.startswith("calls:"))
-    missing = {*EVERYDAY, "rollback", "backup", "restore"} - set(called)
+    return {words[0]: words[1:] for words in map(str.split, done.stdout.splitlines()) if words}
+
+
+def test_it_calls_each_everyday_command_and_those_that_undo_a_loss(collected) -> None:
+    missing = {*EVERYDAY, "rollback", "backup", "restore"} - set(collected["calls:"])
     assert not missing, "add a step to a test with a host, and mark it with `calls`"
+
+
+def test_few_groups_have_a_host(collected) -> None:
+    assert len(collected["groups:"]) <= GROUPS_WITH_HOSTS, "use the host of one of these, or the mark `ci`"
 
 
 @pytest.mark.parametrize(
