@@ -105,7 +105,8 @@ class Shell:
         ours, theirs = pty.openpty()
         termios.tcsetwinsize(ours, (50, 120))
         variables = ("LANG=C.UTF-8", "TERM=xterm", "PS1=<ended $?>", "VIRTUAL_ENV_DISABLE_PROMPT=1")
-        command = ["docker", "exec", "-it", "-u", user, "-w", f"/home/{user}", host.name]
+        home = "/root" if user == "root" else f"/home/{user}"
+        command = ["docker", "exec", "-it", "-u", user, "-w", home, host.name]
         command += ["env", *variables, "bash", "--norc", "--noediting"]
         with subprocess.Popen(command, stdin=theirs, stdout=theirs, stderr=theirs) as process:
             os.close(theirs)
