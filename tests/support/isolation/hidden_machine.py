@@ -60,15 +60,15 @@ def show_only(view: View | None) -> None:
 
 
 def is_hidden(path: object) -> bool:
-    """Whether a test must not see this path. A relative one is below a folder that the test has entered."""
+    """Whether a test must not see this path. A single name may be in a folder that the test holds open."""
     if _view is None or not isinstance(path, (str, bytes, os.PathLike)):
         return False
     name = os.fsdecode(path)
-    if not name.startswith("/"):
+    if "/" not in name:
         return False
-    name = os.path.normpath(name)
+    name = os.path.abspath(name)  # noqa: PTH100 - pathlib is slow to import
     if process := re.match(r"/proc/(\d+)", name):
-        return process[1] != "1" and not is_own_process(int(process[1]))
+        return process[1] != "1" and _is_other_process(int(process[1]))
     if _is_below(name, *(f"{_view.root}/{one}" for one in IN_CHECKOUT)):
         return True
     if SYSTEM.match(name) or _is_below(
@@ -79,17 +79,19 @@ def is_hidden(path: object) -> bool:
     return not (folder.endswith(("bin", "shims")) and (TOOLS.fullmatch(program) or program in _view.programs))
 
 
-def is_own_process(pid: int) -> bool:
-    """Whether the test runs in this process or has started it; a daemon is known by its environment."""
+def _is_other_process(pid: int) -> bool:
+    """Whether a process exists that the test has not started; a test's daemon is known by its environment."""
+    if pid in (_view.pid, os.getpid()):
+        return False
     try:
         with _open(f"{UNCHECKED}/{pid}/stat", "rb") as file:
             parent = int(file.read().rpartition(b")")[2].split()[1])
-        if pid in (_view.pid, os.getpid()) or (parent > 1 and is_own_process(parent)):
-            return True
+        if parent > 1 and not _is_other_process(parent):
+            return False
         with _open(f"{UNCHECKED}/{pid}/environ", "rb") as file:
-            return f"{VARIABLE}={tuple(_view)!r}".encode() in file.read()
-    except OSError:
-        return sys.platform != "linux"
+            return f"{VARIABLE}={tuple(_view)!r}".encode() not in file.read()
+    except OSError as error:
+        return isinstance(error, PermissionError)
 
 
 def _is_below(name: str, *folders: str) -> bool:
@@ -103,7 +105,7 @@ def _refuse(code: int, subject: object) -> None:
 def _audit(event: str, arguments: tuple) -> None:
     if _view is None:
         return
-    if event == "open" and not _is_missing(arguments[0]):
+    if event in ("open", "os.chdir") and not _is_missing(arguments[0]):
         return
     if event in PATH_EVENTS:
         for path in filter(is_hidden, arguments[: PATH_EVENTS[event]]):
@@ -112,11 +114,7 @@ def _audit(event: str, arguments: tuple) -> None:
         _refuse(errno.ENOENT, arguments[1])
     elif event == "subprocess.Popen":
         _check_program(os.fsdecode(arguments[0]), arguments[3])
-    elif (
-        event in ("os.kill", "os.killpg")
-        and arguments[1]
-        and not is_own_process(abs(arguments[0]) or os.getpid())
-    ):
+    elif event in ("os.kill", "os.killpg") and arguments[1] and _is_other_process(abs(arguments[0])):
         _refuse(errno.ESRCH, arguments[0])
 
 
@@ -137,7 +135,7 @@ def _is_missing(path: object) -> bool:
     """Whether a path is hidden, and is no directory that must exist for those that are not."""
     if not is_hidden(path):
         return False
-    name = os.path.normpath(os.fsdecode(path))
+    name = os.path.abspath(os.fsdecode(path))  # noqa: PTH100 - as above
     shown = (_view.root, *_view.folders, *map(str, sys.path), sys.executable)
     return not (EMPTY.match(name) or any(_is_below(one, name) for one in shown))
 

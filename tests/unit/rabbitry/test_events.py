@@ -377,12 +377,8 @@ def test_an_unknown_event_is_passed_over() -> None:
 
 
 def test_failed_items_of_a_loop_become_faults() -> None:
-    told = explanation(
-        {
-            "msg": "One or more items failed",
-            "results": [{"msg": "fine"}, {"failed": True, "msg": "no such file", "hint": "ls", "log": "a"}],
-        }
-    )
+    results = [{"msg": "fine"}, {"failed": True, "msg": "no such file", "hint": "ls", "log": "a"}]
+    told = explanation({"msg": "One or more items failed", "results": results})
     assert told["faults"] == [{"message": "no such file", "hint": "ls", "log": ["a"]}]
 
 

@@ -45,6 +45,12 @@ def test_nothing_is_made_outside_of_the_temporary_folder(folder: str) -> None:
         Path(f"{folder}-of-a-test").mkdir()
 
 
+def test_the_state_of_the_checkout_is_hidden_by_any_path(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(ROOT)
+    assert all(map(hidden_machine.is_hidden, [".state/local", "tests/../.state", f"{ROOT}/.state/local"]))
+    assert not hidden_machine.is_hidden("tests/unit")
+
+
 def test_the_home_is_an_empty_one() -> None:
     real = unhidden(lambda: pwd.getpwuid(os.getuid()).pw_dir)
     assert real != str(Path.home()) == pwd.getpwuid(os.getuid()).pw_dir and not any(Path.home().iterdir())

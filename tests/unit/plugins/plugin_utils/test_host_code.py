@@ -14,6 +14,8 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.action import from_disk
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import host_code
 
+from tests.support.isolation import HIDE
+
 
 @pytest.fixture
 def code(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> host_code.HostCode:
@@ -37,7 +39,7 @@ def test_the_life_of_a_copy(code: host_code.HostCode, tmp_path: Path) -> None:
         sys.executable,
         "-IS",
         "-c",
-        from_disk.PROGRAM,
+        HIDE + from_disk.PROGRAM,
         from_disk.python_name("rabbitry.stack.place"),
         path,
         path,
