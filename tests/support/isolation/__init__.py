@@ -53,6 +53,7 @@ def _folder(name: str) -> tempfile.TemporaryDirectory[str]:
 def _tools(programs: tuple[str, ...]) -> str:
     """Return a folder with links to the programs that a test may run: a shell finds no others."""
     folder = Path(_folder("-".join(["tools", *programs])).name)
+    folder.chmod(0o755)  # root's tests run programs as `nobody`
     found = (path for one in os.get_exec_path() if os.access(one, os.R_OK) for path in Path(one).glob("*"))
     for path in found:
         is_wanted = hidden_machine.TOOLS.fullmatch(path.name) or path.name in programs
