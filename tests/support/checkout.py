@@ -29,6 +29,11 @@ ORIGIN, CLONE = "/srv/rabbitry", "/root/rabbitry"
 ENVIRONMENT = {"LANG": "C.UTF-8"}
 # The label of the images that have a clone.
 CLONED = "rabbitry.clone"
+# For another account than ORIGIN's owner. Git goes on refusing all other repositories, as on any machine.
+TRUST_ORIGIN = (
+    f"git config --global --replace-all safe.directory {ORIGIN}"
+    f" && git config --global --add safe.directory {ORIGIN}/.git"
+)
 COMMIT = (
     "git init -q . && git add -A && git -c user.name=test -c user.email=test@localhost commit -q -m Snapshot"
 )

@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 import pytest
 import yaml
 
-from tests.support.checkout import ENVIRONMENT, ORIGIN, Checkout
+from tests.support.checkout import ENVIRONMENT, ORIGIN, TRUST_ORIGIN, Checkout
 from tests.support.terminal import add_user
 from tests.support.wait import wait_until
 
@@ -55,7 +55,7 @@ def set_up(host):
     add_user(host, "dev")
     user = User(host)
     user.may_sudo(True)
-    clone = f"git config --global safe.directory '*' && git clone -q file://{ORIGIN} rabbitry"
+    clone = f"{TRUST_ORIGIN} && git clone -q file://{ORIGIN} rabbitry"
     host.run(clone, user="dev", cwd="/home/dev", env={"HOME": "/home/dev"})
     host.write(f"{CLONE}/inventory/group_vars/local.yml", yaml.safe_dump({"stack_apps": APPS}))
     user.inv("up", seconds=LONG)

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from tests.support.checkout import ENVIRONMENT, ORIGIN, Checkout
+from tests.support.checkout import ENVIRONMENT, ORIGIN, TRUST_ORIGIN, Checkout
 from tests.support.hosts import Host
 from tests.support.released.tool import PASSWORD, Tool, wheel
 from tests.support.wait import wait_until
@@ -89,7 +89,7 @@ class TestWheel:
 def by_user(host: Host, clone: Checkout) -> Tool:
     """Installed by uv from git, for a user whom sudo asks for a password."""
     host.run("python3 -m venv /opt/uv && /opt/uv/bin/pip install -q uv", seconds=120)
-    host.run("git config --system safe.directory '*'")
+    host.run(TRUST_ORIGIN.replace("--global", "--system"))
     host.run(
         "useradd --create-home --groups sudo --shell /bin/bash deploy && chpasswd", stdin=f"deploy:{PASSWORD}"
     )

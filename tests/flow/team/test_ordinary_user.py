@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 import pytest
 
-from tests.support.checkout import ORIGIN, Checkout
+from tests.support.checkout import ORIGIN, TRUST_ORIGIN, Checkout
 from tests.support.hosts import Host
 from tests.support.service import HostService
 from tests.support.terminal import PASSWORD, Screen, Shell, add_user
@@ -84,7 +84,7 @@ class Laptop:
 @contextmanager
 def cloned(host: Host, user: str) -> Iterator[Shell]:
     with Shell.of(host, user) as shell:
-        shell.type(f"git config --global safe.directory '*' && git clone -q file://{ORIGIN} rabbitry")
+        shell.type(f"{TRUST_ORIGIN} && git clone -q file://{ORIGIN} rabbitry")
         shell.type("cd rabbitry")
         yield shell
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 import pytest
 
-from tests.support.checkout import ORIGIN, Checkout
+from tests.support.checkout import ORIGIN, TRUST_ORIGIN, Checkout
 from tests.support.hosts import Host
 from tests.support.repository import text
 from tests.support.terminal import Shell, add_user
@@ -54,7 +54,7 @@ def laptop() -> Iterator[Laptop]:
     with Checkout.fresh("by-hand") as checkout:
         add_user(checkout.host, "dev", "sudo")
         with Shell.of(checkout.host, "dev") as shell:
-            shell.type(f"git config --global safe.directory '*' && git clone -q file://{ORIGIN} rabbitry")
+            shell.type(f"{TRUST_ORIGIN} && git clone -q file://{ORIGIN} rabbitry")
             shell.type("cd rabbitry")
             yield Laptop(checkout.host, shell)
 

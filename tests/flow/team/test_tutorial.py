@@ -151,7 +151,9 @@ def test_neither_git_nor_a_release_has_passwords_or_state(reader: Reader) -> Non
 def test_a_second_account_deploys_from_a_fresh_clone_with_only_its_key(reader: Reader) -> None:
     laptop = reader.site.controller
     add_user(laptop, "ann")
-    laptop.run(f"git -c safe.directory='*' -C {ssh.HOME}/shop bundle create -q /srv/shop.bundle --all")
+    laptop.run(
+        f"git -c safe.directory={ssh.HOME}/shop -C {ssh.HOME}/shop bundle create -q /srv/shop.bundle --all"
+    )
     with Shell.of(laptop, "ann") as ann:
         ann.type(f"{EXPORT}; uv tool install -q {reader.filled('~/rabbitry')}", seconds=SECONDS)
         ann.type("mkdir -m 700 .ssh && ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519")
@@ -192,7 +194,7 @@ def test_two_colleagues_and_a_ci_job_replace_nothing_by_accident(reader: Reader)
     password = laptop.read(f"{ssh.HOME}/.vault-password").strip()
 
     def push(folder: str) -> str:
-        git = ["git", "-c", "safe.directory=*", "-C", folder]
+        git = ["git", "-c", f"safe.directory={folder}", "-C", folder]
         laptop.run([*git, "bundle", "create", "-q", "/srv/shop.bundle", "--all"])
         return laptop.run([*git, "rev-parse", "HEAD"]).out.strip()
 

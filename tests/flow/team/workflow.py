@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from tests.support.checkout import ENVIRONMENT, ORIGIN
+from tests.support.checkout import ENVIRONMENT, ORIGIN, TRUST_ORIGIN
 from tests.support.docker import Result
 from tests.support.hosts import Host
 from tests.support.repository import load
@@ -19,7 +19,7 @@ def run(host: Host, script: str, user: str = "root", **environment: str) -> Resu
     """Run a command of a file in the folder WORK of the environment, as the file's reader does."""
     assert "github.com" not in script or SOURCE in script, script
     # The clone that the packages come from is somebody else's for a user.
-    host.run("git config --system safe.directory '*'")
+    host.run(TRUST_ORIGIN.replace("--global", "--system"))
     command = ["bash", "-e", "-c", script.replace(SOURCE, f"git+file://{ORIGIN}")]
     environment = {**ENVIRONMENT, **environment}
     return host.run(command, seconds=SECONDS, user=user, cwd=environment["WORK"], env=environment)
