@@ -97,6 +97,8 @@ class Project:
     need_heartbeat: Sequence[str] = ()
     """The tasks with `acks_late`, if the application sets a `broker_heartbeat` itself."""
     bad_entries: Sequence[BadEntry] = ()
+    replaced_variables: Mapping[str, str] = field(default_factory=dict)
+    """{variable that the stack sets and the import replaces: the file that does}."""
 
     @classmethod
     def of(cls, facts: Mapping[str, object]) -> Project:

@@ -10,6 +10,7 @@ from contextlib import suppress
 from typing import Any
 
 from .fact_types import BadEntry
+from .variables import watch_variables
 
 SIGNALS = ("on_after_configure", "on_after_finalize")
 ABOUT_SCHEDULE = re.compile(r"add_periodic_task|beat_schedule")
@@ -29,6 +30,7 @@ def imported_app(module: str) -> Any:
         for name in SIGNALS:
             getattr(app, name).connect(note, weak=False)
 
+    watch_variables()
     # Celery's hook for the end of its constructor, which does nothing by default.
     Celery.on_init = on_init
     app = find_app(module)

@@ -219,7 +219,7 @@ def project_facts(app: Any) -> dict[str, object]:
 
 def _facts(app: Any) -> Project:
     # `dev` imports this folder without its parent, for the queues alone.
-    from . import address_trial, misfits
+    from . import address_trial, misfits, variables
 
     tasks = {name: task for name, task in sorted(app.tasks.items()) if not name.startswith(FOREIGN_TASKS)}
     options = {name: {"queue": task.queue} for name, task in tasks.items() if getattr(task, "queue", None)}
@@ -246,4 +246,5 @@ def _facts(app: Any) -> Project:
         small_child_memory=misfits.small_child_memory(app),
         need_heartbeat=misfits.need_heartbeat(app, tasks),
         bad_entries=list(misfits.bad_entries(app)),
+        replaced_variables=variables.replaced_variables(),
     )

@@ -270,6 +270,19 @@ def address_unusable(stack: Stack, evidence: Evidence) -> Finding | None:
     return _first([fault.message for fault in faults], faults[0].hint) if faults else None
 
 
+def variable_replaced(stack: Stack, evidence: Evidence) -> Finding | None:
+    """The application's import replaces variables that the stack sets."""
+    names: dict[str, list[str]] = {}
+    for name, file in (_project(evidence) or Project()).replaced_variables.items():
+        names.setdefault(file, []).append(f"`{name}`")
+    sentences = [
+        f"`{file}` replaces what the stack sets for `{stack.app.module}`: {', '.join(its)}"
+        for file, its in names.items()
+    ]
+    remedy = "load that file without `override`, or name it in `stack_app_exclude`, then: ./inv deploy"
+    return _first(sentences, remedy) if sentences else None
+
+
 def foreign_database(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application uses another database than the one that the stack gives it."""
     project, app = _project(evidence), stack.app
