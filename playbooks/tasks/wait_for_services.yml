@@ -9,4 +9,5 @@
 - name: Wait for every service
   rabbitry.stack.services:
     state: started
+    other_than: "{{ ansible_facts.rabbitry.left_alone }}"
   when: "'rabbitry_narrowed' not in group_names"

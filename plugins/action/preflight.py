@@ -43,7 +43,7 @@ from ..plugin_utils.preflight.containers import judge_contained
 from ..plugin_utils.preflight.deploy_record import Recorder
 from ..plugin_utils.preflight.facts import host_facts
 from ..plugin_utils.preflight.foreign_servers import ssh_command
-from ..plugin_utils.preflight.host import Wanted, judge
+from ..plugin_utils.preflight.host import Wanted, judge, judge_disks
 from ..plugin_utils.preflight.managed import managed_logins
 from ..plugin_utils.preflight.probed_host import ProbedHost, unused_roles
 from ..plugin_utils.run_record import DeployRecord, HostRecord
@@ -145,7 +145,10 @@ class ActionModule(ModuleRunner):
             has_reports = running_releases.take_reports(
                 host, releases.kept, partial(self.run_module, task_vars=given)
             )
-        faults += releases.faults
+        faults += [
+            *releases.faults,
+            *(judge_disks(facts, host.wanted, releases.space) if releases.space else ()),
+        ]
         if has_reports:
             host, _ = read_roles(inventory, fetched, facts, engine)
         host = replace(host, managed=asked.get("managed"), kept=[*host.kept, *releases.kept])
@@ -342,6 +345,7 @@ def read_roles(
         wanted=questions.host_needs(stack, role_variables[0], inventory.target),
         facts=facts,
         engine=engine,
+        current=gather.current_of(given),
     )
     return host, resolver.values(["wiring_project"], given)[0].get("wiring_project", "")
 

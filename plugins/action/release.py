@@ -10,6 +10,7 @@ from ..plugin_utils import send_file
 from ..plugin_utils.collection import resolve_inventory_path
 from ..plugin_utils.fingerprint import release_digest
 from ..plugin_utils.source import folder, groups
+from ..plugin_utils.source.error import CommandError
 from ..plugin_utils.stack import application_facts
 from ..plugin_utils.stack.application_facts import ImportedApp
 from .from_disk import ModuleRunner
@@ -38,12 +39,12 @@ class ActionModule(ModuleRunner):
                     entries = installed(str(arguments["package"]))
                 else:
                     entries = folder.read(source, arguments.get("exclude") or [])
-            except archive.BundleError as error:
+            except (archive.BundleError, CommandError) as error:
                 return {
                     **result,
                     "failed": True,
                     "msg": f"celery_app_source: {error}",
-                    "hint": f"ls -la {source}",
+                    "hint": error.hint or f"ls -la {source}",
                 }
             arguments["digest"] = release_digest(archive.digest(entries), arguments)
 

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Callable
+import socket
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
+from .groups import APPLICATION, PROGRAMS
 from .masking import WORDS
 
 # Somebody may have written a password into a file that holds none when it is as declared.
@@ -55,3 +57,13 @@ def _digest(command: re.Match[str]) -> str:
     """The text that replaces a user's command in a diff: a short hash, which shows only that it changed."""
     digest = hashlib.sha256(command[0].encode()).hexdigest()[:6]
     return f"{command[1] or command[2]}(command {digest}, not shown)"
+
+
+def removal(owner: str, names: Sequence[str], check: bool = False) -> list[str]:
+    """The line for the user that names what is removed of the ledger `owner`; [] without `names`."""
+    role, _, app = owner.partition("-")
+    whose = (
+        f"`{app}`" if app else "the stack's application" if role in (APPLICATION, *PROGRAMS) else "the stack"
+    )
+    verb = "would remove" if check else "removed"
+    return [f"{whose} on {socket.gethostname()}: {verb} {', '.join(names)}"] if names else []

@@ -6,6 +6,7 @@ A deployment breaks the seal only for moments; its note lets the next one go on 
 
 from __future__ import annotations
 
+import errno
 import json
 import os
 import time
@@ -82,7 +83,7 @@ def begin(
             runs = {"at_work": runs["at_work"], "unfinished": run}
         elif who["verb"] == DEPLOY and seal_in_force(root):
             runs["deploying"] = runs["at_work"]
-        _write(root, runs)
+        _write(root, runs, is_needed=whole or who["verb"] == DEPLOY)
         if whole:
             ledger.unseal(root)
     if created:
@@ -123,7 +124,8 @@ def leave(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:
     """
     left = _read(root)
     if left.get("at_work") and _is_own(left["at_work"], who):
-        _write(root, _without(left, "at_work", *(["deploying"] if who["verb"] == DEPLOY else [])))
+        ended = ["at_work", "deploying"] if who["verb"] == DEPLOY else ["at_work"]
+        _write(root, _without(left, *ended), is_needed=False)
 
 
 def _without(runs: Mapping[str, Run], *keys: str) -> dict[str, Run]:
@@ -153,9 +155,14 @@ def _read(root: Path) -> dict[str, Run]:
         return {}
 
 
-def _write(root: Path, runs: Mapping[str, Run]) -> None:
+def _write(root: Path, runs: Mapping[str, Run], *, is_needed: bool = True) -> None:
     path = root / ledger.RUN
-    if runs:
-        files.write(path, (json.dumps({"schema": SCHEMA, **runs}) + "\n").encode(), 0o600)
-    else:
-        path.unlink(missing_ok=True)
+    try:
+        if runs:
+            files.write(path, (json.dumps({"schema": SCHEMA, **runs}) + "\n").encode(), 0o600)
+        else:
+            path.unlink(missing_ok=True)
+    except OSError as error:
+        # One full disk must not keep all hosts from being rolled back, restarted or removed.
+        if is_needed or error.errno not in (errno.ENOSPC, errno.EDQUOT):
+            raise

@@ -70,8 +70,8 @@ class Project:
         return state / DIRECTORY / f"{self.name}.yml"
 
     def leaving(self, state: Path) -> Path:
-        """The path that the copy of the settings has from the beginning of the project's removal until its
-        services are gone.
+        """The path of the settings while a command has left the project halfway: from the beginning of its
+        removal until its services are gone, and after an `up` that has failed.
         """
         return self.copy(state).with_suffix(".leaving")
 

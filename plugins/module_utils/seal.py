@@ -87,7 +87,10 @@ def seal(env: str, digest: str, root: Path = ledger.ROOT) -> None:
     document = {"schema": SCHEMA, "env": env, "digest": digest}
     if current(root) != {"env": env, "digest": digest}:
         with ledger.locked(root):
-            files.write(sealed, (json.dumps(document) + "\n").encode(), 0o600)
+            if _read(broken) == {"env": env, "digest": digest}:
+                broken.replace(sealed)  # this works on a full disk too
+            else:
+                files.write(sealed, (json.dumps(document) + "\n").encode(), 0o600)
     broken.unlink(missing_ok=True)
 
 

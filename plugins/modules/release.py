@@ -173,6 +173,7 @@ EXAMPLES = """
 """
 
 RETURN = """
+remarks: {description: Lines that name what was removed., type: list, elements: str, returned: if it was due}
 path: {description: Directory of the release., type: str, returned: always}
 digest: {description: The name of the release., type: str, returned: always}
 venv: {description: The name of its environment., type: str, returned: always}

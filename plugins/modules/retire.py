@@ -88,6 +88,11 @@ data:
   type: list
   elements: dict
   returned: always
+remarks:
+  description: Lines for the user that name what was removed, and whose it was.
+  type: list
+  elements: str
+  returned: with O(owners)
 env:
   description: The environment whose stack the host had; empty if no run was ever completed there.
   type: str
@@ -121,7 +126,7 @@ TIMEOUT = 900  # seconds to wait for a package transaction that still runs
 
 
 def main() -> None:
-    result = vars(UninstallReport())
+    result = dict(vars(UninstallReport()))
     with ansible_module(ARGUMENTS, result) as module:
         owners = module.params["owners"]
         manager = managers.for_host(Path(module.tmpdir) / "packages.log")
@@ -137,6 +142,7 @@ def main() -> None:
         try:
             if owners is not None:
                 by_ledgers.depart(retirement)
+                result["remarks"] = by_ledgers.told(retirement)
                 if not module.check_mode:
                     by_ledgers.forget_removed(owners, retirement.verdict)
             elif not ledgers.empty:

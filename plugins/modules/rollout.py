@@ -118,6 +118,7 @@ EXAMPLES = """
 """
 
 RETURN = """
+remarks: {description: Lines that name what was removed., type: list, elements: str, returned: success}
 release: {description: The release that is in use., type: str, returned: success}
 venv: {description: The environment of that release., type: str, returned: success}
 replaced: {description: Services that were restarted., type: list, elements: str, returned: success}

@@ -37,6 +37,11 @@ options:
     type: list
     elements: str
     default: []
+  other_than:
+    description: Without O(services), the owners whose services are not meant.
+    type: list
+    elements: str
+    default: []
   servers:
     description: Without O(services), whether RabbitMQ and Redis are meant too. A play for several hosts first
       stops all other services with V(false), since a worker may use the servers of another host.
@@ -137,6 +142,7 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+remarks: {description: Lines that name what was removed., type: list, elements: str, returned: changed}
 installed:
   description: Packages that were missing.
   returned: always

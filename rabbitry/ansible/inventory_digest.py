@@ -80,7 +80,8 @@ def _state_of(path: Path) -> tuple[object, float]:
     try:
         status = path.stat()
         if stat.S_ISDIR(status.st_mode):
-            return sorted({inner.name for inner in path.iterdir()}.difference(IGNORED_DIRECTORIES)), 0.0
+            names = sorted({inner.name for inner in path.iterdir()}.difference(IGNORED_DIRECTORIES))
+            return ([str(path.readlink()), *names] if path.is_symlink() else names), 0.0
     except OSError as error:
         return (error.errno, path.is_symlink() and path.readlink()), 0.0
     if not stat.S_ISREG(status.st_mode):

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.dev_loader import ADDRESSES
 
 from rabbitry.dev import redis_only
-from rabbitry.errors import StackError
 from rabbitry.found import choice, probe
 from rabbitry.found.environment import FoundEnvironment
 from rabbitry.messages import queue_lengths
@@ -127,7 +125,7 @@ class Addresses:
 
     def _has_waiting_tasks(self, app: App) -> bool:
         """Whether tasks wait that a project has sent; a worker of another project would throw them away."""
-        with suppress(StackError), open_clients(self.environment, self.stack, app.name) as (clients,):
+        with open_clients(self.environment, self.stack, app.name) as (clients,):
             if queue_lengths.waiting(clients):
                 return True
         # From now on the tasks there are not that project's.

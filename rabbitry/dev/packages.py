@@ -7,12 +7,14 @@ import json
 import shutil
 import tempfile
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import trees
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import (
     build,
     pythons,
@@ -165,7 +167,7 @@ class Packages:
             lines = [] if has_client else requirements.lines("redis")
         recipe = f"{(venv / 'bin/python').resolve()}\n{requirements.joined(lines)}".encode()
         if files.read(self.added / "recipe.txt") != recipe:
-            shutil.rmtree(self.added, ignore_errors=True)
+            trees.delete(self.added)
             self.added.mkdir()
             if lines:
                 alone = [] if self.top else ["--no-deps"]
@@ -195,7 +197,7 @@ class Packages:
             if python.download:
                 (home / pythons.FOLDER).mkdir(exist_ok=True)
                 pythons.download(home, python, program, description.python_mirror)
-            shutil.rmtree(venv, ignore_errors=True)
+            trees.delete(venv)
             texts = description.lock, needed.wanted, python.path, python.version, needed.lock, needed.leading
             build.fill(venv, build.Recipe(*texts, install=needed.package), program)
             if needed.package:
@@ -203,7 +205,8 @@ class Packages:
         (venv / COMPLETE).touch()
         # Processes may still run in the one before.
         for old in sorted(venv.parent.glob(f"*/{COMPLETE}"), key=lambda path: path.stat().st_mtime)[:-2]:
-            shutil.rmtree(old.parent, ignore_errors=True)
+            with suppress(OSError):
+                trees.delete(old.parent, first=COMPLETE)
         return venv
 
     @property

@@ -68,10 +68,8 @@ def _run(
             begin()
             progress.hear(event)
 
-        with shared_servers.changing(environment, progress):
+        with shared_servers.changing(environment, progress), membership.joining(environment):
             run = playbooks.run("site", environment, extra={**extra, SERVERS_ONLY: True}, listen=hear)
-            environment.mark_described()
-            membership.settle(environment)
         prove(environment, membership.own_part(environment), progress)
     return run
 

@@ -7,13 +7,13 @@ import json
 import os
 import re
 import shlex
-import shutil
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import trees
 
 from rabbitry.errors import Fault, StackError
 from rabbitry.installation import OWN, for_this_installation, project_around, read_link
@@ -170,12 +170,13 @@ def forget(found: FoundEnvironment, settings: str) -> None:
     kept = [data, *data.parents] if data.is_dir() and any(data.iterdir()) else []
     paths = [path for one in kept[1:] if one.is_relative_to(found.root) for path in one.iterdir()]
     for path in (one for one in paths or [found.root] if one not in kept):
-        shutil.rmtree(path, ignore_errors=True) if path.is_dir() else path.unlink(missing_ok=True)
+        with suppress(OSError):  # the command names what is left
+            trees.delete(path)
     own = [found.folder / SETTINGS, found.folder / OWN / ".gitignore"]
     with suppress(OSError):
         is_unedited = own[0].read_bytes() == for_this_installation(settings).encode()
         if is_unedited and set((found.folder / OWN).iterdir()) == set(own):
-            shutil.rmtree(found.folder / OWN)
+            trees.delete(found.folder / OWN)
     with suppress(OSError):
         found.root.parent.rmdir()
         machine.own_folder().rmdir()

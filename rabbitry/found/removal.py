@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import shlex
-import shutil
 from contextlib import suppress
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import trees
 
 from rabbitry import report
 from rabbitry.controller import programs
@@ -31,13 +32,14 @@ def destroy(found: FoundEnvironment, *, yes: bool = False, delete_data: bool = F
     if not yes and not report.confirm(f"Forget the project `{name}`?"):
         raise StackError("nothing was removed", f"{programs.typed_command()} --yes")
     if delete_data:
-        shutil.rmtree(data, ignore_errors=True)
+        try:
+            trees.delete(data)
+        except OSError as error:
+            message = f"`{error.filename}` cannot be deleted: {error.strerror}"
+            raise StackError(message, f"ls -la {shlex.quote(str(data))}") from error
     with suppress(OSError):
         forget(found, own_settings.OF_DEV)
-    kept = [] if delete_data else [data]
-    left = (
-        path for path in found.root.rglob("*") if not path.is_dir() and set(kept).isdisjoint(path.parents)
-    )
+    left = (path for path in found.root.rglob("*") if not path.is_dir() and data not in path.parents)
     if path := next(left, None):
         raise StackError(f"`{path}` cannot be deleted", f"ls -ld {shlex.quote(str(path.parent))}")
     report.line("forgotten")

@@ -31,6 +31,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.explanation import 
 )
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fingerprint import release_digest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import replacement
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.disk_and_memory import release_bytes
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import groups
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
 
@@ -80,7 +81,8 @@ def deploy(
     with run_log.new(environment, "deploy-code") as (log, _):
         with progress.step(ALL_BUT_SOURCES.phase) as phase:
             change = code_change.find(environment, stack.app.name)
-            notes = unchanged.notes_if_as_recorded(environment, ALL_BUT_SOURCES) if change else None
+            space = release_bytes(change.source.entries) if change else 0
+            notes = unchanged.notes_if_as_recorded(environment, ALL_BUT_SOURCES, space) if change else None
             phase.is_inner, phase.remark = notes is None, "all checks passed"
         if not change or notes is None:
             log.unlink()

@@ -6,6 +6,7 @@ import os
 import time
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass
+from functools import partial
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.groups import APPLICATION_GROUPS
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
@@ -46,11 +47,22 @@ class ReleaseHistory:
 
     uses: tuple[Deployment, ...]
     before: Release | None
+    digests: tuple[str, ...] = ()
+    """The releases that the host's processes run."""
 
     @classmethod
     def read(cls, document: HistoryAnswer) -> ReleaseHistory:
         """The history from a host's answer."""
-        return cls(tuple(Deployment(**use) for use in document["uses"]), document["before"])
+        uses = tuple(Deployment(**use) for use in document["uses"])
+        return cls(uses, document["before"], tuple(document.get("running", ())))
+
+    @property
+    def running(self) -> list[Deployment]:
+        """The last deployment of each release that the host's processes run; else the one in use."""
+        last = {use.release: use for use in (*self.uses, self.current) if use}
+        unrecorded = partial(Deployment, venv="", since=time.time(), by="-", kept=True)
+        running = [last.get(digest) or unrecorded(release=digest) for digest in self.digests]
+        return running or list(filter(None, [self.current]))
 
     @property
     def current(self) -> Deployment | None:
@@ -218,8 +230,20 @@ def print_change(before: Mapping[str, ReleaseHistory], after: Mapping[str, Relea
 
 
 def _short(history: ReleaseHistory | None) -> str:
-    use = history.current if history else None
-    return f"{use.release[:SHORT]} {version(use.origin)}".rstrip() if use else "-"
+    uses = history.running if history else ()
+    return ", ".join(f"{use.release[:SHORT]} {version(use.origin)}".rstrip() for use in uses) or "-"
+
+
+def where_each_runs(environment: Environment, stack: Stack) -> list[str]:
+    """A sentence for each release that runs now, with its hosts; or why the hosts cannot tell."""
+    names: dict[str, list[str]] = {}
+    try:
+        for host, history in histories(environment, stack).items():
+            for use in history.running:
+                names.setdefault(use.release[:SHORT], []).append(host)
+    except StackError as error:
+        return [f"it is not known which release runs: {error.message}"]
+    return [f"release {release} runs on {', '.join(its)}" for release, its in names.items()]
 
 
 def ignored_changes(before: Mapping[str, ReleaseHistory], after: Mapping[str, ReleaseHistory]) -> list[str]:

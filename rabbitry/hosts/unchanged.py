@@ -127,9 +127,9 @@ def are_inputs_unchanged(environment: Environment, part: Part) -> bool:
     )
 
 
-def notes_if_as_recorded(environment: Environment, part: Part) -> list[Fault] | None:
+def notes_if_as_recorded(environment: Environment, part: Part, space: int = 0) -> list[Fault] | None:
     """Compare the hosts or the broker (`part`) with the records of the last successful run. Returns the
-    warnings about them if they are unchanged, else None.
+    warnings about them if they are unchanged and have `space` bytes for a release, else None.
     """
     try:
         stack = Stack.load(environment.stack)
@@ -138,6 +138,8 @@ def notes_if_as_recorded(environment: Environment, part: Part) -> list[Fault] | 
     records = run_record.read(environment.state)["hosts"]
     if records.keys() != {host.name for host in stack.hosts}:
         return None
+    for record in records.values():
+        record["wanted"] = {**record["wanted"], "releases": space}
     connections = connect.to_all(environment, stack)
     # What no host lets this command do it would refuse to Ansible too, so that error ends the command.
     if connect.each(connections, lambda _: None).faults:
@@ -193,6 +195,7 @@ def _files(roots: Sequence[Path]) -> Iterator[Path]:
             kept = (name for name in names if name not in IGNORED_DIRECTORIES)
             names[:] = sorted(name for name in kept if not f"{folder}/{name}".endswith(SAMPLE))
             yield from (Path(folder, name) for name in sorted(found))
+            yield from (Path(folder, name) for name in names if Path(folder, name).is_symlink())
 
 
 def _above(sources: Sequence[Path]) -> Iterator[Path]:

@@ -69,6 +69,7 @@ class WayBack:
         except StackError as error:
             if error.exit_code == playbooks.INTERRUPTED:
                 raise
+            self.progress.end()  # so that the reason stands below the line of the failed step
             # The earlier code matters more than its settings.
             for fault in self.without_lost(error.faults)[:1]:
                 message = f"the stack keeps the settings of the later release: {fault.message}"
@@ -92,16 +93,7 @@ class WayBack:
         """
         if not self.lost:
             return []
-        try:
-            histories = releases.histories(self.environment, self.stack)
-        except StackError:
-            histories = {}
-        hosts: dict[str, list[str]] = {}
-        for host, history in histories.items():
-            if history.current:
-                hosts.setdefault(history.current.release[:SHORT], []).append(host)
-        lines = [f"release {release} runs on {', '.join(names)}" for release, names in hosts.items()]
-        lost = ", ".join(self.lost)
+        lines, lost = releases.where_each_runs(self.environment, self.stack), ", ".join(self.lost)
         lines.append(f"{lost} may start with either release, and `./inv up` then gives it that of the others")
         first = next(iter(self.lost.values()))
         return [Fault(first.message, first.hint, tuple(lines))]

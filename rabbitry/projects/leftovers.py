@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import json
-import shutil
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import trees
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import passwords
 
 from rabbitry.installation import LINK, read_link
@@ -30,8 +30,7 @@ def delete(environment: Environment, project: Project, *, with_password: bool) -
     if not passwords.is_new(state):
         # Else the next run would miss them, and fetch the host's copies.
         passwords.remember(state)
-    if (state / "client" / name).exists():
-        shutil.rmtree(state / "client" / name)
+    trees.delete(state / "client" / name)
     for document in BY_APPLICATION:
         _leave_out(state / document, name)
     link = read_link(Path(project.folder)) if project.folder else None

@@ -7,7 +7,7 @@ import itertools
 import os
 import re
 import socket
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
@@ -16,7 +16,7 @@ from rabbitry import report
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.installation import Link, read_link
 from rabbitry.projects import databases
-from rabbitry.stack import project_folder
+from rabbitry.stack import absent, project_folder
 from rabbitry.stack.environment import Environment, names, plain
 from rabbitry.stack.model import BROKER, COMPOSE, App, Stack
 from rabbitry.stack.project_folder import Project
@@ -140,6 +140,24 @@ def summary(environment: Environment, project: Project) -> list[tuple[str, str]]
             if str(port) != wanted
         ),
     ]
+
+
+@contextlib.contextmanager
+def joining(environment: Environment) -> Iterator[None]:
+    """Wrap a run of the playbook `site`, and record what it leaves of the project, also if it fails."""
+    project, described = environment.project, files.read(environment.stack)
+    try:
+        yield
+    except BaseException:
+        if project and absent.has_begun_change(environment):
+            content = project.settings_file.read_bytes()
+            files.write(project.leaving(environment.state), content, 0o600)
+            # The description is written once the services have these settings.
+            if files.read(environment.stack) != described:
+                files.write(project.copy(environment.state), content, 0o600)
+        raise
+    environment.mark_described()
+    settle(environment)
 
 
 def settle(environment: Environment) -> None:

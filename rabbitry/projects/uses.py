@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 from collections.abc import Iterator
-from contextlib import suppress
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.default_logins import GUEST, GUEST_VHOST
@@ -21,6 +21,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.fact
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.databases import LAST_DATABASE
 
 from rabbitry.detect.parsing.source_files import SourceFiles
+from rabbitry.errors import StackError
 from rabbitry.stack import own_broker, owners, project_folder
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import BACKEND, BROKER, Stack
@@ -81,12 +82,20 @@ def named_in(folder: str) -> set[Part]:
 
 
 def imported(environment: Environment, name: str) -> list[TriedAddress]:
-    """The addresses of the stack's Redis that the trial import of an application's release has met."""
-    with suppress(OSError, ValueError, KeyError):
-        facts = json.loads((environment.state / "applications.json").read_bytes())
-        addresses = facts[name]["report"]["project"]["addresses"]
-        return [address for address in addresses if address["is_of_stack"] and address["kind"] == "Redis"]
-    return []
+    """The addresses of the stack's Redis that the trial import of an application's release has met.
+
+    StackError if they cannot be read: a database that the application uses would count as unused.
+    """
+    path = environment.state / "applications.json"
+    try:
+        addresses = json.loads(path.read_bytes())[name]["report"]["project"]["addresses"]
+    except (FileNotFoundError, KeyError):
+        return []
+    except (OSError, ValueError) as error:
+        raise StackError(
+            f"`{path}` cannot be read: {error}", f"rm {shlex.quote(str(path))} && ./inv up"
+        ) from error
+    return [address for address in addresses if address["is_of_stack"] and address["kind"] == "Redis"]
 
 
 def _seen_by_dev(environment: Environment, name: str) -> Iterator[Part]:

@@ -63,7 +63,7 @@ def _releases(overview: Overview, now: float) -> Table:
         )
         for host, releases in overview.releases.items()
         for name, history in releases.items()
-        if (use := ReleaseHistory.read(history).current)
+        for use in ReleaseHistory.read(history).running
     ]
     head = ("application", "host", "release", "for", "by", "commit", "who", "ignored")
     # Without git, and for releases of earlier versions, the last columns say nothing.

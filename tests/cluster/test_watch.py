@@ -25,7 +25,7 @@ def alerts(three: Three, state: str, hosts: tuple[str, ...] = NAMES) -> list[tup
 
 
 def different_releases(three: Three) -> None:
-    """The last host is left at the release before, as by a deployment that was cut off."""
+    """The link of the last host leads to the release before, as after a deployment that was cut off."""
     last, before = three.site.targets[NAMES[-1]], len(alerts(three, "new"))
     old = last.run(["readlink", CURRENT]).out.strip()
     file = f"{APPLICATION}/clock.py"
@@ -43,7 +43,7 @@ def different_releases(three: Three) -> None:
     wait_until(lambda: alerts(three, "over")[before:], OVER_WITHIN, "the alert is over", every=5)
     ((slug, sentence),) = alerts(three, "new")[before:]
     assert slug == "celery/releases_differ"
-    assert sentence.endswith(f"{old.rpartition('/')[2][:8]} on {NAMES[-1]}")
+    assert sentence.endswith(f"its next start would run {old.rpartition('/')[2][:8]}")
 
 
 def host_that_is_gone(three: Three) -> None:

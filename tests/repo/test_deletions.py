@@ -6,6 +6,7 @@ thing cannot be somebody else's.
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -18,6 +19,9 @@ GATE = f"{HOST}gate/"
 SOURCE = ("plugins/", "rabbitry/", "roles/", "playbooks/", "compose/")
 # {reason: lines of a file and its functions}; a file of `HOST` is named from there.
 EXCEPTIONS = {
+    "it is the one function that deletes trees, whose callers are listed here or in the gate": """
+        host/trees.py delete
+    """,
     "it runs only after the gate has agreed": """
         accounts.py remove
         packages/apt.py purge
@@ -55,7 +59,7 @@ EXCEPTIONS = {
         releases/access.py _seal
         releases/data_folders.py _take_over keep_databases link
         releases/restore.py _replace put_back record_built
-        releases/side_by_side.py discard
+        releases/side_by_side.py _delete discard
         virtualenv/build.py fill
         virtualenv/pythons.py download
         virtualenv/rebuild.py _rebuild
@@ -187,6 +191,13 @@ def test_nothing_is_deleted_around_the_gate() -> None:
         f"ask the gate, {GATE}; or add the function to EXCEPTIONS, if one of the reasons there is true of it"
     )
     assert not around, "\n".join([advice, *around])
+
+
+def test_one_function_deletes_trees() -> None:
+    sources = [path for path in files() if str(path).startswith(SOURCE) and "molecule" not in path.parts]
+    found = {str(path) for path in sources if is_python(path) and re.search(r"rmtree|rm -rf", text(path))}
+    # host_code.py deletes its own copies below /run, before a host has any module.
+    assert found == {f"{HOST}host/trees.py", "plugins/plugin_utils/host_code.py"}, "use `trees.delete`"
 
 
 def test_each_exception_still_deletes() -> None:

@@ -8,6 +8,7 @@ ARGUMENTS: Spec = {
     'owner': {'type': 'str', 'default': ''},
     'services': {'type': 'list', 'elements': 'dict'},
     'names': {'type': 'list', 'elements': 'str', 'default': []},
+    'other_than': {'type': 'list', 'elements': 'str', 'default': []},
     'servers': {'type': 'bool', 'default': True},
     'state': {'type': 'str', 'default': 'started', 'choices': ['started', 'stopped', 'restarted', 'present', 'absent']},
     'supervisor': {'type': 'str', 'default': '', 'choices': ['', 'systemd', 'supervisord', 'launchd']},

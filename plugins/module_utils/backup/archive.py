@@ -7,13 +7,13 @@ import fcntl
 import hashlib
 import json
 import os
-import shutil
 import tempfile
 from collections.abc import Iterable, Iterator
 from datetime import datetime
 from pathlib import Path
 from typing import IO
 
+from ..host import trees
 from . import age
 from .shapes import Manifest
 
@@ -86,10 +86,10 @@ def staging_directory(parent: Path) -> Iterator[Path]:
     parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     for left in parent.glob(f"{UNFINISHED}*"):
         with contextlib.suppress(OSError), _locked(left):
-            shutil.rmtree(left)
+            trees.delete(left)
     folder = Path(tempfile.mkdtemp(prefix=UNFINISHED, dir=parent))
     with contextlib.ExitStack() as stack:
-        stack.callback(shutil.rmtree, folder, ignore_errors=True)
+        stack.callback(trees.delete, folder)
         with contextlib.suppress(OSError):  # some network file systems have no locks
             stack.enter_context(_locked(folder))
         yield folder

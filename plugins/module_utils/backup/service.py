@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import json
 import os
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -18,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from .. import tls
+from ..host import trees
 from ..packing import pack
 from ..rabbitmq.management_api import Management
 from . import age, archive, controller_copy, folder, listing, redis_keys, writer
@@ -62,7 +62,7 @@ def back_up(settings: Settings, now: datetime, reason: str = archive.BY_HAND) ->
     """Write a backup and delete old ones, always keeping the newest complete one. Raises one of FAULTS."""
     directory, recipient = Path(settings["directory"]), _recipient(settings)
     for left in directory.glob("????????-??????.part"):  # of version 1.0.0
-        shutil.rmtree(left)
+        trees.delete(left)
     sources, inventory = _sources(settings), settings["inventory"]
     if copy := _controller_copy(settings):
         sources.controller, sources.is_controller_encrypted, inventory = copy.encrypted, True, copy.inventory
@@ -80,7 +80,7 @@ def back_up(settings: Settings, now: datetime, reason: str = archive.BY_HAND) ->
     places = {moment: directory / f"{moment.strftime(archive.NAME)}{suffix(settings)}" for moment in times}
     whole = next((moment for moment in times if _is_whole(places[moment])), None)
     for old in set(backups_to_delete(times, settings["keep"])) - {whole}:
-        shutil.rmtree(places[old])
+        trees.delete(places[old])
     if reason == archive.AFTER_RESTORE:
         Path(settings["state"], "backup", RESTORED).unlink(missing_ok=True)
     if lacking := listing.lacking(manifest):

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import shutil
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, TypedDict
 
+from ..host import trees
 from .compose_project import Compose
 from .docker_cli import PROJECT, DockerError, inspect_listed, run
 
@@ -111,7 +111,7 @@ def remove(compose: Compose, paths: Sequence[str], check: bool = False) -> tuple
         if path.exists():
             removed.append({"kind": "directory" if path.is_dir() else "file", "name": str(path)})
             if not check:
-                shutil.rmtree(path) if path.is_dir() else path.unlink()
+                trees.delete(path)
     return removed + images, kept
 
 

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import http.client
+import os
+import re
 import time
 from collections.abc import Mapping, Sequence
 from contextlib import closing
@@ -15,10 +17,11 @@ from ..backup import listing
 from ..health.evidence import Evidence
 from ..health.facts_section import RunMark
 from ..health.flow import Flow
-from ..health.sections import FlowerAnswer, FlowRecord, QueueChanges, ServiceState, Status
+from ..health.sections import NO_SERVICE, FlowerAnswer, FlowRecord, QueueChanges, ServiceState, Status
 from ..health.server_sections import BrokerAnswer, has_queues
 from ..host import ports, processes
 from ..layout import HERE
+from ..ledger import Entry
 from ..model import WATCHER, Endpoint, FlowerEndpoint
 from ..outcomes.summary import Reader
 from ..rabbitmq.management_api import Management
@@ -55,24 +58,34 @@ PACKAGES = ("celery", "kombu", "redis", "flower")
 def services(names: Sequence[str]) -> dict[str, ServiceState]:
     """The states of these services by their names."""
     states = cast(dict[str, ServiceState], supervisor.states(names))
-    for name, entry in supervisor.recorded(names).items():
+    recorded = supervisor.recorded(names)
+    for name, entry in recorded.items():
         if states[name]["running"] and (reason := hanging(supervisor.service_of_entry(entry))):
             states[name] |= {"state": "unhealthy", "reason": reason}
     listening = ports.ports_of({name: int(state["pid"] or 0) for name, state in states.items()})
+    running = {name: process for name in names if (process := processes.find(states[name]["pid"] or 0))}
+    links = {name: link for name in running if name in recorded and (link := _current(recorded[name]))}
+    paths = processes.paths_of([running[name] for name in links])
+    for name, link in links.items():
+        directory = "".join(paths.get(running[name].pid, ())[:1])
+        states[name] |= {"release": _release(directory), "linked": _release(os.path.realpath(link))}
     return {
         name: {
             **states[name],
             "listens": listening[name]["listens"],
             "from": listening[name]["from"],
-            "frozen": _is_frozen(states[name]),
+            "frozen": name in running and running[name].state in ("T", "t"),
         }
         for name in names
     }
 
 
-def _is_frozen(state: ServiceState) -> bool:
-    process = processes.find(int(state["pid"] or 0))
-    return process is not None and process.state in ("T", "t")
+def _current(service: Entry) -> str:
+    return next((path for path in service.get("watch", ()) if path.endswith("/current")), "")
+
+
+def _release(directory: str) -> str:
+    return found[1] if (found := re.search(r"/releases/([0-9a-f]{16})\b", directory)) else ""
 
 
 @dataclass(frozen=True)
@@ -86,13 +99,16 @@ class Memory:
     readers: dict[str, Reader] = field(default_factory=dict)
 
 
-def servers(question: Question, memory: Memory | None = None) -> Status:
+def servers(
+    question: Question, memory: Memory | None = None, states: Mapping[str, ServiceState] | None = None
+) -> Status:
     """Query the broker, Redis and Flower for the figures that `status` and the watcher use; needs the
     passwords of `monitor` and `redis`.
 
-    Only the watcher has a `memory`; others read what it counted.
+    Only the watcher has a `memory`; others read what it counted. `states` saves asking the supervisor again.
     """
     broker, end, flows = _queues(question, is_watcher=memory is not None)
+    running = releases_running(question, states)
     out = {} if question.docker else out_of_service.read(question.ledgers).hosts
     asks_for_all = question.reaches(question.stack.broker.service)
     speaks = has_queues(broker) and asks_for_all
@@ -116,7 +132,9 @@ def servers(question: Question, memory: Memory | None = None) -> Status:
         "queue_history": history,
         "work": tasks.collect(question, memory.readers if memory else None) if asks_for_all else {},
         "flow": flows,
-        "in_use": {question.host: {} if question.host in out else releases_in_use(question)},
+        "in_use": {
+            question.host: {} if question.host in out else {app: own[0] for app, own in running.items()}
+        },
         "maintenance": {host: asdict(absence) for host, absence in out.items()},
         "backup": listing.uncopied_backup(BACKUP_SETTINGS) if question.runs(BACKUP) else None,
         "time": time.time(),
@@ -150,11 +168,18 @@ def _managed_api(question: Question) -> Management | None:
     return question.management(end, "monitor", TIMEOUT) if end and not question.stack.brokers else None
 
 
-def releases_in_use(question: Question) -> dict[str, str]:
-    """The current release of each application that has a service on this host; {} in containers."""
-    apps = [] if question.docker else [of_app.app for of_app in question.per_app() if of_app.services]
-    linked = {app.name: Release.linked(Path(app.home)).release for app in apps}
-    return {name: release for name, release in linked.items() if release}
+def releases_running(question: Question, states: Mapping[str, ServiceState] | None) -> dict[str, list[str]]:
+    """{application: the releases that its processes on this host run, the linked one last}; {} in containers.
+
+    Where no process tells, that is the linked release.
+    """
+    found = {}
+    for own in () if question.docker else (one for one in question.per_app() if one.services):
+        if linked := Release.linked(Path(own.app.home)).release:
+            states = services(question.services) if states is None else states
+            seen = {(NO_SERVICE | states.get(name, {}))["release"] for name in own.services} - {""}
+            found[own.app.name] = sorted(seen or [linked], key=lambda release: (release == linked, release))
+    return found
 
 
 def take(question: Question) -> Status:
@@ -162,13 +187,17 @@ def take(question: Question) -> Status:
     apps = question.stack.apps
     if question.stack.found:
         return {"host": question.host, "services": {}, **servers(question)}
+    states = question.docker["services"] if question.docker else services(question.services)
+    histories = releases({app.name: Path(app.home) for app in apps})
+    for name, running in releases_running(question, states).items():
+        histories[name]["running"] = running
     return {
         "host": question.host,
-        "services": question.docker["services"] if question.docker else services(question.services),
+        "services": states,
         "versions": {app.name: versions(Path(app.home)) for app in apps},
-        "releases": releases({app.name: Path(app.home) for app in apps}),
+        "releases": histories,
         "run": {} if question.docker else cast(RunMark, current_run.last()),
-        **servers(question),
+        **servers(question, states=states),
     }
 
 

@@ -18,7 +18,7 @@ from ..services.control import tail
 from .question import Question
 
 # Directories in which services write; missing ones are left out.
-WRITTEN = ("var/lib/rabbitmq", "var/lib/redis", "var/log", "var/lib/rabbitry", "tmp")
+WRITTEN = ("var/lib/rabbitmq", "var/lib/redis", "var/log", "var/lib/rabbitry", "opt/rabbitry", "tmp")
 TIMEOUT = 2.0
 AUDIT_LINES = 400
 # A program in brackets is one that systemd was starting.

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import os
-import shutil
 import stat
 from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 
 from .. import files
+from ..host import trees
 from .ledgers import AllLedgers
 
 # What a path must still be, by the kind of its ledger entry.
@@ -40,11 +39,13 @@ class Gate:
             if is_cache or is_for_data or any(map(path.is_relative_to, data)):
                 self.whole.add(path)
         self.gone: set[Path] = set()
+        # Why some of `whole` have not gone.
+        self.staying: dict[Path, str] = {}
 
     def made(self, path: Path) -> bool:
         """Whether the thing that is at `path` now is Rabbitry's; a directory may hold things of others."""
         status = files.status(path)
-        if status is None or os.path.ismount(path):
+        if status is None or trees.is_mount(path):
             return False
         if self.ledgers.find("directory", str(path)) and not stat.S_ISDIR(status.st_mode):
             return False
@@ -61,16 +62,18 @@ class Gate:
         """
         if not self.exists(path) or not self.made(path):
             return False
-        if _is_directory(path) and path not in self.whole and self.left_in(path):
+        is_single_directory = trees.is_directory(path) and path not in self.whole
+        if is_single_directory and self.left_in(path):
             return False
-        if self.check:
-            self.gone.add(path)
-        elif not _is_directory(path):
-            path.unlink()
-        elif path in self.whole:
-            shutil.rmtree(path)
-        else:
-            path.rmdir()
+        try:
+            if self.check:
+                self.gone.update(trees.without(path, mounted := trees.mounts(path)))
+                trees.refuse(path, mounted)
+            else:
+                path.rmdir() if is_single_directory else trees.delete(path)
+        except trees.Stays as reason:
+            self.staying[path] = str(reason.strerror)
+            return False
         return True
 
     def delete_all(self, paths: Iterable[Path]) -> list[Path]:
@@ -87,14 +90,13 @@ class Gate:
 
     def of_others(self, path: Path, also_ours: Collection[Path] = ()) -> Iterator[Path]:
         """Yield the paths below the directory `path` that neither Rabbitry made nor `also_ours` has."""
-        if not _is_directory(path) or not self.exists(path) or (path in self.whole and self.made(path)):
+        if not trees.is_directory(path) or not self.exists(path):
+            return
+        if path in self.whole and self.made(path):
+            yield from trees.mounts(path)
             return
         for child in self.left_in(path):
             if child in also_ours or self.made(child):
                 yield from self.of_others(child, also_ours)
             else:
                 yield child
-
-
-def _is_directory(path: Path) -> bool:
-    return path.is_dir() and not path.is_symlink()

@@ -9,12 +9,12 @@ from contextlib import suppress
 from pathlib import Path
 
 from .. import accounts, files, layout
+from ..host import trees
 from ..ledger import Entry
 from ..packages.base_manager import Manager
 from ..placement.permission_walk import correct, open_directory
 from . import aside, in_use, written
 from .hosts import Gate
-from .ledgers import AllLedgers
 
 RECURSIVE = re.compile(r"(?m)^[^#\n]*(?:\brm +(?:-\w+ +)*-\w*[rR]|\brm .*--recursive|\bfind .* -delete).*")
 PATH = re.compile(r"(?<![\w./$}-])(/[\w./+-]+?)(?:/\*?)?(?=[\s\"';&|)]|$)")
@@ -145,13 +145,13 @@ class Purge:
         for name, folders in self._at_risk.items():
             for folder in sorted(folders):
                 others = self._others(folder)
-                if os.path.ismount(folder):
-                    others = [folder]
+                if mounted := trees.mounts(folder):
+                    others = mounted
                 elif self._is_server(folder) and self._is_unrecorded(folder):
-                    others = [path for path in others if os.path.ismount(path)]
+                    others = []
                 elif self._is_server(folder):
                     later = [path for path in others if str(path) not in before]
-                    others = [path for path in later if path.lstat().st_uid in uids or os.path.ismount(path)]
+                    others = [path for path in later if path.lstat().st_uid in uids]
                 if others:
                     kept.setdefault(name, f"`{others[0]}` is not Rabbitry's")
         return kept
@@ -196,9 +196,10 @@ def give_back(entry: Entry) -> None:
                     os.close(above)
 
 
-def give_orphans_to_root(ledgers: AllLedgers) -> None:
-    """Give root the servers' new directories whose account is gone: a later one may get the same id."""
-    for path in written.server_directories(ledgers) if os.geteuid() == 0 else ():
+def give_orphans_to_root(gate: Gate) -> None:
+    """Give root the new directories of data whose account is gone: a later one may get the same id."""
+    ledgers = gate.ledgers
+    for path in (*written.server_directories(ledgers), *gate.staying) if os.geteuid() == 0 else ():
         is_created = any(ledgers.created("directory", str(folder)) for folder in (path, path.parent))
         status = files.status(path)
         if status and stat.S_ISDIR(status.st_mode) and is_created:

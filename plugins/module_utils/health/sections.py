@@ -36,6 +36,10 @@ class ServiceState(_Connections, total=False):
     listens: list[int]
     frozen: bool
     """Whether a signal has stopped its process; only on hosts."""
+    release: str
+    """The release that its process runs in; "" if that is not known."""
+    linked: str
+    """The release that it would be started in now; "" for a service without releases."""
     container: str | None
     """Only in containers, as `environment_file` is; "" if it does not run."""
     environment_file: str
@@ -276,6 +280,7 @@ class HostDocument(TypedDict):
 NO_SERVICE: ServiceState = {
     "running": False, "state": "", "enabled": False, "pid": 0, "since": 0, "restarts": 0, "reason": "",
     "listens": [], "from": [], "frozen": False, "container": None, "environment_file": "",
+    "release": "", "linked": "",
 }  # fmt: skip
 NO_FLOWER: FlowerAnswer = {"healthy": True, "fault": ""}
 NO_QUEUE_CHANGES: QueueChanges = {"waits": {}, "new_dead_letters": {}}

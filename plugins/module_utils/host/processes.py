@@ -122,6 +122,39 @@ def running(proc: Path = PROC) -> Iterator[Process]:
             yield replace(process, service=environment_of(proc.parent, pid).get("RABBITRY_SERVICE", ""))
 
 
+def paths_of(chosen: Collection[Process], proc: Path = PROC) -> dict[int, list[str]]:
+    """{pid: a process's working directory, then the files that it has loaded}.
+
+    A process is left out if it has ended, or if this account may not look at it.
+    """
+    if not is_darwin():
+        return {process.pid: paths for process in chosen if (paths := _paths(process, proc))}
+    pids = ",".join(str(process.pid) for process in chosen if os.geteuid() in (0, process.uid))
+    command = ["lsof", "-nPw", "-a", "-p", pids, "-d", "cwd,txt", "-Fpn"]
+    output = programs.run(command, 20, env=programs.SYSTEM).stdout if pids else ""
+    blocks = (block.splitlines() for block in f"\n{output}".split("\np")[1:])
+    return {int(pid): [line[1:] for line in lines if line[:1] == "n"] for pid, *lines in blocks}
+
+
+def _paths(process: Process, proc: Path) -> list[str]:
+    cwd, maps = (proc / str(process.pid) / name for name in ("cwd", "maps"))
+    try:
+        text = f"{cwd.readlink()}\n{os.fsdecode(maps.read_bytes())}"
+    except PermissionError:
+        if os.geteuid() or not process.uid:
+            return []
+        # Root in a container may lack the right that the process's own account has.
+        command = ["sh", "-c", f"readlink {cwd} && cat {maps}"]
+        try:
+            account = {"user": process.uid, "group": cwd.parent.stat().st_gid, "cwd": "/"}
+            text = programs.run(command, 20, env=programs.SYSTEM, **account).stdout
+        except (FileNotFoundError, PermissionError):
+            return []
+    except (FileNotFoundError, ProcessLookupError):
+        return []
+    return list(dict.fromkeys(line[line.index("/") :] for line in text.splitlines() if "/" in line))
+
+
 def command_lines(proc: Path = PROC) -> list[tuple[int, tuple[str, ...]]]:
     """The ids and arguments of the `running` processes."""
     return [(process.pid, process.arguments) for process in running(proc)]

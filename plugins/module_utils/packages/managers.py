@@ -6,6 +6,7 @@ import shutil
 from pathlib import Path
 
 from .. import layout
+from ..host import trees
 from . import dpkg
 from .apt import Apt
 from .base_manager import NO_LOG, Manager
@@ -44,7 +45,4 @@ def for_host(log: Path = NO_LOG) -> Manager:
 def forget(manager: Manager, source: Path) -> None:
     """Remove the cached metadata of the repositories in a file; call this before the file is deleted."""
     for trace in manager.traces_of(source):
-        if trace.is_dir():
-            shutil.rmtree(trace)
-        else:
-            trace.unlink()
+        trees.delete(trace)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import itertools
+import os
 import re
 from collections.abc import Sequence
 from contextlib import suppress
@@ -167,11 +168,13 @@ def is_changed(root: Path, name: str, package: str) -> bool:
 
 
 def holds_data(path: Path) -> bool:
-    """Whether a file exists or a directory is not empty; False when it cannot be read."""
+    """Whether a file exists or a directory is not empty. One that cannot be read may hold data."""
     try:
         return path.is_file() or any(path.iterdir())
-    except OSError:
+    except (FileNotFoundError, NotADirectoryError):
         return False
+    except OSError:
+        return os.geteuid() == 0 or is_darwin()  # preflight refuses any other account for that reason
 
 
 def data_of(root: Path, servers: list[str]) -> dict[str, bool]:

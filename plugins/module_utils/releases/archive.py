@@ -18,7 +18,7 @@ IGNORED_DIRECTORIES = {
     ".mypy_cache", ".ruff_cache", ".pytest_cache", ".idea", ".vscode", ".ansible", ".state", ".rabbitry",
 }  # fmt: skip
 IGNORED_SUFFIXES = (".pyc", ".pyo", ".swp", ".swo", "~", ".orig", ".rej")
-IGNORED_FILES = {".DS_Store", "Thumbs.db"}
+IGNORED_FILES = {".git", ".DS_Store", "Thumbs.db"}
 LARGEST = 256 * 1024 * 1024
 EPOCH = 946684800  # the year 2000, for all files of a release: bytecode is valid only for one time stamp
 

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
 from .. import files
+from ..host import trees
 from .access import acting_as
 from .error import DeploymentError
 from .manifest import Item, item_at
@@ -99,8 +100,8 @@ class DataFolders:
         keep_databases(self.release, linked, self.data, self.account)
         for name in (name for name in outermost(folders) if self._inside(name) == name):
             self.fill(self.data, name)
-            if (self.release / name).is_dir():
-                shutil.rmtree(self.release / name)
+            if trees.is_directory(self.release / name):
+                trees.delete(self.release / name)
             files.make_directories((self.release / name).parent)
             (self.release / name).symlink_to(self.data / name)
             linked.append(name)

@@ -6,6 +6,7 @@ import json
 import socket
 import time
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import asdict, dataclass, field, replace
 from itertools import pairwise
 from pathlib import Path
@@ -13,8 +14,9 @@ from typing import TypedDict, cast
 
 from .. import current_run, files
 from ..ledger import Entry, Ledger
+from .error import DeploymentError
 from .origin import Origin, git_state, origin_of, store, stored
-from .side_by_side import VersionedDirectory, switch
+from .side_by_side import VersionedDirectory, switch, target
 
 KIND = "history"
 FILE = "history.json"
@@ -92,9 +94,13 @@ class InUse(TypedDict):
     refused: list[str]
 
 
-class HistoryAnswer(TypedDict):
+class _Running(TypedDict, total=False):
+    running: list[str]
+
+
+class HistoryAnswer(_Running):
     """An application's deployments on a host as JSON: `uses` lists them, and `before` has the release and
-    environment that a rollback returns to.
+    environment that a rollback returns to. `running` are the releases that its processes run.
     """
 
     uses: list[Use]
@@ -189,9 +195,10 @@ class History:
         return pairs
 
     def save(self, ledger: Ledger) -> None:
-        """Write the file, and record it in the ledger."""
-        self.write()
+        """Record the file in the ledger, save that, and write the file."""
         ledger.record(KIND, str(self.path), created=True)
+        ledger.save()
+        self.write()
 
     def write(self) -> None:
         """Write the file, readable by every account."""
@@ -210,15 +217,34 @@ class History:
 def put(history: History, pair: Release, ledger: Ledger, by: str = "up", run: str = "") -> None:
     """Switch the links `current` and `venv` to a release and its environment (`pair`), and add that to the
     history. `by` is the command (up, deploy or rollback), and `run` identifies that command's run.
+
+    If that cannot be recorded, as on a full disk, the links go back, and DeploymentError says so. Only a
+    rollback goes on without its record.
     """
-    if pair.venv:
-        switch(history.home, "venv", f"venvs/{pair.venv}", ledger)
-    switch(history.home, "current", f"releases/{pair.release}", ledger)
-    releases = VersionedDirectory(history.home, "release")
-    if not releases.was_used(pair.release):
-        releases.complete(pair.release, used=True)
-    history.begin(pair, by, run)
-    history.save(ledger)
+    home, releases = history.home, VersionedDirectory(history.home, "release")
+    new = {"venv": pair.venv and f"venvs/{pair.venv}", "current": f"releases/{pair.release}"}
+    old = {name: target(home, name) for name in new}
+    is_rollback = by == "rollback" or bool(history.current and history.current.pair == pair)
+
+    def link(targets: Mapping[str, str]) -> None:
+        for name, path in targets.items():
+            if path:
+                switch(home, name, path, ledger)
+
+    try:
+        if not releases.was_used(pair.release):
+            releases.complete(pair.release, used=True)
+        link(new)
+        history.begin(pair, by, run)
+        history.save(ledger)
+    except OSError as error:
+        if is_rollback and Release.linked(home) == pair:
+            return
+        link({name: path for name, path in old.items() if path != target(home, name)})
+        with suppress(OSError):  # then it has the old links still
+            ledger.save()
+        message = f"host {socket.gethostname()} cannot switch to release `{pair.release}`: {error}"
+        raise DeploymentError(message, f"df -h {home} {ledger.root}   # on that host") from error
 
 
 def record_origin(home: Path, pair: Release, origin: Origin, ledger: Ledger) -> None:

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from ..arguments.release import ReleaseArguments
+from ..changes import removal
 from ..ledger import Ledger
 from ..masking import masked
 from ..model_settings import is_own_backend, replaced_backend
@@ -350,7 +351,7 @@ def _install(params: ReleaseArguments, check: bool) -> dict[str, Any]:
             if params["switch"]:
                 switch_links(home, target_links, ledger)
     if surplus or (is_due and params["switch"]):
-        history.prune(home, params["keep"], ledger)
+        result["remarks"] = removal(ledger.owner, history.prune(home, params["keep"], ledger))
     if digest:
         releases.record(digest, ledger)
     ledger.save()

@@ -25,7 +25,8 @@ class Origin(TypedDict):
 
     `uncommitted` are the paths that differ from the commit, and `ignored` the release's paths that git
     ignores. `source` is the folder on `machine`, a repository's URL without its login, or a package.
-    `checksum` is equal for equal files and packages.
+    `checksum` is equal for equal files and packages, and `packages` for equal packages. `tree` is git's name
+    for the commit's files, and `committed` the commit's time in seconds since 1970.
     """
 
     commit: str
@@ -36,6 +37,9 @@ class Origin(TypedDict):
     machine: str
     source: str
     checksum: str
+    packages: str
+    tree: str
+    committed: int
 
 
 def origin_of(document: object = None) -> Origin:
@@ -50,6 +54,9 @@ def origin_of(document: object = None) -> Origin:
         machine=str(given.get("machine") or ""),
         source=str(given.get("source") or ""),
         checksum=str(given.get("checksum") or ""),
+        packages=str(given.get("packages") or ""),
+        tree=str(given.get("tree") or ""),
+        committed=int(given.get("committed") or 0),
     )
 
 
@@ -82,7 +89,7 @@ def stored(home: Path, release: str) -> Origin:
     """The origin with which a release was last built on this host."""
     try:
         return origin_of(json.loads((home / ORIGINS / f"{release}.json").read_bytes()))
-    except (OSError, ValueError):
+    except (FileNotFoundError, ValueError):
         return origin_of()
 
 

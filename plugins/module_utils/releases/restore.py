@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 import tarfile
 import tempfile
 import time
@@ -10,6 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from .. import files
+from ..host import trees
 from ..ledger import Ledger
 from . import archive, manifest, repair
 from .manifest import Difference, Item, Manifest
@@ -129,10 +129,8 @@ def put_back(
 
 def _replace(path: Path, original: Path | None) -> None:
     """Put `original` in the place of `path`, or remove `path` without one."""
-    if path.is_dir() and not path.is_symlink():
-        shutil.rmtree(path)
-    elif original is None or (original.is_dir() and not original.is_symlink()):
-        path.unlink(missing_ok=True)
+    if original is None or trees.is_directory(original) or trees.is_directory(path):
+        trees.delete(path)
     if original is not None:
         files.make_directories(path.parent)
         original.replace(path)

@@ -42,6 +42,7 @@ class Rollout:
     trial: Trial | None = None
     """What judges the tasks of a new release; without it only its workers are checked."""
     replaced: list[str] = field(default_factory=list)
+    removed: list[str] = field(default_factory=list)
 
     def services(self, part: str = ALL) -> list[Service]:
         """The application's services in start order; `part` selects `workers`, `others` or `all`.
@@ -94,7 +95,7 @@ class Rollout:
         if failed:
             self._roll_back(pair, failed, sealed)
         ledger = Ledger(self.owner, self.ledgers)
-        history.prune(self.home, self.keep, ledger)
+        self.removed = history.prune(self.home, self.keep, ledger)
         ledger.save()
         self._seal(sealed)
         return before != pair or bool(self.replaced)
@@ -116,7 +117,6 @@ class Rollout:
         ledger = Ledger(self.owner, self.ledgers)
         with VersionedDirectory(self.home, "release").locked(ledger):
             history.put(deployments, pair, ledger, self.by, self.run)
-        ledger.save()
 
     def _replace_on_trial(
         self, services: Sequence[Service], trial: Trial, old: Release, new: Release

@@ -5,13 +5,14 @@ from __future__ import annotations
 import fcntl
 import json
 import os
-import shutil
+import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from .. import files
+from ..host import trees
 from ..layout import HERE
 from ..ledger import Ledger
 from .shapes import Note
@@ -65,20 +66,30 @@ class VersionedDirectory:
         return bool((self.note(digest) or {}).get("used", True))
 
     def discard(self, digest: str) -> None:
-        """Delete a release or an environment and its repair data. Its `.rabbitry.json` goes first, so that
-        the rest never counts as complete.
-        """
-        (self.path(digest) / NOTE).unlink(missing_ok=True)
-        for path in (self.path(digest), self.records(digest)):
-            if path.exists():
-                shutil.rmtree(path)
+        """Make room for a release or an environment. What cannot go yet gets another name, for `prune`."""
+        try:
+            self._delete(digest)
+        except trees.Stays:
+            if trees.mounts(self.path(digest)):
+                raise
+            (self.path(digest) / NOTE).unlink(missing_ok=True)
+            self.path(digest).rename(self.path(f".{digest}.{time.time_ns()}"))
+            self._delete(digest)
+
+    def _delete(self, digest: str) -> None:
+        # Without its note the rest never counts as complete.
+        trees.delete(self.path(digest), first=NOTE)
+        trees.delete(self.records(digest))
         for path in (self.home / ORIGINS).glob(f"{digest}.*") if self.kind == "release" else ():
             path.unlink()
 
-    def remove(self, digest: str, ledger: Ledger) -> None:
-        """Remove a subdirectory and its entry in the ledger."""
-        self.discard(digest)
-        ledger.forget(self.kind, str(self.path(digest)))
+    def remove(self, digest: str, ledger: Ledger) -> bool:
+        """Remove a subdirectory and its entry in the ledger; False if a service or a mount keeps it."""
+        with suppress(trees.Stays):
+            self._delete(digest)
+            ledger.forget(self.kind, str(self.path(digest)))
+            return True
+        return False
 
     def linked(self, link: str) -> str:
         """The digest that the link `<home>/<link>` points to, "" without such a link."""
@@ -97,11 +108,7 @@ class VersionedDirectory:
         for path in self.root.iterdir():
             if path.is_dir() and path.name not in {*digests, *used}:
                 self.remove(path.name, ledger)
-        removed = []
-        for digest in digests[max(keep, len(used)) :]:
-            self.remove(digest, ledger)
-            removed.append(str(self.path(digest)))
-        return removed
+        return [str(self.path(old)) for old in digests[max(keep, len(used)) :] if self.remove(old, ledger)]
 
     def record(self, digest: str, ledger: Ledger) -> None:
         path = str(self.path(digest))

@@ -11,6 +11,7 @@ from ..arguments.packages import ARGUMENTS as PACKAGES
 from ..arguments.place import ARGUMENTS as PLACE
 from ..arguments.services import ARGUMENTS as DOCUMENTED
 from ..arguments.spec import defaults, extended
+from ..changes import removal
 from ..errors import HintedError
 from ..ledger import load_all
 from ..packages.errors import PackageError
@@ -116,6 +117,9 @@ def _change_recorded(arguments: Mapping[str, Any], control: Control, check: bool
     wanted = arguments["names"] or [
         n for n, (owner, _) in recorded.items() if arguments["owner"] in ("", owner)
     ]
+    wanted = [
+        name for name in wanted if name not in recorded or recorded[name][0] not in arguments["other_than"]
+    ]
     unknown = [name for name in wanted if name not in recorded]
     # For `absent` an unknown service is already as wanted.
     if unknown and arguments["state"] != "absent":
@@ -192,6 +196,10 @@ def _result(kind: str, runs: Sequence[Converge]) -> dict[str, Any]:
         "diff": [d for run in runs for d in run.diff],
     }
     result["supervisor"] = kind
+    if remarks := [
+        line for run in runs for line in removal(run.ledger.owner, run.outcome.removed, run.check)
+    ]:
+        result["remarks"] = remarks
     faults = [fault for outcome in outcomes for fault in outcome.faults]
     if faults:
         listed = [{"message": f.message, "hint": f.hint, "log": list(f.log)} for f in faults]

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import shutil
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
 from .. import ledger
+from ..host import trees
 from ..layout import is_darwin
 from ..ledger import Entry
 from . import order, resting, started_with
@@ -92,7 +92,8 @@ def remove(entry: Entry, *more: Entry) -> None:
         for service in services:
             started_with.forget(service.name)
             for name in service.runtime_dirs:
-                shutil.rmtree(Path(RUN) / name, ignore_errors=True)
+                with suppress(trees.Stays):
+                    trees.delete(Path(RUN) / name)
         supervisor.reload([], [])
         supervisor.finish()
     if Path(RUN).is_dir() and not any(Path(RUN).iterdir()):

@@ -13,6 +13,7 @@ from .. import files, ledger, seal
 from ..errors import HintedError
 from ..gate.hosts import Gate
 from ..gate.ledgers import AllLedgers
+from ..host import trees
 from ..layout import HERE
 from ..uninstall_report import DataDirectory
 
@@ -25,7 +26,12 @@ def find(state: Path) -> list[Path]:
     removed applications.
     """
     paths = sorted([*state.glob("data"), *state.glob("data-*")])
-    return [path for path in paths if path.is_dir() and not path.is_symlink() and any(path.iterdir())]
+    return [path for path in paths if trees.is_directory(path) and any(path.iterdir()) and _own(path)]
+
+
+def _own(path: Path) -> list[Path]:
+    """A data directory, or its parts around what is mounted in it: other hosts may use that too."""
+    return trees.without(path, trees.mounts(path))
 
 
 def keep(paths: Sequence[Path], env: str, check: bool, kept: Path = KEPT) -> list[DataDirectory]:
@@ -43,7 +49,9 @@ def keep(paths: Sequence[Path], env: str, check: bool, kept: Path = KEPT) -> lis
     folder.mkdir(mode=0o700, exist_ok=True)
     entries = [measure(path, str(folder / path.name)) for path in paths]
     for path in paths:
-        shutil.move(path, folder / path.name, copy_function=_copy)
+        for part in _own(path):
+            (target := folder / part.relative_to(path.parent)).parent.mkdir(parents=True, exist_ok=True)
+            shutil.move(part, target, copy_function=_copy)
     return entries
 
 
@@ -57,6 +65,10 @@ def delete(name: str, ledgers: str = str(ledger.ROOT)) -> None:
         gate.delete_all(paths)
     except OSError as error:
         raise HintedError(f"`{error.filename}` cannot be deleted: {error.strerror}") from error
+    for path, why in gate.staying.items():
+        raise HintedError(
+            f"`{path}` stays, since {why}", f"./inv destroy --app {name} --delete-data   # once it is free"
+        )
     with seal.resealed_afterwards(root):
         for each in ledger.load_all(root):
             for entry in each.entries:
@@ -69,13 +81,10 @@ def measure(path: Path, to: str = "") -> DataDirectory:
     """A data directory's entry in the uninstall report: its path, the number and size of its files, and the
     place `to` which it is moved.
     """
-    count = size = 0
-    for folder, _, names in os.walk(path):
-        for name in names:
-            # A running application deletes files meanwhile, such as SQLite's journal.
-            if found := files.status(Path(folder, name)):
-                count, size = count + 1, size + found.st_size
-    return {"name": str(path), "files": count, "bytes": size, "to": to}
+    every = (one for part in _own(path) for one in (part.rglob("*") if trees.is_directory(part) else [part]))
+    # A running application deletes files meanwhile, such as SQLite's journal.
+    sizes = [found.st_size for one in every if not one.is_dir() and (found := files.status(one))]
+    return {"name": str(path), "files": len(sizes), "bytes": sum(sizes), "to": to}
 
 
 def _copy(source: str, target: str) -> None:

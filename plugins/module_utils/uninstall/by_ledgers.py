@@ -7,10 +7,11 @@ from collections.abc import Collection, Sequence
 from pathlib import Path
 
 from .. import accounts, files, layout, seal
+from ..changes import removal
 from ..gate import aside, purge, written
 from ..gate.hosts import TYPES, Gate
 from ..gate.ledgers import AllLedgers
-from ..host import processes
+from ..host import processes, trees
 from ..ledger import ROOT, Entry, Ledger, original, restore
 from ..packages.base_manager import Manager
 from ..packages.managers import forget
@@ -58,9 +59,10 @@ class Retirement:
         # Before the configuration goes, which says what the servers call their files.
         self.server_data(server_data)
         self.blocks_and_labels()
-        self.files_and_trees("file", "history", "link", "absent")
+        self.files("file", "history", "link", "absent")
         self.units()
         self.packages()
+        self.releases()  # once no process is left that runs from them
         self.what_was_written()
         self.directories()
         self.accounts()
@@ -108,13 +110,19 @@ class Retirement:
     def _newest_first(self, *kinds: str) -> list[Entry]:
         return [entry for kind in kinds for entry in reversed(self.ledgers.of(kind))]
 
-    def files_and_trees(self, *kinds: str) -> None:
-        """Remove the files and links of these ledger `kinds`, then the virtual environments and releases."""
+    def files(self, *kinds: str) -> None:
+        """Remove the files and links of these ledger `kinds`."""
         for entry in self._newest_first(*kinds):
             self.placed(entry)
+
+    def releases(self) -> None:
+        """Remove the virtual environments and releases."""
         for entry in self._newest_first("venv", "release"):
-            if not self._is_kept(entry) and self.gate.delete(Path(entry.get("path") or entry["name"])):
+            path = Path(entry.get("path") or entry["name"])
+            if not self._is_kept(entry) and self.gate.delete(path):
                 self.verdict.remove(entry)
+            elif path in self.gate.staying:
+                self.verdict.keep(entry, self.gate.staying[path], for_others=True)
 
     def placed(self, entry: Entry) -> None:
         """Remove a file or link, or restore the file that was there before Rabbitry."""
@@ -217,7 +225,7 @@ class Retirement:
         names = [f"`{child.relative_to(path)}`" for child in inside]
         more = f" and {len(names) - MOST_NAMES} more" if len(names) > MOST_NAMES else ""
         why = f"holds {', '.join(names[:MOST_NAMES])}{more}" if names else "is a mount point"
-        self.verdict.keep(entry, why, for_others=True)
+        self.verdict.keep(entry, self.gate.staying.get(path, why), for_others=True)
 
     def _is_kept(self, entry: Entry) -> bool:
         """Whether the thing in a ledger entry is not to be removed, because it is gone already or must be
@@ -250,7 +258,7 @@ class Retirement:
                 accounts.remove(entry["kind"], entry["name"])
             self.verdict.remove(entry)
         if not self.check:
-            purge.give_orphans_to_root(self.ledgers)
+            purge.give_orphans_to_root(self.gate)
 
     def _needed_for(self, account: Entry) -> str:
         # The owner of a directory that stays: a new account could get its id, and so the files.
@@ -260,6 +268,8 @@ class Retirement:
             if is_usual and not self.verdict.keeps("package", directory.get("by", "")):
                 continue
             is_kept = self.verdict.keeps("directory", directory["name"])
+            if (path := Path(directory["name"])) in self.gate.staying and (mounted := trees.mounts(path)):
+                is_kept = accounts.uid(directory.get("user", "")) in {one.stat().st_uid for one in mounted}
             if is_kept and directory.get(account["kind"]) == account["name"]:
                 return f"`{directory['name']}` belongs to it"
         removed = {entry["name"] for entry in self.verdict.removed if entry["kind"] == "user"}
@@ -291,8 +301,21 @@ def depart(retirement: Retirement) -> None:
     Raises HintedError and OSError.
     """
     retirement.services(retirement.ledgers.of("service"))
-    retirement.files_and_trees("file", "history", "link")
+    retirement.files("file", "history", "link")
+    retirement.releases()
     retirement.directories()
+
+
+def told(retirement: Retirement) -> list[str]:
+    """The lines that name, owner by owner, what `depart` has removed and what it had to leave."""
+    verdict, lines = retirement.verdict, []
+    removed = [entry["name"] for entry in verdict.removed]
+    # A directory stands for its content.
+    outermost = [name for name in removed if not any(name.startswith(f"{other}/") for other in removed)]
+    for owner, entries in retirement.ledgers.by_owner.items():
+        own = {entry["name"] for entry in entries}
+        lines += removal(owner, [name for name in outermost if name in own], retirement.check)
+    return lines + [f"{path} stays: {why}" for path, why in retirement.gate.staying.items()]
 
 
 def forget_removed(owners: Sequence[str], report: UninstallReport, root: Path = ROOT) -> None:

@@ -7,6 +7,7 @@ import time
 from dataclasses import replace
 
 from .. import files
+from ..host import trees
 from ..ledger import Ledger
 from ..releases import manifest, repair
 from ..releases.error import DeploymentError
@@ -72,7 +73,7 @@ def _rebuild(
         program.run("cache", "clean", "--quiet", *shared)
     # The path is in the scripts. With the same length it can be replaced there.
     new = path.with_name(f".{digest[1:]}")
-    shutil.rmtree(new, ignore_errors=True)
+    trees.delete(new)
     try:
         build.fill(new, _same_versions(environments, digest, recipe), program)
         for script in (new / "bin").iterdir():
@@ -94,11 +95,11 @@ def _rebuild(
         old = path.rename(path.with_name(f".{digest}.{time.time_ns()}"))
         new.rename(path)
     except BaseException:
-        shutil.rmtree(new, ignore_errors=True)
+        trees.delete(new)
         raise
     rebuilt.save(repair.make_records(environments, digest, ledger))
     repair.outdate_services(environments, digest, ledger)
-    shutil.rmtree(old)
+    environments.remove(old.name, ledger)
     return note
 
 

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from .. import programs
+from ..host import trees
 from ..layout import HERE, is_darwin, stable_path
 from ..masking import masked
 from ..releases.error import DeploymentError
@@ -186,8 +187,8 @@ def make_uv(home: Path, python: str, lock: str, environment: Mapping[str, str]) 
         ]
         options = ["--require-hashes", "--no-deps", "--requirement", str(requirements)]
         run([*pip, *options], environment, "pip install uv")
-        shutil.rmtree(target, ignore_errors=True)
+        trees.delete(target)
         unfinished.rename(target)
     finally:
-        shutil.rmtree(unfinished, ignore_errors=True)
+        trees.delete(unfinished)
     return str(target / "bin" / "uv")

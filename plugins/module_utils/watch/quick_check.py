@@ -44,7 +44,11 @@ def take(settings: Settings, memory: status.Memory | None = None) -> Look:
     """
     question, command = settings.question, command_at_work(current_run.last())
     services = status.services(settings.services)
-    answer: Status = {"host": settings.host, "services": services, **status.servers(question, memory)}
+    answer: Status = {
+        "host": settings.host,
+        "services": services,
+        **status.servers(question, memory, services),
+    }
     if len(question.stack.hosts) > 1 and question.stack.apps:
         # During a deployment the releases differ for a good reason.
         answer |= _other_hosts(question, {} if command else answer["in_use"][settings.host])

@@ -25,7 +25,7 @@ from ...module_utils import files
 from ...module_utils.errors import HintedError
 from ...module_utils.layout import LINUX
 from ...module_utils.probe.guarded_ports import open_roles
-from ...module_utils.projects import VARIABLE
+from ...module_utils.projects import DIRECTORY, VARIABLE
 from .. import dry_state, passwords
 from ..certificates import wiring as certificates
 from ..collection import COLLECTION
@@ -148,7 +148,7 @@ def _with_url_login(entries: Sequence[AppEntry], stack: StackVariables) -> list[
     return with_url_login(entries, stack, application_facts.managed_accounts(str(stack["stack_state_dir"])))
 
 
-def _current(given: Vars) -> str:
+def current_of(given: Vars) -> str:
     """Return the name of the application that this run deploys, or else of the project in which the user
     typed the command; "" for neither.
     """
@@ -166,8 +166,11 @@ def _projects(state: Path, given: Vars) -> tuple[list[projects.Settings], list[F
         except AnsibleError as error:
             raise ValueError(str(error).splitlines()[0]) from error
 
-    current = "" if given.get("rabbitry_leaves") else _current(given)
+    current = "" if given.get("rabbitry_leaves") else current_of(given)
     released = application_facts.with_release(str(state))
+    # Without the description the others' settings count whole, or their services would be removed.
+    if not (state / "stack.json").exists():
+        released = [path.stem for path in (state / DIRECTORY).glob("*.yml")]
     released += [current] if given.get("rabbitry_servers_only") is False else []
     try:
         found = projects.settings(state, current, load, released)
@@ -260,7 +263,7 @@ class _Gatherer:
         kept = (self.given.get("ansible_facts") or {}).get("rabbitry", {}).get("kept", ())
         for decisions in (usable, usable | ONE_QUEUE):
             try:
-                made = plan(self.inputs(Decisions.of(decisions)), _current(self.given), kept)
+                made = plan(self.inputs(Decisions.of(decisions)), current_of(self.given), kept)
                 return as_variable(made), failures
             except (AnsibleError, OSError, ValueError, files.Refused) as error:
                 failures = failures or [self.failure(error)]

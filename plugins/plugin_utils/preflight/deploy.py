@@ -77,6 +77,8 @@ def judge(seen: HostFacts, host: str, now: str, application: str, apps: Sequence
     """
     if not seen["seal"]:
         message = f"no run of `up` was completed on host {host}, so nothing can be deployed there"
+        if seen["run"]:
+            message = f"the last `{seen['run']['verb']}` did not finish on host {host}, so `up` comes first"
         yield Fault(message, "./inv up")
         return
     deployed = next((app for app in apps if app["label"] == application), None)

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 from ...module_utils.groups import APPLICATION_GROUPS
 from ...module_utils.host.machine import Disk, Memory
 from ...module_utils.probe.answer import HostFacts
+from ...module_utils.releases.archive import Entry
 from ..fault import Fault
 
 MIB = 2**20
@@ -22,6 +23,8 @@ PACKAGES = {
 DATA = {"brokers": 150, "backends": 50, "workers": 20, "scheduler": 10, "dashboard": 10, "monitoring": 100}
 # MiB of an application's virtual environment, which the services of these groups share on a host.
 APPLICATION = 300
+# MiB for the ledgers and settings that any run may write.
+RECORDS = 2
 # MiB of resident memory of each idle service, rounded up; a worker has PROCESS more for each child process.
 MEMORY = {"brokers": 200, "backends": 32, "workers": 80, "scheduler": 64, "dashboard": 80, "monitoring": 100}
 PROCESS = 64
@@ -36,12 +39,13 @@ def judge_space(
     host: str,
     places: tuple[str, str] = ("/usr", "/var/lib"),
     apps: int = 1,
+    releases: int = 0,
 ) -> Iterator[Fault]:
-    """Yield faults for disks that lack space for a `fresh` installation of `apps` applications, or are below
-    RabbitMQ's `disk_limit`. `places` are the directories for packages and for the servers' data.
+    """Yield faults for disks that lack space for a `fresh` installation of `apps` applications or for new
+    `releases`, or are below RabbitMQ's `disk_limit`. `places` are for packages and for the servers' data.
 
-    `disks` are from the module `probe`, and `disk_limit` is in bytes. The needs of all paths on one device
-    are added.
+    `disks` are from the module `probe`, `disk_limit` and `releases` are in bytes. The needs of all paths on
+    one device are added.
     """
     groups = set(groups)
     unpacked, data = places
@@ -56,6 +60,9 @@ def judge_space(
     for parts in devices.values():
         paths, free = [disk["path"] for disk in parts], parts[0]["free"]
         need = sum(needs.get(path, 0) for path in paths) * MIB if fresh else 0
+        is_for_releases = home in paths and bool(groups & {*APPLICATION_GROUPS})
+        if is_for_releases or data in paths:
+            need = max(need, RECORDS * MIB + (releases if is_for_releases else 0))
         alarm = disk_limit if data in paths and "brokers" in groups else 0
         if free >= need + alarm:
             continue
@@ -64,6 +71,11 @@ def judge_space(
         if alarm:
             message += f", {megabytes(alarm)} of them by `stack_disk_free_limit`"
         yield Fault(message, f"sudo du -xhd2 {paths[0]} | sort -h | tail")
+
+
+def release_bytes(entries: Iterable[Entry]) -> int:
+    """The space for a release of these files: whole blocks for them, their bytecode and two archives."""
+    return sum(4 * len(entry.content) + 2 * 4096 for entry in entries)
 
 
 def judge_memory(

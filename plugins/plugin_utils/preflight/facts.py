@@ -45,6 +45,7 @@ class Work(TypedDict):
     drifting: list[str]
     roles: list[str]
     departed: list[str]
+    left_alone: list[str]
     undeclared: list[str]
     in_turn: bool
     member: bool

@@ -58,6 +58,8 @@ class Wanted:
     upgrades: bool = False
     disk_limit: int = 0
     processes: int = 0
+    # Bytes of the release that `deploy` brings without the playbook.
+    releases: int = 0
     # Brokers in containers.
     nodes: int = 1
     # The Erlang cookie of a cluster; "" when there is none to compare.
@@ -107,17 +109,7 @@ def judge(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault], list[str]]:
     is_new = not seen["seal"]
     faults += judge_trust(seen, {port.number for port in wanted.ports}, wanted.host)
     faults += judge_ports(other_listeners, wanted.ports, wanted.host, is_mac(seen))
-    home = wanted.home or layout_of(seen)["home"]
-    faults += disk_and_memory.judge_space(
-        seen["disks"],
-        wanted.groups,
-        home,
-        wanted.disk_limit,
-        is_new,
-        wanted.host,
-        package_and_data_directories(seen),
-        wanted.apps,
-    )
+    faults += judge_disks(seen, wanted, wanted.releases)
     faults += disk_and_memory.judge_memory(
         seen["memory"], wanted.groups, wanted.processes or seen["cpus"], is_new, wanted.host
     )
@@ -131,6 +123,13 @@ def judge(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault], list[str]]:
         if seen["supervisor"] != "systemd"
     ]
     return faults, notes + firewall_notes(seen["package_manager"], wanted.ports, wanted.host)
+
+
+def judge_disks(seen: HostFacts, wanted: Wanted, releases: int) -> Iterator[Fault]:
+    """A fault for each disk without space for this run, which brings `releases` of so many bytes."""
+    home, places = wanted.home or layout_of(seen)["home"], package_and_data_directories(seen)
+    run = wanted.disk_limit, not seen["seal"], wanted.host, places, wanted.apps, releases
+    return disk_and_memory.judge_space(seen["disks"], wanted.groups, home, *run)
 
 
 def judge_privileges(seen: HostFacts, wanted: Wanted) -> Iterator[Fault]:

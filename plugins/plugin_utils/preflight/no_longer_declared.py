@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
+from pathlib import Path
 
+from ...module_utils import projects
 from ...module_utils.groups import APPLICATION, APPLICATION_GROUPS, PROGRAMS
 from ..schema.app_types import App
 
@@ -20,6 +22,25 @@ def in_turn(running: Iterable[str], workers: Collection[str]) -> bool:
     `running` are the owners of running services, `workers` the hosts with workers.
     """
     return len(workers) > 1 and any(service.partition("-")[0] in PARTS for service in running)
+
+
+def left_alone(owners: Iterable[str], departed: Collection[str], state: Path, current: str) -> list[str]:
+    """Return the ledgers of other projects that a run for the application `current` neither removes, starts
+    nor waits for: those that it has no settings for (`departed`), and those that a command has left halfway.
+
+    Missing settings are no request to remove a project; only a command for that project is.
+    """
+    recorded = {project.name: project for project in projects.recorded(state)}
+
+    def stays(owner: str) -> bool:
+        role, _, name = owner.partition("-")
+        if role not in PARTS or name in ("", current):
+            return False
+        if name not in recorded:  # an application of the inventory, or a project whose record is lost
+            return current in recorded and owner in departed
+        return owner in departed or recorded[name].leaving(state).exists()
+
+    return sorted(filter(stays, owners))
 
 
 def ledgers_to_remove(

@@ -10,6 +10,7 @@ from typing import Any
 
 from ...module_utils.containers.engine import Engine
 from ...module_utils.groups import APPLICATION, APPLICATION_GROUPS
+from ...module_utils.ledger_entry import Difference
 from ...module_utils.probe.answer import AppOnHost, HostFacts
 from ...module_utils.probe.request import ManagedServers
 from .. import fingerprint, passwords
@@ -68,6 +69,8 @@ class ProbedHost:
     kept: Collection[str] = ()
     managed: ManagedServers | None = None
     """The managed servers and logins that the probe has tried."""
+    current: str = ""
+    """The project or application that the run is for."""
 
     def faults(self) -> list[Fault]:
         """Return the faults that keep the host from working with the stack's other servers or from running
@@ -116,6 +119,14 @@ class ProbedHost:
         found = open_ports.notes(self.stack, self.role_variables[0], target.own_groups, target.host, backends)
         keeps_backups = [target.host] == questions.servers(target.groups)[:1] and not self.engine
         unkept = warn_of_local_backups(self.stack, target.host) if keeps_backups else []
+        others = (owner.partition("-")[2] for owner in self._left_alone if owner in self.facts["running"])
+        unkept += [
+            Fault(
+                f"the services of `{name}` stay as they are, since no `up` has finished for them",
+                f"./inv up   # in the folder of `{name}`; or: ./inv destroy --app {name}",
+            )
+            for name in dict.fromkeys(others)
+        ]
         return [fault.as_dict() for fault in (*found, *unkept, *self._of_managed_servers()[1])]
 
     def certificates(self) -> list[str]:
@@ -165,10 +176,15 @@ class ProbedHost:
         """Decide what the run must do on this host, such as which roles run and why, as facts for the
         playbooks. A host that is not `selected` only gets package upgrades.
         """
-        facts, target, wanted = self.facts, self.target, self.wanted
+        target, wanted = self.target, self.wanted
+        facts: HostFacts = {**self.facts, "drift": self._drift}
+        departed = [owner for owner in self._ledgers_to_remove() if owner not in self._left_alone]
         moves = wanted.upgrades or wanted.rebuilds
         upgrades = broker.newer_packages(facts, wanted.vendor_version) if moves else []
         reasons = questions.reasons(facts, digest, full) if selected else []
+        # A project whose `up` has failed is in no digest.
+        leaving = [owner for owner in departed if selected and self.current == owner.partition("-")[2] != ""]
+        reasons = reasons or [f"`{owner}` is no longer declared" for owner in leaving]
         reasons += [f"{package['pin']} will be installed" for package in upgrades]
         unused = unused_roles(target)
         with_work = self._roles_with_work(digest, every=full or bool(upgrades)) if reasons else set()
@@ -181,7 +197,8 @@ class ProbedHost:
             "digest": digest,
             "drifting": sorted({str(entry["owner"]) for entry in facts["drift"]}),
             "roles": [] if self.engine else here,
-            "departed": self._ledgers_to_remove(),
+            "departed": departed,
+            "left_alone": self._left_alone,
             "undeclared": facts["undeclared"],
             "in_turn": in_turn and APPLICATION in here,
             "member": cluster_nodes.runs_cluster_node(
@@ -205,9 +222,20 @@ class ProbedHost:
     def _roles_with_work(self, digest: str, *, every: bool) -> set[str]:
         facts = self.facts
         before = "" if every or facts["run"] or not facts["seal"] else facts["seal"]["digest"]
-        drifting = [str(entry["owner"]) for entry in facts["drift"]]
+        drifting = [str(entry["owner"]) for entry in self._drift]
         prunes = ["rabbitmq"] if self.stack["stack_prune"] and facts["undeclared"] else []
         return roles.with_work(before, digest, [*drifting, *prunes])
+
+    @cached_property
+    def _left_alone(self) -> list[str]:
+        state = Path(str(self.stack["stack_state_dir"]))
+        return no_longer_declared.left_alone(
+            self.facts["ours"], self._ledgers_to_remove(), state, self.current
+        )
+
+    @property
+    def _drift(self) -> list[Difference]:
+        return [entry for entry in self.facts["drift"] if entry["owner"] not in self._left_alone]
 
     def _ledgers_to_remove(self) -> list[str]:
         stack, groups = self.stack, self.target.own_groups

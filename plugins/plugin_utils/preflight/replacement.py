@@ -12,6 +12,7 @@ from ...module_utils.releases.origin import ANY_COMMIT, SHORT, Origin, origin_of
 from ..fault import Fault
 from ..source import git_origin
 from ..source.application import Application
+from .disk_and_memory import APPLICATION, MIB, release_bytes
 from .facts import Work
 
 
@@ -52,12 +53,20 @@ class Replacement:
     @cached_property
     def _is_ancestor(self) -> bool | None:
         old, new = self.running["commit"], self.source.origin["commit"]
-        return True if self.is_own or not old or not new or old == new else self.source.comes_after(old)
+        return (
+            True if self.is_own or not old or not new or old == new else self.source.comes_after(self.running)
+        )
 
     @property
     def lacks_running_commit(self) -> bool:
-        """Whether the running commit is not known to be an ancestor of the source's."""
+        """Whether the running commit is not known to be in the source's history, as it is or squashed."""
         return not self._is_ancestor
+
+    @property
+    def space(self) -> int:
+        """The bytes that the new release needs, with a virtual environment if it has other packages."""
+        has_packages = self.in_use and self.running["packages"] in ("", self.source.origin["packages"])
+        return release_bytes(self.source.entries) + (0 if has_packages else APPLICATION * MIB)
 
     def refusal(self) -> Fault | None:
         """The fault for which `deploy` does not replace the release unasked, if there is one."""
@@ -113,7 +122,7 @@ class Replacement:
 
     def _hint(self, command: str) -> str:
         anyway = " ".join(["./inv", command, *[self.name] * bool(self.name and command != "up"), ANY_COMMIT])
-        anyway += "   # replaces the release all the same"
+        anyway += "   # replaces the release all the same, as after a squash merge"
         if not self.source.tree or self.source.repository:
             return anyway
         git = f"git -C {shlex.quote(self.source.origin['source'])}"
@@ -132,6 +141,8 @@ class Verdict:
     faults: list[Fault] = field(default_factory=list)
     warnings: list[Fault] = field(default_factory=list)
     remarks: list[str] = field(default_factory=list)
+    space: int = 0
+    """The bytes that the new releases need."""
 
 
 def judge(
@@ -154,6 +165,7 @@ def judge(
             verdict.replaced.append(label)
             verdict.warnings += one.warnings()
             verdict.remarks += one.remarks()
+            verdict.space += one.space
     return verdict
 
 

@@ -98,11 +98,16 @@ class Application:
     repository: Repository | None = None
     faults: list[Fault] = field(default_factory=list)
 
-    def comes_after(self, commit: str) -> bool | None:
-        """Whether `commit` is an ancestor of the source's commit; None if its repository cannot tell."""
+    def comes_after(self, other: Origin) -> bool | None:
+        """Whether the source's history has the commit of `other`, or a later one with the same files, as a
+        squash merge makes; None if its repository cannot tell.
+        """
         if self.repository:
             self.repository.fetch_history()
-        return git_origin.is_ancestor(self.tree, commit) if self.tree else None
+        if not self.tree:
+            return None
+        is_ancestor = git_origin.is_ancestor(self.tree, other["commit"])
+        return is_ancestor or git_origin.has_files_of(self.tree, other) or is_ancestor
 
     @property
     def identity(self) -> str:
@@ -158,6 +163,7 @@ class _Resolved(Application):
             self._read_python()
         texts = (self.packages.lock, self.packages.wanted, self.python.text)
         self.checksums += [checksum(text) for text in texts if text]
+        self.origin["packages"] = checksum(texts)
         self.origin |= {"user": getpass.getuser(), "machine": socket.gethostname()}
         self.origin |= {"source": self.origin["source"] or self.shown, "checksum": checksum(self.checksums)}
         # So a new commit with the same files is recorded on the hosts, and makes no new release.
@@ -216,6 +222,7 @@ class _Resolved(Application):
             self._read_folder(root)
             branch = "" if commit.startswith(source.ref) else source.ref
             self.origin |= {"commit": commit, "branch": branch, "source": source.url}
+            self.origin["tree"], self.origin["committed"] = git_origin.tree_and_time(root, commit)
         elif source.kind == "directory":
             self._read_working_tree(Path(self.decisions.locate(source.path)).expanduser())
         elif source.kind == "archive":
@@ -266,6 +273,7 @@ class _Resolved(Application):
             "ignored": git_origin.files_at(status.ignored, files),
             "source": _readable(str(root.resolve())),
         }
+        self.origin["tree"], self.origin["committed"] = git_origin.tree_and_time(root, status.commit)
 
     def _read_folder(self, root: Path, status: git_origin.Status | None = None) -> None:
         """Read the application's folder as the files of a release, or build a wheel if it must be

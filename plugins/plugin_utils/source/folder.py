@@ -24,15 +24,21 @@ def read(
     root: Path, exclude: Sequence[str] = (), status: git_origin.Status | None = None
 ) -> list[archive.Entry]:
     """Read the files below `root` that go into a release, sorted by name, without those that git ignores or
-    the .gitignore patterns in `exclude` match. `status` saves asking git again. Raises BundleError.
+    the .gitignore patterns in `exclude` match. `status` saves asking git again, and gets the ignored paths of
+    submodules and other repositories inside. Raises BundleError and CommandError.
     """
     excluded = Patterns(exclude)
-    ignored = frozenset((status or git_origin.status(root)).ignored)
+    known = (status or git_origin.status(root)).ignored
+    ignored = set(known)
 
     def is_left_out(name: str, is_directory: bool) -> bool:
         is_excluded = excluded.match(name, is_directory)
-        if is_excluded is not None:
-            return is_excluded
-        return name in ignored and not NEEDED.match(name, is_directory)
+        if is_excluded is None:
+            is_excluded = name in ignored and not NEEDED.match(name, is_directory)
+        is_entered = is_directory and not is_excluded and Path(name).name not in archive.IGNORED_DIRECTORIES
+        if is_entered and (root / name / ".git").exists():
+            known.extend(inner := [f"{name}/{path}" for path in git_origin.status(root / name).ignored])
+            ignored.update(inner)
+        return is_excluded
 
     return archive.read(root, is_left_out)

@@ -5,11 +5,11 @@ from __future__ import annotations
 import base64
 import hashlib
 import re
-import shutil
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from ...module_utils.host import trees
 from .commands import Tools, program, run
 from .error import CommandError
 from .git_origin import ELSEWHERE, is_shallow
@@ -80,7 +80,7 @@ class Repository:
     def _fetch(self, tree: Path, commit: str) -> str:
         """Check out the commit, or the ref if `commit` is "", in the folder `tree`; returns the commit."""
         if not (tree / ".git").is_dir():
-            shutil.rmtree(tree, ignore_errors=True)
+            trees.delete(tree)
             self._git("init", "--quiet", str(tree))
         options = ("--quiet", "--no-tags", "--force")
         try:

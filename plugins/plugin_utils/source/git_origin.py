@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import os
+import re
+import shlex
 from collections.abc import Collection, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
+from ...module_utils.releases.origin import Origin
+from ..collection import SAMPLE
 from .commands import program, run
 from .error import CommandError
 
@@ -24,22 +28,37 @@ class Status:
     commit: str = ""
     branch: str = ""
     changed: Sequence[str] = ()
-    ignored: Sequence[str] = ()
+    ignored: list[str] = field(default_factory=list)
 
 
 def status(root: Path) -> Status:
-    """Ask git about the folder `root`. The answer is empty where git cannot tell.
+    """Ask git about the folder `root`. The answer is empty outside of a repository, and in an ignored folder.
 
-    That is outside of a repository, in a folder that is ignored itself, and in a repository that another
-    account owns.
+    Raises CommandError if there is a repository and git does not answer, as for one of another account.
     """
-    options = ("--porcelain=v2", "-z", "--branch", "--no-ahead-behind", "--no-renames")
+    real = root.resolve()
+    top = next((folder for folder in (real, *real.parents) if _has_repository(folder)), None)
+    # The sample is Rabbitry's own, wherever that is installed.
+    if not top or not real.is_dir() or real.match(SAMPLE):
+        return Status()
+    options = (
+        "--porcelain=v2",
+        "-z",
+        "--branch",
+        "--no-ahead-behind",
+        "--no-renames",
+        "--ignore-submodules=none",
+    )
     try:
         prefix = _git(root, "rev-parse", "--show-prefix").removesuffix("\n")
         output = _git(root, "status", *options, "--ignored=matching", "--untracked-files=all", "--", ".")
-    except CommandError:
-        return Status()
-    headers, changed, ignored = {}, list[str](), list[str]()
+        changed = _hidden_edits(root)
+    except CommandError as error:
+        is_foreign = top.stat().st_uid != os.geteuid() and not error.hint
+        trust = f"git config --global --add safe.directory {shlex.quote(str(top))}   # if you trust its owner"
+        hint = trust if is_foreign else error.hint or f"git -C {shlex.quote(str(root))} status"
+        raise CommandError(f"its commit and its ignored files are not known, since {error}", hint) from error
+    headers, ignored = {}, list[str]()
     for line in filter(None, output.split("\0")):
         kind = line[0]
         if kind == "#":
@@ -53,6 +72,22 @@ def status(root: Path) -> Status:
         (ignored if kind == "!" else changed).append(path.removeprefix(prefix).rstrip("/"))
     commit, branch = headers["branch.oid"], headers["branch.head"]
     return Status(commit * (commit != "(initial)"), branch * (branch != "(detached)"), changed, ignored)
+
+
+def _has_repository(folder: Path) -> bool:
+    mark = folder / ".git"
+    return os.path.lexists(mark) and not (
+        mark.is_dir() and os.access(mark, os.R_OK) and not any(mark.iterdir())
+    )
+
+
+def _hidden_edits(root: Path) -> list[str]:
+    """The edited files that `git status` passes over, by `--skip-worktree` or `--assume-unchanged`."""
+    entries = (line.partition("\t") for line in _git(root, "ls-files", "-z", "-v", "--stage").split("\0"))
+    marked = {name: about.split()[2] for about, _, name in entries if re.match("[Sa-z] 100", about)}
+    names = [name for name in marked if (root / name).is_file()]
+    now = _git(root, "hash-object", "--", *names).split() if names else []
+    return [name for name, blob in zip(names, now, strict=True) if blob != marked[name]]
 
 
 def read_head(root: Path, branch: str) -> None:
@@ -74,6 +109,29 @@ def is_ancestor(root: Path, commit: str) -> bool | None:
     except CommandError:
         return None
     return True if int(count) == 0 else None if is_shallow(root) else False
+
+
+def tree_and_time(root: Path, commit: str) -> tuple[str, int]:
+    """git's name for the files of `root` in a commit, and the commit's time; ("", 0) if there are none."""
+    with suppress(CommandError):
+        if commit:
+            tree = _git(root, "rev-parse", "--verify", "--end-of-options", f"{commit}:./").strip()
+            return tree, int(_git(root, "rev-list", "--timestamp", "-1", commit, "--").split()[0])
+    return "", 0
+
+
+def has_files_of(root: Path, origin: Origin) -> bool:
+    """Whether a commit in the history of HEAD gives the folder `root` the files of the commit of `origin`.
+
+    Earlier commits do not count: `origin` may be the revert of what came after them.
+    """
+    tree, _ = tree_and_time(root, origin["commit"])
+    later = f"^{origin['commit']}" if tree else f"--max-age={origin['committed']}"
+    if not (tree := tree or origin["tree"]):
+        return False
+    objects = _git(root, "log", "--format=%T", "--raw", "-t", "-m", "--no-abbrev", later, "HEAD", "--", ".")
+    # The tree of a whole commit, or that which a commit has given to a folder.
+    return bool(re.search(rf"(?m)^(:\d+ 040000 \w+ )?{re.escape(tree)}\b", objects))
 
 
 def is_shallow(root: Path) -> bool:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import hashlib
 import re
-import shutil
 from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
@@ -15,6 +14,7 @@ from typing import Any
 from packaging.requirements import InvalidRequirement, Requirement
 from packaging.specifiers import SpecifierSet
 
+from ...module_utils.host import trees
 from ...module_utils.virtualenv import requirements
 from ...module_utils.virtualenv.requirements import Line, normalised
 from . import groups, origins, own_package, project_folder, pylock
@@ -330,7 +330,7 @@ def _poetry(text: str) -> Export:
             environment = folder / hashlib.sha256(text.encode()).hexdigest()[:16]
             python, own_lock = f"--python={environment}/bin/python", environment / "lock.txt"
             if not (environment / "ready").exists():
-                shutil.rmtree(environment, ignore_errors=True)
+                trees.delete(environment)
                 tools.uv("venv", "--quiet", "--no-project", str(environment))
                 own_lock.write_text(text, encoding="utf-8")
                 tools.uv("pip", "sync", "--quiet", python, "--require-hashes", str(own_lock))

@@ -5,7 +5,6 @@ from __future__ import annotations
 import hashlib
 import os
 import re
-import shutil
 import tarfile
 import tempfile
 import zipfile
@@ -15,6 +14,7 @@ from email.message import Message
 from functools import partial
 from pathlib import Path
 
+from ...module_utils.host import trees
 from ...module_utils.releases import archive
 from ...module_utils.virtualenv.requirements import normalised
 from . import folder
@@ -160,4 +160,4 @@ def _remove_old(cache: Path) -> None:
     """Remove the wheels that have not been used for the longest time."""
     folders = sorted(cache.iterdir(), key=lambda folder: folder.stat().st_mtime, reverse=True)
     for old in folders[KEPT:]:
-        shutil.rmtree(old)
+        trees.delete(old)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import hashlib
 import os
 import re
-import shutil
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
@@ -14,6 +13,7 @@ from typing import Any
 from ...module_utils import files
 from ...module_utils.containers.compose_project import MORE
 from ...module_utils.containers.compose_service import escaped, render
+from ...module_utils.host import trees
 from ...module_utils.releases import archive
 from ...module_utils.services.description import Service
 from .compose_types import ContainedServer, ContainerFile
@@ -198,7 +198,7 @@ def stray(folder: Path, wanted: set[Path]) -> list[Path]:
 def unpack(entries: list[archive.Entry], target: Path) -> None:
     """Write the entries to a new directory, and replace `target` with it."""
     new_folder = target.with_name(f".{target.name}.new")
-    shutil.rmtree(new_folder, ignore_errors=True)
+    trees.delete(new_folder)
     new_folder.mkdir(mode=0o700, parents=True)
     for entry in entries:
         path = new_folder / entry.name
@@ -210,5 +210,5 @@ def unpack(entries: list[archive.Entry], target: Path) -> None:
         else:
             path.write_bytes(entry.content)
             path.chmod(0o755 if entry.executable else 0o644)
-    shutil.rmtree(target, ignore_errors=True)
+    trees.delete(target)
     new_folder.rename(target)

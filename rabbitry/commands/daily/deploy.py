@@ -83,7 +83,7 @@ def deploy(
     notes = (*outcome.notes, *trial.drop_messages(environment, stack, run))
     after = releases.histories(environment, stack)
     before = {
-        host: replace(history, uses=tuple(use for use in history.uses if use.run != run))
+        host: replace(history, uses=tuple(use for use in history.uses if use.run != run), digests=())
         for host, history in after.items()
     }
     releases.print_change(before, after)
@@ -188,9 +188,15 @@ def _roll_back_after(
         last += back.commands_that_stay(tried) if tried else []
         if tried:
             back.go(pairs, now)
-        if pairs and not back.lost:
-            faults.append(Fault(f"what ran before runs again on {', '.join(pairs)}", "./inv deploy --list"))
+        outcome = (
+            f"what ran before runs again on {', '.join(pairs)}" if pairs else "the deployment is not done"
+        )
     except StackError as worse:
         faults += worse.faults
+        outcome = "the rollback is not done"
+    if not back.lost:
+        faults.append(
+            Fault(outcome, "./inv deploy --list", tuple(releases.where_each_runs(environment, stack)))
+        )
     last += trial.kept_messages(environment, stack, run)
     return list(dict.fromkeys([*back.lost_hosts(), *faults, *progress.faults, *last]))

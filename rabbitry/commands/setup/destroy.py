@@ -176,7 +176,10 @@ def _destroy_stack(
     backup = environment.state / "backup"
     before = set(backup.glob("definitions-*.json"))
     done = _play(environment, delete_data=delete_data)
-    copies = [project.copy(environment.state) for project in project_folder.installed(environment.state)]
+    state = environment.state
+    copies = [
+        path for one in project_folder.recorded(state) for path in (one.copy(state), one.leaving(state))
+    ]
     for path in (environment.stack, environment.secrets, environment.in_use, *copies):
         path.unlink(missing_ok=True)
     _show_kept(done)

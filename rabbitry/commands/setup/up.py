@@ -216,10 +216,8 @@ def _everything(environment: Environment, extra: dict[str, object], *, verbose: 
             import_meanwhile()
             progress.hear(event)
 
-        with shared_servers.changing(environment, progress):
+        with shared_servers.changing(environment, progress), membership.joining(environment):
             run = _play(environment, {**extra, servers.SERVERS_ONLY: False}, hear)
-            environment.mark_described()
-            membership.settle(environment)
         unchanged.remember(environment, began, unchanged.HOST)
         stack = membership.own_part(environment)
         notes = [*run.notes, *application_warnings.warnings(environment, stack)]

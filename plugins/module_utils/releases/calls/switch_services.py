@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import TypedDict
 
 from ...arguments.rollout import RolloutArguments
+from ...changes import removal
 from ...errors import HintedError
 from ...model_settings import SmokeTask
 from ...services import supervisor
@@ -25,6 +26,7 @@ class Switched(TypedDict):
     release: str
     venv: str
     replaced: list[str]
+    remarks: list[str]
     notes: list[dict[str, str]]
     faults: list[dict[str, str]]
     judged: dict[str, Judged]
@@ -86,6 +88,7 @@ def _switch(params: RolloutArguments, application: Application, handover: Handov
         "release": release.release,
         "venv": release.venv,
         "replaced": rollout.replaced,
+        "remarks": removal(rollout.owner, rollout.removed),
         "notes": rolling.notes + trial.notes + (killed if params["by"] == UP else []),
         "faults": killed,
         "judged": trial.judged,

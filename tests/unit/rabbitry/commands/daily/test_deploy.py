@@ -160,7 +160,8 @@ def test_what_works_on_one_host_goes_back_when_it_does_not_on_another(
 
 def test_what_never_was_in_use_is_not_taken_back(environment: Environment, site: Site) -> None:
     site.breaks = "web1"
-    assert [fault.message for fault in refused(environment, deploy.deploy)] == ["release does not work"]
+    first, second = refused(environment, deploy.deploy)
+    assert (first.message, second.log) == ("release does not work", ("release aaaaaaaa runs on web1, web2",))
     assert [playbook for playbook, _ in site.ran] == ["deploy"]
 
 
@@ -169,7 +170,8 @@ def test_an_earlier_deployment_is_not_taken_back_for_a_later_one(
 ) -> None:
     site.told["web1"] = told(use(OLD, "up"), use(NEW, run="run-0"), before=OLD)
     site.breaks = "web1"
-    assert len(refused(environment, deploy.deploy)) == 1 and len(site.ran) == 1
+    runs = refused(environment, deploy.deploy)[1].log
+    assert runs == ("release bbbbbbbb runs on web1", "release aaaaaaaa runs on web2") and len(site.ran) == 1
 
 
 def test_a_release_without_proof_goes_back_everywhere(environment: Environment, site: Site) -> None:

@@ -1,0 +1,91 @@
+"""The one way in which a tree is deleted: around mounts, and not under a running service."""
+
+from __future__ import annotations
+
+import errno
+import os
+import re
+import shutil
+import sys
+from collections.abc import Collection
+from pathlib import Path
+
+from .. import files
+from . import processes
+
+MOUNTS = Path("/proc/self/mountinfo")
+
+
+class Stays(OSError):
+    """Raised for a tree that cannot go whole; `strerror` says why."""
+
+
+def delete(path: Path, first: str = "") -> None:
+    """Delete a file, a link or a directory with its content, if it exists. `first` names a file in it that
+    goes before all others.
+
+    Raises Stays, with nothing deleted if a service runs from the directory, and with all else deleted if it
+    has mounts. Raises OSError.
+    """
+    if not is_directory(path):
+        if files.status(path):
+            path.unlink()
+        return
+    if user := _started_from(path):
+        raise Stays(errno.EBUSY, f"process {user.pid} (`{user.name}`) runs from it", str(path))
+    mounted = mounts(path)
+    for part in ([path / first] if first and path not in mounted else []) + without(path, mounted):
+        shutil.rmtree(part) if is_directory(part) else part.unlink(missing_ok=True)
+    refuse(path, mounted)
+
+
+def refuse(path: Path, mounted: Collection[Path]) -> None:
+    """Raise Stays if the tree at `path` has these mounts."""
+    if mounted:
+        where = ", ".join(f"`{mount}`" for mount in mounted)
+        raise Stays(errno.EBUSY, f"another file system is mounted at {where}", str(path))
+
+
+def mounts(path: Path) -> list[Path]:
+    """The mount points at and below `path`, bind mounts included; no link is followed. Raises OSError."""
+    if sys.platform != "linux":  # macOS has no bind mounts, so each mount is another device
+        if is_mount(path):
+            return [path]
+        return [one for child in path.iterdir() for one in mounts(child)] if is_directory(path) else []
+    real = f"{path.parent.resolve() / path.name}/"
+    # The kernel writes blanks and backslashes as octal numbers.
+    written = (line.split(" ")[4] for line in os.fsdecode(MOUNTS.read_bytes()).split("\n") if line)
+    points = {re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), f"{name}/") for name in written}
+    return sorted(path / point.removeprefix(real) for point in points if point.startswith(real))
+
+
+def is_mount(path: Path) -> bool:
+    """Whether something is mounted at `path`. Raises OSError."""
+    return path in mounts(path) if sys.platform == "linux" else os.path.ismount(path)
+
+
+def without(path: Path, mounted: Collection[Path]) -> list[Path]:
+    """The largest parts of the tree at `path` that have none of the mount points `mounted`."""
+    if not any(mount.is_relative_to(path) for mount in mounted):
+        return [path]
+    children = () if path in mounted else sorted(path.iterdir())
+    return [part for child in children for part in without(child, mounted)]
+
+
+def is_directory(path: Path) -> bool:
+    """Whether `path` is a directory, and no link to one."""
+    return path.is_dir() and not path.is_symlink()
+
+
+def _started_from(tree: Path) -> processes.Process | None:
+    """A process whose program is in the tree, or anybody's service that works in it or has loaded from it."""
+    running, real = list(processes.running()), tree.resolve()
+    supervisors = {1, *(p.pid for p in running if p.name == "systemd" or "supervisord" in str(p.arguments))}
+    used = processes.paths_of([process for process in running if process.parent in supervisors])
+    starts = (f"{tree}/", f"{real}/")
+    for process in running:
+        if any(
+            f"{name}/".startswith(starts) for name in (*process.arguments[:1], *used.get(process.pid, ()))
+        ):
+            return process
+    return None
