@@ -7,6 +7,8 @@ from collections.abc import Iterator
 import pytest
 
 from tests.support.checkout import Checkout
+from tests.support.lived_in import share
+from tests.support.lived_in.watch import WATCH
 
 
 @pytest.fixture(scope="module")
@@ -22,3 +24,10 @@ def running() -> Iterator[Checkout]:
     with Checkout.fresh("running") as found:
         found.inv("up", seconds=300)
         yield found
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _share_during_destroy() -> Iterator[None]:
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(WATCH, "command", share.before_command)
+        yield

@@ -110,6 +110,26 @@ class Machine:
         self.host.run(f"cat >>/root/{name}/.rabbitry/settings.yml", stdin=SETTINGS + settings)
 
     @contextmanager
+    def broken(self, name: str, path: str, text: str) -> Iterator[None]:
+        """Add `text` to a file of a project until the block ends."""
+        file = f"/root/{name}/{path}"
+        before = self.host.read(file)
+        self.host.write(file, before + text)
+        yield
+        self.host.write(file, before)
+
+    def play(self, *options: str) -> None:
+        """Run the playbook `site` by plain Ansible, which knows of no project's folder."""
+        inventory = f"{STATE.partition('/.state')[0]}/inventory/local.yml"
+        words = [f"{VENV}/bin/ansible-playbook", "-i", inventory, "rabbitry.stack.site", *options]
+        self.host.run(words, env=ENVIRONMENT, seconds=UP)
+
+    def installed(self, name: str) -> list[str]:
+        """The units, releases and virtual environments of a project."""
+        places = f"/etc/systemd/system/stack-*-{name}[-.]* /opt/rabbitry/apps/{name}/*/*/.rabbitry.json"
+        return self.host.run(f"ls -d {places}", check=False).out.split()
+
+    @contextmanager
     def dev(self, name: str) -> Iterator[None]:
         """Run `dev` for a project until the block ends."""
         with Shell.of(self.host, "root") as shell:

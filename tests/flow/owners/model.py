@@ -25,6 +25,12 @@ from tests.support.wait import wait_until
 # `out`: it has a record, and is not in the stack. `servers`: only `dev` has set it up.
 Phase = Literal["unknown", "out", "servers", "up"]
 IN_STACK = ("servers", "up")
+# (a file of a project, what makes its `up` fail): at the import, and when its services have started.
+FAULTS = (
+    ("notes.py", "\nraise ValueError('broken')\n"),
+    (".rabbitry/settings.yml", "\nstack_programs: [{name: broken, command: 'false'}]\n"),
+)
+TAGS = ("--tags=app", "--tags=workers", "--tags=app,workers,beat", "--skip-tags=workers", "--tags=redis")
 
 
 @dataclass
@@ -62,10 +68,11 @@ class Model:
         if phase == "unknown":
             return [self.init]
         always = [self.up, self.check, self.dev, self.delete, self.decline]
+        always += [self.failed_up] * bool(self._others(name))
         if phase == "out":
             return always
         restores = [self.restore, self.restore_all] if self.backups else []
-        tasks = [self.write, self.again] if phase == "up" else []
+        tasks = [self.write, self.again, self.tags] if phase == "up" else []
         shared = [self.neighbour] if self.is_managed else [self.neighbour, self.default_logins]
         return [*always, self.backup, self.destroy, self.destroy_all, *restores, *tasks, *shared]
 
@@ -99,6 +106,29 @@ class Model:
         self.machine.run(name, "up")
         self.phases[name] = "up"
         self.write(name)
+
+    def _others(self, name: str) -> list[str]:
+        return [one for one in NAMES if one != name and self.phases[one] != "unknown"]
+
+    def failed_up(self, name: str) -> None:
+        """What a failed `up` has left outlasts another project's `up`, and goes with its own `destroy`."""
+        with self.machine.broken(name, *FAULTS[self.counts["failed_up"] % 2]):
+            assert self.machine.run(name, "up", check=False).rc == 1, self.done
+            left = self.machine.installed(name)
+            self.machine.run(other := self.chance.choice(self._others(name)), "up")
+            assert left and self.machine.installed(name) == left, self.done
+        self.phases[other] = "up"
+        if self.chance.random() < 1 / 2:
+            self.up(name)
+        else:
+            self.destroy(name)
+            assert not self.machine.installed(name), self.done
+
+    def tags(self, name: str) -> None:
+        """A run with tags takes nothing from any project."""
+        before = [*map(self.machine.installed, NAMES)]
+        self.machine.play(self.chance.choice(TAGS), "-e", "rabbitry_full=true")
+        assert [*map(self.machine.installed, NAMES)] == before, self.done
 
     def neighbour(self, name: str) -> None:
         """Another program writes into the database that the next project would get."""
@@ -242,6 +272,8 @@ class Model:
 WEIGHTS = {
     "init": 200,
     "up": 20,
+    "failed_up": 12,
+    "tags": 8,
     "backup": 4,
     "restore": 4,
     "restore_all": 4,
