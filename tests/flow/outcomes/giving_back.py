@@ -71,22 +71,18 @@ def main(pool):
     os.environ["GIVING_BACK"] = tempfile.mkdtemp()
     place("begun").touch()
     ask = app.control.inspect(["bad@here"], timeout=2, limit=1)
-    # A full pool of greenlets holds up the loop that reads and returns messages.
-    is_blocked = pool in ("gevent", "eventlet")
     workers = [start("bad", pool)]
     try:
         TASKS[0].apply_async((8,), countdown=12)
         for number in range(8):
             wait(lambda: len(begun()) >= min(number, 2))  # noqa: B023
             TASKS[number % 2].delay(number)
-        wait(
-            lambda: is_blocked or len({one["id"] for one in (ask.reserved() or {}).get("bad@here", ())}) >= 6
-        )
+        wait(lambda: len({one["id"] for one in (ask.reserved() or {}).get("bad@here", ())}) >= 6)
         wait(
             lambda: app.control.broadcast("rabbitry_give_back", destination=["bad@here"], reply=True, limit=1)
         )
         workers.append(start("good", "solo"))
-        wait(lambda: is_blocked or len(begun()) >= 9)
+        wait(lambda: len(begun()) >= 9)
         place("go").touch()
         wait(lambda: len(begun()) >= 9 and ask.active() == ask.reserved() == {"bad@here": []})
         workers[0].terminate()

@@ -52,7 +52,7 @@ def with_redis(host, python, program):
     return json.loads(host.run(script, env=env, seconds=300).out)
 
 
-@pytest.mark.parametrize("pool", ["prefork", "threads", "gevent"])
+@pytest.mark.parametrize("pool", ["prefork", "threads"])
 def test_reserved_tasks_go_back_to_redis(host, python, pool):
     assert with_redis(host, python, f"giving_back.py {pool}") == EXPECTED
 

@@ -1,6 +1,6 @@
-"""Returns to the broker each task that a worker has not begun, by remote control or when the worker stops.
+"""Lets a worker begin no further task, and by remote control return the others to the broker at once.
 
-Celery does that only when the worker's connection closes, which is after its last running task.
+Celery returns them only when the worker's connection closes, which is after its last running task.
 """
 
 from __future__ import annotations
@@ -15,18 +15,23 @@ from celery.bootsteps import StartStopStep
 from celery.signals import task_received, worker_init
 from celery.worker.control import control_command
 from celery.worker.state import active_requests, reserved_requests, task_ready
+from kombu.transport import virtual
 from rabbitry_patches import switched_off
 
 BEGUN, WITHHELD = "begun", "withheld"
 # Seconds that a stop waits for the pool's processes to accept the tasks that were sent to them.
 ACCEPT_TIMEOUT = 5
+# Another strategy, such as that of celery-batches, may run a request without any call that is wrapped here.
+STRATEGY = "celery.worker.strategy:default"
+# The pools that are tested beside a plain worker; any other runs the tasks that it has reserved.
+PROCESSES, THREADS = "celery.concurrency.prefork", "celery.concurrency.thread"
 
 logger = logging.getLogger(__name__)
 # The requests that this worker has, in the order of their arrival.
 received: WeakKeyDictionary[Any, None] = WeakKeyDictionary()
 # Those that will never run here, until their messages are back in the queue.
 withheld: list[Any] = []
-is_giving_back = False
+is_withholding = is_giving_back = False
 
 
 class GivenBack(Exception):
@@ -38,16 +43,17 @@ def decide(request: Any, fate: str) -> bool:
     return bool(vars(request).setdefault("rabbitry_fate", fate) == fate)
 
 
-def has_processes(consumer: Any) -> bool:
-    """Whether the pool is `prefork`, in which a task begins before the worker hears of it."""
-    return bool(consumer.pool.uses_semaphore)
+def pool_of(consumer: Any) -> str:
+    return type(consumer.pool).__module__
 
 
 def receive(sender: Any, request: Any, **_: object) -> None:
+    if request.task.Strategy != STRATEGY or pool_of(sender) not in (PROCESSES, THREADS):
+        return
     received[request] = None
-    if is_giving_back:
+    if is_withholding:
         withhold(sender, request)
-    elif not has_processes(sender):
+    elif pool_of(sender) == THREADS:
         request.on_accepted = partial(accept, ref(request))
 
 
@@ -60,7 +66,7 @@ def accept(reference: ref[Any], *args: Any, **options: Any) -> None:
 
 
 def withhold(consumer: Any, request: Any, *_: object) -> None:
-    """Make sure that a task never runs here, and have its message returned; unless it has begun."""
+    """Make sure that a task never runs here, unless it has begun."""
     if not decide(request, WITHHELD):
         return
     task_ready(request)
@@ -69,43 +75,54 @@ def withhold(consumer: Any, request: Any, *_: object) -> None:
     if not request.acknowledged:
         request.acknowledged = True
         withheld.append(request)
-        consumer.call_soon(requeue, consumer)
+        if is_giving_back:
+            consumer.call_soon(requeue, consumer)
 
 
 def requeue(consumer: Any) -> None:
     """Stop consuming, and then return the withheld messages, so that other workers get them."""
     for queue in list(consumer.task_consumer.queues):
         consumer.cancel_task_queue(queue.name)
+    channel, is_redis = consumer.task_consumer.channel, consumer.connection.transport.driver_type == "redis"
     while withheld:
-        # The last one first: Redis puts each at the head of its queue.
-        request = withheld.pop()
+        # Redis gets each at the head of its queue, so the last one goes first.
+        request = withheld.pop(-1 if is_redis else 0)
         # The broker has taken back those of a lost connection already.
-        if request.message.channel is consumer.task_consumer.channel:
+        if request.message.channel is channel and is_redis:
+            # As kombu does at a stop; its `requeue` would put the task behind all others.
+            channel.qos.restore_by_tag(request.message.delivery_tag)
+            # Only this worker forgets the message: in Redis, another may hold it by now under the same tag.
+            virtual.QoS.ack(channel.qos, request.message.delivery_tag)
+        elif request.message.channel is channel:
             request.message.requeue()
         logger.info("Task %s[%s] returned to its queue", request.name, request.id)
 
 
-def give_back(consumer: Any) -> None:
-    """Begin no further task, and return the reserved ones to their queues; the running ones go on."""
-    global is_giving_back
-    is_giving_back = True
+def withhold_all(consumer: Any) -> None:
+    """Begin no further task; the running ones go on."""
+    global is_withholding
+    is_withholding = True
     waiting = [request for request in received if not request.time_start]
     for request in waiting:
-        if has_processes(consumer) and request in reserved_requests:
+        if pool_of(consumer) == PROCESSES and request in reserved_requests:
             # It may be on its way to a process. Only one that still comes to the pool is not.
             request.execute_using_pool = partial(withhold, consumer, request)
         else:
             withhold(consumer, request)
-    if has_processes(consumer) and consumer.controller.semaphore:
+    if pool_of(consumer) == PROCESSES and consumer.controller.semaphore:
         # All that wait for a free process come to the pool now.
         consumer.controller.semaphore.grow(len(waiting))
-    consumer.call_soon(requeue, consumer)
 
 
 def rabbitry_give_back(state: Any) -> dict[str, str]:
-    """The remote control command for `give_back`."""
-    give_back(state.consumer)
-    return {"ok": "no further task begins"}
+    """The remote control command that returns the reserved tasks, where they keep their turn."""
+    global is_giving_back
+    consumer, tasks = state.consumer, state.consumer.task_consumer
+    is_amqp = consumer.connection.transport.driver_type == "amqp"
+    # Without `ack_emulation`, Redis has no copy of a reserved task.
+    if is_giving_back := is_amqp or hasattr(tasks.channel.qos, "restore_by_tag"):
+        withhold_all(consumer)
+    return {"ok": "reserved tasks go back, where they can"}
 
 
 def may_have_unaccepted_task(worker: Any) -> bool:
@@ -118,14 +135,15 @@ class WaitUntilAccepted(StartStopStep):
     """Holds a stop until the worker knows of each task that its processes have begun.
 
     At a stop Celery discards unaccepted tasks. These run unacknowledged, and again in the next worker.
+    The tasks that are withheld meanwhile return when the connection closes, as under plain Celery.
     """
 
     def close(self, worker: Any) -> None:
-        if not (worker.hub and has_processes(worker.consumer) and may_have_unaccepted_task(worker)):
+        if not (worker.hub and pool_of(worker) == PROCESSES and may_have_unaccepted_task(worker)):
             return
         deadline = time.monotonic() + ACCEPT_TIMEOUT
         try:
-            give_back(worker.consumer)
+            withhold_all(worker.consumer)
             while may_have_unaccepted_task(worker) and time.monotonic() < deadline:
                 worker.hub.run_once()
         except Exception as error:
