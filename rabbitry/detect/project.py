@@ -219,7 +219,7 @@ def _add_processes(project: Project, layout: Layout, module: Module, taken: Take
     project.steps = steps.find(site, deployments.processes, dict.fromkeys(together), server, bool(worker))
     taken |= {command: dict(command.pairs()) for command in project.steps.commands}
     if beat := next(deployments.starts(workers.is_beat), None):
-        project.others["stack_app_scheduler"] = workers.scheduler(beat.command)
+        project.others["stack_app_scheduler"] = workers.scheduler(deployments)
         taken[beat.command] = (*workers.COMMON, "-S")
     project.workers = workers.workers(deployments, worker) if worker else ()
     for found in project.workers:

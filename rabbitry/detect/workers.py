@@ -116,8 +116,10 @@ def _is_node(part: str, name: str, number: int) -> bool:
     return part == name
 
 
-def scheduler(beat: Command) -> Stated | None:
-    """The scheduler class that the command `beat` names, or None. A worker's `-S` is not a scheduler."""
+def scheduler(deployments: Deployments) -> Stated | None:
+    """The scheduler class that the project's first command for beat names. A worker's `-S` is none."""
+    if not (beat := next((start.command for start in deployments.starts(is_beat)), None)):
+        return None
     name = beat.option("--scheduler") if is_worker(beat) else beat.option("--scheduler", "-S")
     return beat.stating(DJANGO_SCHEDULER if name == "django" else name) if name else None
 

@@ -16,13 +16,13 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.in_application impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements
 
 from rabbitry.detect.dev_commands import Development, Kind, Start
+from rabbitry.detect.workers import scheduler
 from rabbitry.dev import differences, dotenv_files
 from rabbitry.dev.addresses import BACKEND
 from rabbitry.dev.commands import Command, Workplace
 from rabbitry.dev.log import OWN
 from rabbitry.env import variables
-from rabbitry.errors import listed
-from rabbitry.stack.own_broker import OwnBroker
+from rabbitry.stack.own_broker import OwnBroker, Report
 from rabbitry.stack.project_folder import SETTINGS
 
 # The name under which the project's Python imports module_utils/in_application.
@@ -137,10 +137,10 @@ class AsItIs:
         origins = {str(SETTINGS): self._of_settings, str(self.place.dotenv): of_dotenv}
         return differences.of_variables(commands, os.environ, origins)
 
-    def unconsumed(self, taken: Collection[str]) -> list[str]:
-        """A sentence about the application's queues that are not among those `taken` by its workers."""
-        left = [name for name in self.broker.report.unconsumed if name not in taken] if self.broker else []
-        return [f"no worker takes the tasks of {listed(left)}"] if left else []
+    def unconsumed(self, taken: Collection[str], sent: Sequence[str]) -> list[str]:
+        """A sentence for each queue that the code names or has `sent` to, and that no worker has `taken`."""
+        named = self.broker.report.unconsumed if self.broker else ()
+        return [f"no worker takes the tasks of `{name}`" for name in (*named, *sent) if name not in taken]
 
     def notes(self) -> list[str]:
         """A sentence for each line of the Procfile or `.env` that is left out, and for a lack of workers."""
@@ -158,6 +158,16 @@ class AsItIs:
             lines.append("no Celery application was found; the servers run for your own programs")
         if self.broker and self.broker.report.is_eager:
             lines.append("`task_always_eager` is on: tasks run in their sender, and reach no worker")
+        if (report := self._report_for_beat) and not self._scheduler:
+            unused = {
+                "django": report.has_unused_table,
+                "redbeat.RedBeatScheduler": report.has_unused_redbeat,
+            }
+            lines += [
+                f"the project names no scheduler, so `{name}` does not run; for that one, write "
+                f"`stack_app_scheduler: {name}` into {SETTINGS}"
+                for name in filter(unused.get, unused)
+            ]
         return lines
 
     def _why_not(self, start: Start) -> str:
@@ -216,23 +226,27 @@ class AsItIs:
             start = self._celery("worker", ["worker", "-l", "INFO", "--without-mingle"], f"for {origin}")
             yield self._command(start, {"RABBITRY_LEAVES": "[]"})
 
+    @property
+    def _report_for_beat(self) -> Report | None:
+        """The application's report, if it is known and `dev` has to choose beat's command."""
+        has_own = self._taken("beat") or any(start.has_beat for start in self._taken("worker"))
+        is_chosen = self.module and self._may_have_beat and not has_own
+        return self.broker.report if self.broker and is_chosen else None
+
+    @cached_property
+    def _scheduler(self) -> tuple[str, str] | None:
+        """The scheduler that the settings or the project's own command for beat name, and that file."""
+        if stated := self.place.description.scheduler:
+            return stated, str(SETTINGS)
+        named = scheduler(self.project.layout.deployments)
+        return (named.text, f"as in {named.where}") if named else None
+
     def _beats(self) -> Iterator[Command]:
-        if own := self._taken("beat"):
-            yield from map(self._command, own)
-            return
-        report, scheduler = self.broker.report if self.broker else None, self.place.description.scheduler
-        is_embedded = any(start.has_beat for start in self._taken("worker"))
-        if not (report and self.module and self._may_have_beat) or is_embedded:
-            return
-        if scheduler:
-            words, origin = ["-S", scheduler], str(SETTINGS)
-        elif report.has_unused_table:
-            words, origin = ["-S", "django"], "for django-celery-beat"
-        elif report.has_schedule:
-            words, origin = ["-s", str(self.place.run / "schedule")], "for the application's schedule"
-        else:
-            return
-        yield self._command(self._celery("beat", ["beat", "-l", "INFO", *words], origin))
+        yield from map(self._command, self._taken("beat"))
+        if (report := self._report_for_beat) and (self._scheduler or report.has_schedule):
+            name, origin = self._scheduler or ("", "for the application's schedule")
+            words = ["beat", "-l", "INFO", *["-S", name] * bool(name), "-s", str(self.place.run / "schedule")]
+            yield self._command(self._celery("beat", words, origin))
 
     def _others(self) -> Iterator[Command]:
         if "stack_programs" in self.stated:

@@ -14,7 +14,6 @@ from rabbitry.dev.addresses import ELSEWHERE
 from rabbitry.dev.commands import Command
 from rabbitry.dev.debugger import Terminal
 from rabbitry.dev.log import Log
-from rabbitry.dev.new_queues import NewQueues
 from rabbitry.dev.processes import Process, Processes
 from rabbitry.dev.web_pages import WebPages
 from rabbitry.dev.workplaces import Stamp, Workplaces
@@ -51,7 +50,6 @@ class Session:
         self._started: list[Process] = []
         self._began, self._is_starting = 0.0, False
         self._pages = WebPages([])
-        self._new_queues: NewQueues | None = None
         # What was said of these processes.
         self._news: set[str] = set()
         # What was said of the commands and addresses, and is not said again while it holds.
@@ -91,7 +89,6 @@ class Session:
         except KeyboardInterrupt:
             pass
         finally:
-            self._stop_watching_queues()
             self._processes.replace([], at_once=self._is_debugging)
 
     @property
@@ -123,7 +120,6 @@ class Session:
         is unknown.
         """
         own, self._commands = self._own, self._planned()
-        self._stop_watching_queues()
         # Workers that stop take no queue, although they may still end their tasks.
         self._tell(self._state.phase, self._state.reason)
         is_alone = waits and own and own.module and not own.broker
@@ -209,23 +205,13 @@ class Session:
         told = [facts for process in running for facts in workers.facts_of(process.command)]
         taken = {name for facts in told for name in facts.queues} if own else {*self._place.queues}
         takes_new = not own or any("RABBITRY_LEAVES" in one.command.variables for one in running)
-        state = replace(self._state, queues=sorted(taken), takes_new_queues=takes_new)
+        sent = sorted({name for facts in told for name in facts.sent})
+        state = replace(self._state, queues=sorted(taken), takes_new_queues=takes_new, sent=sent)
         if state != self._state:
             self._state = state
             state.save(self._environment, self._app)
-        if not (own and own.broker and running):
-            return
-        if not self._new_queues:
-            self._new_queues = NewQueues(self._environment, self._place.stack, self._place.run, taken)
-            self._new_queues.start()
-        self._say_once(own.unconsumed(taken))
-        new = () if takes_new else self._new_queues.found.keys() - {*own.broker.report.queues}
-        self._say_once(f"no worker takes the tasks of `{name}`" for name in new)
-
-    def _stop_watching_queues(self) -> None:
-        if self._new_queues:
-            self._new_queues.stop()
-        self._new_queues = None
+        if own and running:
+            self._say_once(own.unconsumed(taken, () if takes_new else sent))
 
     def _say_end(self, process: Process) -> None:
         if process.code is not None:

@@ -22,12 +22,14 @@ class Facts:
     """One message of a process; in_application/dev_guard.py writes it.
 
     `queues` are those that a worker takes. `dev` has `added` some of them, and may have `renamed` the worker.
-    `rabbitmq` is the broker's version, which only a Celery before 5.7 asks for. `refused` is the address for
-    which the process has ended, since `dev` had `announced` another one.
+    The project's processes have `sent` its tasks to these queues. `rabbitmq` is the broker's version, which
+    only a Celery before 5.7 asks for. `refused` is the address for which the process has ended, since `dev`
+    had `announced` another one.
     """
 
     queues: tuple[str, ...] = ()
     added: tuple[str, ...] = ()
+    sent: tuple[str, ...] = ()
     renamed: str = ""
     celery: str = ""
     rabbitmq: str = ""

@@ -48,8 +48,9 @@ def all_hosts(
 
     seconds = DEADLINE + (_import_deadline(environment) if collector == "evidence.collect" else 0)
     used = (own_broker.as_used(environment, own) for own in stack.per_app() if own.app.servers_only)
-    chosen = [Chosen.of(own, own.app) for own in used]
     of_dev = {app.name: dev_state.read(environment, app.name) for app in stack.apps}
+    sent = {name: dev.sent for name, dev in of_dev.items() if dev}
+    chosen = [Chosen.of(own, own.app, sent.get(own.app.name, ())) for own in used]
     starting = [name for name, dev in of_dev.items() if dev and dev.phase != "failed" and dev.queues is None]
 
     def ask(connection: Connection) -> Any:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Literal
@@ -22,13 +23,15 @@ class DevState:
     code from before a save, in `failed` they have ended; `reason` says why.
 
     `queues` are those that the running workers take; None until all of them are ready. With
-    `takes_new_queues` one of them may also take a queue that appears later.
+    `takes_new_queues` one of them may also take a queue that appears later. The project's processes
+    have `sent` its tasks to these queues.
     """
 
     phase: Phase
     reason: str = ""
     queues: list[str] | None = None
     takes_new_queues: bool = False
+    sent: Sequence[str] = ()
 
     def save(self, environment: Environment, app: str) -> None:
         files.write(_path(environment, app), json.dumps(asdict(self)).encode(), 0o600)

@@ -98,7 +98,7 @@ class Report:
 
     `broker` and `backend` are the project's own addresses, "" for Celery's default. `unconsumed` are those
     of its `queues` that this worker does not take. `has_unused_table` is true where django-celery-beat is
-    installed, and the settings name no scheduler.
+    installed, and the settings name no scheduler; `has_unused_redbeat` where RedBeat has an address then.
     """
 
     broker: str = field(repr=False)
@@ -109,6 +109,7 @@ class Report:
     has_unused_table: bool
     is_eager: bool
     client: Mapping[str, object]
+    has_unused_redbeat: bool = False
 
     @classmethod
     def of(cls, data: object) -> Report:

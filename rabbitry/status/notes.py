@@ -2,11 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
-
-from rabbitry.errors import StackError
-from rabbitry.messages import queue_lengths
-from rabbitry.messages.access import open_clients
 from rabbitry.stack import default_logins, dev_lock, dev_state
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
@@ -23,14 +18,9 @@ def _servers_only(environment: Environment, stack: Stack, name: str) -> str:
     )
     if dev_state.faults(environment, name):
         workers = "`dev` waits for the next save"
-    waiting: dict[str, int] = {}
-    # A server that does not answer is a finding.
-    with suppress(StackError), open_clients(environment, stack, name) as (clients,):
-        waiting = queue_lengths.waiting(clients)
-    counts = ", ".join(f"{count:,} in `{queue}`" for queue, count in waiting.items())
     servers = "has only the servers"
     if stack.found:
         ends = {"RabbitMQ": stack.endpoints.amqp, "Redis": stack.endpoints.redis}
         servers = "uses " + " and ".join(f"{kind} at {end}" for kind, end in ends.items() if end and end.port)
         servers += ", which Rabbitry has not set up"
-    return f"`{name}` {servers}; {workers}." + f" Waiting tasks: {counts}." * bool(counts)
+    return f"`{name}` {servers}; {workers}."

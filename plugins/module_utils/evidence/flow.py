@@ -1,15 +1,13 @@
-"""Collects what shows whether the work flows: what each worker takes, and the queues of all places."""
+"""Collects what shows whether the work flows: what each worker takes, and a developer's own queues."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
 
 from ..broker_figures import QueueFigures
 from ..default_logins import GUEST_VHOST
-from ..health.sections import NO_FLOW, FlowRecord, Stray, WorkerLoad
+from ..health.sections import NO_FLOW, FlowRecord, WorkerLoad
 from ..health.server_sections import NO_BROKER, NO_QUEUE, BrokerAnswer
 from ..model import App
 from ..outcomes import workers
@@ -17,11 +15,11 @@ from ..outcomes.record import HOUR
 from ..redis import queues
 from ..redis.client import NotReady, Refused, Session
 from . import rabbitmq_figures, redis
-from .question import Question
+from .question import Chosen, Question
 
 
 def collect(question: Question, broker: BrokerAnswer, *, everywhere: bool) -> dict[str, FlowRecord]:
-    """Read each application's workers from its record, and with `everywhere` also its other places.
+    """Read each application's workers from its record, and with `everywhere` also the virtual host `/`.
 
     A project that has only the servers may use another place than the stack gave it. The queues of that place
     then replace those of its virtual host in `broker`.
@@ -34,8 +32,6 @@ def collect(question: Question, broker: BrokerAnswer, *, everywhere: bool) -> di
                 session.call("SELECT", str(app.db))
                 record["workers"] = loads(workers.every(session, time.time()), time.time())
             _count_in_redis(session, question, app, broker, record)
-            if everywhere:
-                record["strays"] += _strays_in_redis(session, question, app)
         if everywhere and question.stack.brokers:
             _count_in_rabbitmq(question, app, broker, record)
     return found
@@ -91,14 +87,6 @@ def _count_in_redis(
         record["readers"] = clients = queues.count_readers(session, chosen.database)
     if not app.servers_only:
         return
-    lengths: dict[str, int] = {}
-    try:
-        lengths, is_whole = queues.with_tasks(session, chosen.client)
-        reason = "" if is_whole else "Redis has too many keys to search them all"
-    except Refused as error:
-        reason = str(error)
-    if reason:
-        record["unseen"]["queues that the code does not name"] = reason
     recorded = [worker for worker in (NO_FLOW | record)["workers"] if not worker["is_silent"]]
     taken = [name for worker in recorded for name in worker["queues"]]
     # Without a record each client may be a worker of any queue; without the clients too, one is assumed.
@@ -113,29 +101,35 @@ def _count_in_redis(
             "unacknowledged": held.get(name, 0),
             "consumers": taken.count(name) + strangers or int(name in held and not recorded),
         }
-        for name in dict.fromkeys([*chosen.queues, *taken, *lengths])
+        for name in _own_queues(chosen, record)
     ]
     _replace(app, broker, own, record, is_stray=question.stack.has_amqp)
 
 
 def _count_in_rabbitmq(question: Question, app: App, broker: BrokerAnswer, record: FlowRecord) -> None:
-    """Count the queues of the virtual host `/`, which the default logins open to every project."""
+    """Count a project's queues in the virtual host `/`, which the default logins open to every program."""
     stack, chosen = question.stack, question.chosen_by(app)
-    users = [other for other in stack.apps if question.chosen_by(other).vhost == GUEST_VHOST]
     end = (question.own_broker or stack.endpoints).management
-    if not (stack.default_logins and end) or app.vhost == GUEST_VHOST or (users and app not in users):
+    if not (stack.default_logins and end) or app.vhost == GUEST_VHOST or chosen.vhost != GUEST_VHOST:
         return
     try:
         api = question.management(end, "monitor", rabbitmq_figures.TIMEOUT)
-        there = replace(app, vhost=GUEST_VHOST, queues=chosen.queues if users else ())
-        found = rabbitmq_figures.by_api(api, [GUEST_VHOST], [there])["queues"]
+        found = rabbitmq_figures.by_api(api, [GUEST_VHOST])["queues"]
     except rabbitmq_figures.NoAnswer as error:
         record["unseen"][f"the queues of the virtual host `{GUEST_VHOST}`"] = str(error)
         return
-    if users:
-        _replace(app, broker, [{**queue, "vhost": app.vhost} for queue in found], record, is_stray=True)
-    else:
-        record["strays"] += _strays(found, f"the virtual host `{GUEST_VHOST}`")
+    own = _own_queues(chosen, record)
+    moved: list[QueueFigures] = [{**queue, "vhost": app.vhost} for queue in found if queue["name"] in own]
+    _replace(app, broker, moved, record, is_stray=True)
+
+
+def _own_queues(chosen: Chosen, record: FlowRecord) -> list[str]:
+    """The queues that a project's code names, its processes have sent to, or its workers take.
+
+    Any other may be another application's, whatever its name and its tasks.
+    """
+    taken = (name for worker in (NO_FLOW | record)["workers"] for name in worker["queues"])
+    return list(dict.fromkeys([*chosen.queues, *taken]))
 
 
 def _replace(
@@ -149,42 +143,21 @@ def _replace(
     if "consumers" in broker:
         broker["consumers"] = [one for one in broker["consumers"] if one["vhost"] != app.vhost]
     if is_stray:
-        tasks = [queue for queue in former if queue["name"] != app.dead_letters]
-        record["strays"] += _strays(tasks, f"the virtual host `{app.vhost}`")
-
-
-def _strays(found: list[QueueFigures], place: str) -> Iterator[Stray]:
-    for queue in (NO_QUEUE | one for one in found):
-        if queue["ready"] and not queue["consumers"] and queue["for_tasks"]:
-            yield {"place": place, "queue": queue["name"], "waiting": queue["ready"]}
-
-
-def _strays_in_redis(session: Session, question: Question, app: App) -> Iterator[Stray]:
-    """Yield the queues with tasks in those databases of the stack's Redis that the application can reach, and
-    in which no worker waits.
-    """
-    stack = question.stack
-    if stack.found:
-        return
-    reached = {app.db} if app.servers_only else set()
-    if stack.default_logins:
-        reached |= {int(name[2:]) for name in session.info("keyspace") if name[2:].isdigit()}
-    used = {question.chosen_by(other).database for other in stack.apps}
-    for database in sorted(reached - used):
-        session.call("SELECT", str(database))
-        lengths, _ = queues.with_tasks(session, question.chosen_by(app).client)
-        if lengths and not queues.count_readers(session, database):
-            for name, waiting in lengths.items():
-                yield {"place": f"the Redis database {database}", "queue": name, "waiting": waiting}
+        record["strays"] += [
+            {"place": f"the virtual host `{app.vhost}`", "queue": queue["name"], "waiting": queue["ready"]}
+            for queue in (NO_QUEUE | one for one in former if one["name"] != app.dead_letters)
+            if queue["ready"] and not queue["consumers"] and queue["for_tasks"]
+        ]
 
 
 def note_shorter(
     flow: dict[str, FlowRecord], question: Question, before: BrokerAnswer, now: BrokerAnswer
 ) -> None:
-    """Note in `flow` the queues that have become shorter between two looks at the broker."""
-    was = {(queue["vhost"], queue["name"]): queue["ready"] for queue in before["queues"]}
+    """Note in `flow` the queues that have become shorter between two looks; a held message is not gone."""
+    old, new = (
+        {(one["vhost"], one["name"]): one["ready"] + one["unacknowledged"] for one in answer["queues"]}
+        for answer in (before, NO_BROKER | now)
+    )
+    shorter = [place for place, length in new.items() if length < old.get(place, 0)]
     for app in (one for one in question.stack.apps if one.name in flow):
-        own = (queue for queue in (NO_BROKER | now)["queues"] if queue["vhost"] == app.vhost)
-        flow[app.name]["shorter"] = [
-            queue["name"] for queue in own if queue["ready"] < was.get((app.vhost, queue["name"]), 0)
-        ]
+        flow[app.name]["shorter"] = [name for vhost, name in shorter if vhost == app.vhost]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ssl
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from enum import Enum, auto
 from functools import cached_property
@@ -46,9 +46,11 @@ class Chosen:
     client: Client
 
     @classmethod
-    def of(cls, stack: Stack, app: App) -> Chosen:
+    def of(cls, stack: Stack, app: App, sent: Iterable[str] = ()) -> Chosen:
+        """`sent` are the queues that the processes of `dev` have sent its tasks to."""
+        queues = tuple(dict.fromkeys([*app.queues, *sent]))
         vhost, database = (app.vhost, None) if stack.has_amqp else (None, app.broker_db)
-        return cls(app=app.name, vhost=vhost, database=database, queues=app.queues, client=app.client)
+        return cls(app=app.name, vhost=vhost, database=database, queues=queues, client=app.client)
 
 
 @dataclass(frozen=True)

@@ -268,7 +268,8 @@ def queues_by_amqp(question: Question, end: Endpoint) -> list[QueueFigures]:
         app, place = of_app.app, (end.host, end.port)
         login = (*of_app.login("app"), app.vhost)
         with Connection(*place, *login, timeout=TIMEOUT, context=question.context(end)) as broker:
-            for name in [*app.queues, *(() if app.servers_only else (app.dead_letters, TICKS))]:
+            of_stack = () if app.servers_only else (app.dead_letters, TICKS)
+            for name in (*question.chosen_by(app).queues, *of_stack):
                 try:
                     counted = broker.count(name)
                 except AmqpError as error:
@@ -299,8 +300,6 @@ class Purposes:
     def is_for_tasks(self, queue: Mapping[str, Any]) -> bool:
         """Whether a queue is for tasks, and not for dead letters, replies, events, a stream or delayed
         messages. Raises ApiError.
-
-        Raises ApiError.
         """
         delays = {"x-message-ttl", "x-dead-letter-exchange"} <= set(queue.get("arguments") or ())
         if delays or queue.get("type") == "stream" or queue.get("auto_delete"):

@@ -12,16 +12,17 @@ import os
 import sys
 import time
 from contextlib import suppress
+from functools import lru_cache
 from importlib import import_module
 from pathlib import Path
-from threading import Thread
+from threading import Thread, local
 from typing import Any
 
 from . import dev_guard
 
 EXPECTED, FOUND, GO_ON = "expected.json", "found.json", "go-on"
-# {queue that no worker takes: the name of its oldest task}, and the seconds between two looks at that file.
-NEW_QUEUES, NEW_QUEUES_PAUSE = "new-queues.json", 0.5
+# Has a line [queue, task] for what the project's processes have sent; the seconds between two looks at it.
+SENT, SENT_PAUSE = "sent.jsonl", 0.5
 INCLUDE = f"{__package__}.dev_include"
 # Seconds between two looks for the answer of `dev`.
 PAUSE = 0.02
@@ -29,6 +30,9 @@ PAUSE = 0.02
 ADDRESSES = {"broker": "CELERY_BROKER_URL", "backend": "CELERY_RESULT_BACKEND"}
 TRANSPORT_OPTIONS = ("global_keyprefix", "sep", "priority_steps", "unacked_key", "unacked_index_key")
 CELERYS_SCHEDULER = "celery.beat:PersistentScheduler"
+UNLOCK = "celery.chord_unlock"
+
+sending = local()
 
 
 def loader(app: Any) -> Any:
@@ -44,6 +48,8 @@ def loader(app: Any) -> Any:
 def connect() -> None:
     from celery import signals
 
+    signals.before_task_publish.connect(remember_queues, weak=False)
+    signals.after_task_publish.connect(note_sent, weak=False)
     signals.celeryd_init.connect(record_tasks, weak=False)
     # Where the pool spawns its children, as on macOS, each is a new interpreter.
     signals.worker_process_init.connect(record_tasks, weak=False)
@@ -62,22 +68,46 @@ def record_tasks(**_: object) -> None:
 
 def announce(sender: Any, **_: object) -> None:
     Path(os.environ["RABBITRY_READY_FILE"]).touch()
-    if "RABBITRY_LEAVES" in os.environ:
-        # A timer of the worker would end with its first lost connection.
-        Thread(target=follow_new_queues, args=(sender,), daemon=True).start()
+    # A timer of the worker would end with its first lost connection.
+    Thread(target=follow_sent, args=(sender,), daemon=True).start()
 
 
-def follow_new_queues(consumer: Any) -> None:
-    handled = set(json.loads(os.environ["RABBITRY_LEAVES"]))
+def remember_queues(declare: Any = None, **_: object) -> None:
+    """Keep the queues of a task until it is sent: they may not exist before, and are not named after."""
+    sending.queues = declare
+
+
+def note_sent(sender: str, **_: object) -> None:
+    # A process may outlive the folder of its `dev`.
+    with suppress(OSError):
+        for queue in sending.queues or ():
+            note_once(queue.name, sender)
+
+
+@lru_cache
+def note_once(queue: str, task: str) -> None:
+    with Path(os.environ["RABBITRY_DEV"], SENT).open("a", encoding="utf-8") as file:
+        file.write(json.dumps([queue, task]) + "\n")
+
+
+def own_queues(app: Any) -> set[str]:
+    """The queues to which the project's processes have sent the application's own tasks."""
+    path = Path(os.environ["RABBITRY_DEV"], SENT)
+    lines = path.read_text(encoding="utf-8").split("\n")[:-1] if path.exists() else []
+    # Celery sends `chord_unlock` to the queue of a chord's body, which may be another application's.
+    return {name for name, task in map(json.loads, lines) if task in app.tasks and task != UNLOCK}
+
+
+def follow_sent(consumer: Any) -> None:
+    """Tell `dev` each queue that the project sends to; a worker with RABBITRY_LEAVES also takes it."""
+    known: set[str] = set()
     while True:
-        time.sleep(NEW_QUEUES_PAUSE)
-        with suppress(FileNotFoundError):
-            text = Path(os.environ["RABBITRY_DEV"], NEW_QUEUES).read_text(encoding="utf-8")
-            for name, task in json.loads(text).items():
-                # A worker drops the tasks of another application.
-                if name not in handled and task in consumer.app.tasks:
-                    handled.add(name)
-                    consumer.call_soon(take_queue, consumer, name)
+        for name in own_queues(consumer.app) - known:
+            known.add(name)
+            dev_guard.tell(sent=[name])
+            if "RABBITRY_LEAVES" in os.environ and name not in json.loads(os.environ["RABBITRY_LEAVES"]):
+                consumer.call_soon(take_queue, consumer, name)
+        time.sleep(SENT_PAUSE)
 
 
 def take_queue(consumer: Any, name: str) -> None:
@@ -104,13 +134,14 @@ def report(app: Any, queues: list[str]) -> dict[str, object]:
     """
     conf = app.conf
     options = conf.broker_transport_options or {}
-    is_unnamed = "django_celery_beat" in sys.modules and conf.beat_scheduler == CELERYS_SCHEDULER
+    is_unnamed = conf.beat_scheduler == CELERYS_SCHEDULER
     return {
         **addresses(app),
         "queues": queues,
         "unconsumed": [name for name in queues if name not in app.amqp.queues.consume_from],
-        "has_schedule": bool(conf.beat_schedule) or conf.beat_scheduler != CELERYS_SCHEDULER,
-        "has_unused_table": is_unnamed,
+        "has_schedule": bool(conf.beat_schedule) or not is_unnamed,
+        "has_unused_table": is_unnamed and "django_celery_beat" in sys.modules,
+        "has_unused_redbeat": is_unnamed and bool(conf.get("redbeat_redis_url")),
         "is_eager": bool(conf.task_always_eager),
         "client": {
             "accepts_json": not {"json", "application/json"}.isdisjoint(conf.accept_content),

@@ -69,7 +69,7 @@ def undeclared(redis: Session, app: Mapping[str, Any]) -> list[QueueFigures]:
     """
     redis.call("SELECT", str(app["broker_db"]))
     keys, known = Client(**app.get("client", {})), (*app["queues"], *app.get("further_queues", ()), TICKS)
-    lengths = {name: length for name, length in with_tasks(redis, keys)[0].items() if name not in known}
+    lengths = {name: length for name, length in _with_tasks(redis, keys).items() if name not in known}
     if not lengths:
         return []
     others = max(0, len(_waiting(redis, app["broker_db"])) - len(app["workers"]))
@@ -87,10 +87,8 @@ def undeclared(redis: Session, app: Mapping[str, Any]) -> list[QueueFigures]:
     ]
 
 
-def with_tasks(redis: Session, keys: Client) -> tuple[dict[str, int], bool]:
-    """Search the selected database for queues with tasks. Returns ({queue: its length}, whether all keys were
-    searched within SEARCH).
-    """
+def _with_tasks(redis: Session, keys: Client) -> dict[str, int]:
+    """Search the selected database for SEARCH seconds at most; returns {queue with tasks: its length}."""
     deadline, cursor, lists = time.monotonic() + SEARCH, "", set[str]()
     while cursor != "0" and time.monotonic() < deadline:
         answer = redis.call("SCAN", cursor or "0", "COUNT", str(MOST_READ), "TYPE", "list")
@@ -102,7 +100,7 @@ def with_tasks(redis: Session, keys: Client) -> tuple[dict[str, int], bool]:
         if '"task"' in message and '"headers"' in message:
             name = keys.queue_of(key)
             lengths[name] = lengths.get(name, 0) + int(str(redis.call("LLEN", key)))
-    return lengths, cursor == "0"
+    return lengths
 
 
 def _waiting(redis: Session, database: int) -> list[Mapping[str, str]]:

@@ -34,7 +34,7 @@ class Project:
         self.situation, self.random = SITUATIONS[name], random.Random(f"{seed} {name}")
         self.folder, self.sent, self.started = PROJECTS / f"shop{number}", [], []
         self.pool = self.random.choice(self.situation.pools)
-        self.has_api = broker == "rabbitmq" and (self.situation.needs_list or self.random.random() < 0.5)
+        self.has_api = broker == "rabbitmq" and self.random.random() < 0.5
         self.settings = {
             "broker_url": f"{AMQP}/ledger{number}" if broker == "rabbitmq" else f"{REDIS}/{number}",
             "result_backend": f"{REDIS}/{number}",
@@ -97,11 +97,14 @@ class Project:
         self.app.send_task(f"shop.{task}", queue=queue)
         self.pause(3)
 
-    def send(self, count, task="work", queue="celery", seconds=0, **options):
+    def send(self, count, task="work", queue="celery", seconds=0, by_worker=False, **options):
+        """Send tasks from outside of the project, or let one of its workers send them."""
         for _ in range(count):
             arguments = (len(self.sent), *[seconds] * bool(seconds))
             self.sent.append((queue, time.time() + options.get("countdown", 0)))
-            self.app.send_task(f"shop.{task}", arguments, queue=queue, ignore_result=True, **options)
+            sent = {"name": f"shop.{task}", "args": arguments, "queue": queue, **options}
+            sent = {"name": "shop.forward", "kwargs": sent} if by_worker else sent
+            self.app.send_task(**sent, ignore_result=True)
 
     def status(self):
         """The first line and the findings of `status`, with low thresholds in the project's model."""

@@ -34,6 +34,16 @@ def flaky(self, number):
 
 
 @app.task
+def forward(**options):
+    app.send_task(**options, ignore_result=True)
+
+
+@app.task
+def report(number):
+    work(number)
+
+
+@app.task
 def fetch():
     one, _other = socket.socketpair()
     one.recv(1)

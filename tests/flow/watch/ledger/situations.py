@@ -14,8 +14,6 @@ class Situation:
     processes: int = 1
     # Seconds from what has happened to the look; more than the thresholds.
     before_look: float = 20
-    # Without its management API RabbitMQ lists no queues, and `status` says so.
-    needs_list: bool = False
 
 
 SITUATIONS = {}
@@ -143,9 +141,9 @@ def a_routed_queue_has_no_worker(project):
     project.send(1, queue="reports")
 
 
-@situation(before_look=6, needs_list=True)
+@situation(before_look=6)
 def a_misspelt_queue(project):
-    project.send(2, queue="celerry", priority=project.random.choice((0, 6)))
+    project.send(2, queue="celerry", by_worker=True, priority=project.random.choice((0, 6)))
 
 
 @situation(workers=("-Q celery", "-Q mails"))

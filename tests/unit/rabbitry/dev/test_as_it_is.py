@@ -85,19 +85,34 @@ def test_the_settings_overrule_the_module(tmp_path: Path) -> None:
     assert found["worker"].startswith("celery -A sample ") and found["worker"].endswith("settings.yml")
 
 
+SCHEDULE, TABLE = {"has_schedule": True}, {"has_unused_table": True}
+POE = '[tool.poe.tasks]\nclock.cmd = "celery -A tasks beat --scheduler shop.Clock"\n'
+
+
 @pytest.mark.parametrize(
-    ("facts", "procfile", "beat"),
+    ("facts", "files", "beat", "offered"),
     [
-        ({}, "", ""),
-        ({"has_schedule": True}, "", " -s "),
-        ({"has_unused_table": True}, "", " -S django"),
-        ({"has_schedule": True}, "worker: celery -A tasks worker -B", ""),
+        ({}, {}, None, []),
+        (SCHEDULE, {}, "", []),
+        (SCHEDULE | TABLE, {"Procfile": "worker: celery -A tasks worker -B"}, None, []),
+        (TABLE, {}, None, ["django"]),
+        (SCHEDULE | TABLE, {}, "", ["django"]),
+        (SCHEDULE | {"has_unused_redbeat": True}, {}, "", ["redbeat.RedBeatScheduler"]),
+        (SCHEDULE | TABLE, {"pyproject.toml": POE}, "-S shop.Clock ", []),
+        (
+            {},
+            {"start.sh": "celery -A tasks beat -S redbeat.RedBeatScheduler"},
+            "-S redbeat.RedBeatScheduler ",
+            [],
+        ),
     ],
 )
-def test_beat_runs_once_if_there_is_a_schedule(tmp_path: Path, facts: dict, procfile: str, beat: str) -> None:
+def test_beat_has_the_scheduler_that_the_project_names_and_no_other(tmp_path, facts, files, beat, offered):
     broker = OwnBroker(report=replace(report(""), **facts), url="", variables={})
-    found = shown(replace(project(tmp_path, {**TASKS, "Procfile": procfile}), broker=broker))
-    assert beat in found["beat"] if beat else "beat" not in found
+    own = replace(project(tmp_path, TASKS | files), broker=broker)
+    line = shown(own).get("beat")
+    assert (line and re.search("-l INFO (.*)-s ", line)[1]) == beat
+    assert re.findall(r"`stack_app_scheduler: (\S+)`", " ".join(own.notes())) == offered
 
 
 def test_the_variables_are_the_shells_and_the_dotenv_files_and_no_address_of_the_stack(

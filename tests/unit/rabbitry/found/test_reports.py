@@ -12,7 +12,7 @@ from rabbitry.stack import dev_lock
 from rabbitry.stack.dev_state import DevState
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
-from rabbitry.status import notes, terminal
+from rabbitry.status import terminal
 from tests.unit.rabbitry.dev.test_addresses import report
 
 REASON = "its worker ended with status 1: ModuleNotFoundError"
@@ -49,7 +49,6 @@ def test_a_worker_that_fails_later_is_a_finding_of_status(found, dev, chosen, mo
     shown = []
     monkeypatch.setattr(status, "host_states", lambda *_: {})
     monkeypatch.setattr(Overview, "findings", [])
-    monkeypatch.setattr(notes.queue_lengths, "waiting", lambda clients: {})
     monkeypatch.setattr(terminal, "show", lambda _, faults, now, lines: shown.append(f"{faults} {lines}"))
     dev("started")
     assert status.status(found) == 0 and "`dev` runs its workers" in shown[0]

@@ -9,13 +9,10 @@ from dataclasses import asdict, replace
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import flow, rabbitmq, status
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Chosen, Question
-from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import PLAIN
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.workers import Run, Runs, Worker
 
 from tests.unit.looks import NOW, broker, with_queue
 from tests.unit.stack_document import SECRETS, document, stack
-
-TASK = json.dumps({"headers": {"task": "shop.mail"}})
 
 
 def worker(name="w@web1", time=NOW - 1, queues=("celery",), **more):
@@ -38,49 +35,49 @@ def test_a_silent_worker_counts_until_another_has_its_queues():
 
 
 class Redis:
-    """Tasks in the databases 0 and 5; a worker waits in 0. The search takes two steps."""
+    """Tasks in the databases 0 and 5; a worker waits in 0. No message can be read."""
 
-    lists = {0: {"reports": 2}, 5: {"celery\x06\x163": 1}}  # noqa: RUF012
+    lists = {0: {"reports": 2, "invoices": 1}, 5: {"celery": 1}}  # noqa: RUF012
     database = 0
 
-    def info(self, _):
-        return {"db0": "", "db5": ""}
-
     def call(self, *words):
-        own = self.lists.get(self.database, {})
         match words:
             case ("SELECT", number):
                 self.database = int(number)
-            case ("SCAN", cursor, *_):
-                return ["7", []] if cursor == "0" else ["0", list(own)]
             case ("CLIENT", "LIST"):
                 return "addr=127.0.0.1:1 name= age=60 idle=0 flags=b db=0 cmd=brpop"
-            case ("LINDEX", *_):
-                return TASK
             case ("LLEN", key):
-                return own.get(key, 0)
+                return self.lists.get(self.database, {}).get(key, 0)
+            case _:
+                assert words[0] in ("HLEN", "HVALS")
         return 0
 
 
-def test_a_developers_queues_are_those_of_the_broker_that_the_project_uses(monkeypatch):
-    app = replace(stack().app, servers_only=True, workers=(), queues=())
-    chosen = Chosen(app=app.name, vhost=None, database=0, queues=("celery",), client=PLAIN)
+@pytest.mark.parametrize(("vhost", "database"), [(None, 0), ("/", None)])
+def test_of_a_shared_broker_only_the_project_s_own_queues_are_judged(monkeypatch, vhost, database):
+    app = replace(stack().app, servers_only=True, workers=(), queues=("celery",))
+    chosen = replace(Chosen.of(stack(), app, ["reports"]), vhost=vhost, database=database)
     question = Question(
         replace(stack(), apps=(app,), default_logins=True), SECRETS, "localhost", chosen=(chosen,)
     )
-    in_root = [{**one, "vhost": "/"} for one in with_queue("celery", ready=4)["queues"][-1:]]
+    in_root = [
+        {**with_queue(name, ready=ready)["queues"][-1], "vhost": "/"}
+        for name, ready in {"celery": 0, **Redis.lists[0]}.items()
+    ]
     monkeypatch.setattr(flow.redis, "master", lambda _: nullcontext(Redis()))
     monkeypatch.setattr(flow.workers, "every", lambda _, now: [worker(time=now)])
     monkeypatch.setattr(flow.rabbitmq_figures, "by_api", lambda *_: {"queues": in_root})
     answer = with_queue("old", ready=3)
     (record,) = flow.collect(question, answer, everywhere=True).values()
-    counts = {one["name"]: (one["ready"], one["consumers"]) for one in answer["queues"]}
-    assert counts == {"celery": (0, 1), "reports": (2, 0)}
-    assert [tuple(one.values()) for one in record["strays"]] == [
-        ("the virtual host `app`", "old", 3),
-        ("the Redis database 5", "celery", 1),
-        ("the virtual host `/`", "celery", 4),
-    ]
+    assert {one["name"]: one["ready"] for one in answer["queues"]} == {"celery": 0, "reports": 2}
+    assert [tuple(one.values()) for one in record["strays"]] == [("the virtual host `app`", "old", 3)]
+
+
+def test_a_queue_is_not_shorter_because_a_search_holds_its_messages():
+    flows = {"app": {}}
+    before, now = with_queue("mails", ready=9), with_queue("mails", ready=2, unacknowledged=7)
+    flow.note_shorter(flows, Question(stack(), SECRETS, "localhost"), before, now)
+    assert flows["app"]["shorter"] == []
 
 
 def test_the_chosen_broker_arrives_on_the_host():
