@@ -11,8 +11,8 @@ from typing import Any
 from urllib.parse import quote
 
 from rabbitry.errors import StackError
-from rabbitry.messages.held import Held, Tag, connected
-from rabbitry.messages.search import Tell
+from rabbitry.messages.held import Held, Tag, connected, has_delivery_limit, spare_memory
+from rabbitry.messages.search import NO_MEMORY, Tell
 from rabbitry.messages.signals import signals_deferred
 from rabbitry.messages.task_message import TaskMessage, plain, seconds
 from rabbitry.servers.clients import Clients
@@ -21,8 +21,6 @@ from rabbitry.smoke.probe_tasks import PUBLISH_TIMEOUT
 # While one process looks at the dead letters, the queue would seem empty to another one. RabbitMQ gives this
 # queue to one connection only, and deletes it when that ends.
 LOCK = "rabbitry.dead-letters"
-# Each look counts as a delivery. RabbitMQ 4 drops a message after 20 of them, unless a policy allows more.
-ENOUGH_LOOKS = 100_000
 # RabbitMQ's own headers, which would tell a wrong history of a message that is sent again.
 OF_BROKER = re.compile(r"x-((first-|last-)?death(-.+)?|delivery-count|acquired-count)")
 # RabbitMQ sends up to 32 acknowledgements on to a quorum queue before it waits for an answer.
@@ -97,14 +95,14 @@ class DeadLetters:
         self._returned: list[Exception] = []
 
     def visit_all(self, visit: Callable[[DeadLetter], object], tell: Tell) -> None:
-        """Take all dead letters, and give each to `visit`, oldest first.
+        """Take all dead letters that the broker has memory for, and give each to `visit`, oldest first.
 
         A quorum queue puts what returns behind what an earlier look has returned. So the order only stays if
         all are taken, which the first Ctrl-C waits for.
         """
         app, held = self.clients.stack.app.name, self.held
         with signals_deferred() as signals:
-            for tag, message in held.take():
+            for tag, message in held.take(spare_memory(self.clients)):
                 if len(signals) > 1:
                     break
                 if not signals:
@@ -119,8 +117,13 @@ class DeadLetters:
         if held.seen >= held.total:
             return ""
         return (
-            f"only {held.seen:,} of the {held.total:,} dead letters of the application"
-            f" `{self.clients.stack.app.name}` were looked at: RabbitMQ gave no more"
+            f"only the oldest {held.seen:,} of the {held.total:,} dead letters of the application"
+            f" `{self.clients.stack.app.name}` were looked at"
+            + (
+                f"{NO_MEMORY}: send or drop these to reach the others"
+                if held.is_full
+                else ": RabbitMQ gave no more"
+            )
         )
 
     def send(self, letter: DeadLetter) -> None:
@@ -217,11 +220,7 @@ def _check_limit(clients: Clients) -> None:
     details = clients.management(f"queues/{app.path}/{quote(app.dead_letters, safe='')}", expect=(200, 404))
     if "name" not in details:
         raise StackError(f"the application `{app.name}` has no queue `{app.dead_letters}`", "./inv up")
-    policy, arguments = details.get("effective_policy_definition") or {}, details.get("arguments") or {}
-    limits = [each for each in (policy.get("delivery-limit"), arguments.get("x-delivery-limit")) if each]
-    if details.get("type") == "quorum" and not (
-        limits and all(not 0 <= limit < ENOUGH_LOOKS for limit in limits)
-    ):
+    if has_delivery_limit(details):
         of = f"the policy `{details['policy']}`" if details.get("policy") else "a policy"
         raise StackError(
             f"RabbitMQ drops a dead letter that was looked at too often, unless {of} for the queue"

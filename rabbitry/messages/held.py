@@ -5,7 +5,7 @@ from __future__ import annotations
 import contextlib
 import math
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
 from rabbitry.messages.batches import Batches
@@ -19,6 +19,12 @@ ARRIVAL, ANSWER = 3.0, 30.0
 LARGEST_BATCH = 2**16 - 1
 # Channels of a connection that are left for other work.
 SPARE_CHANNELS = 2
+# Bytes of the broker's memory for an unacknowledged message, beside its body: 5,600 were measured.
+HELD = 7000
+# Bytes for the held messages where the broker does not tell its free memory.
+UNKNOWN_MEMORY = 64 * 2**20
+# Each look counts as a delivery. RabbitMQ 4 drops a message after 20 of them, unless a policy allows more.
+ENOUGH_LOOKS = 100_000
 
 
 class Tag(NamedTuple):
@@ -35,9 +41,26 @@ def connected(clients: Clients) -> Iterator[Any]:
         yield connection.connection
 
 
+def spare_memory(clients: Clients) -> int:
+    """The bytes that held messages may cost: half of what the fullest node has left before its alarm."""
+    nodes = clients.management("nodes", expect=(200, 401, 403, 404))
+    free = [
+        node["mem_limit"] - node["mem_used"] for node in nodes if "mem_used" in node and node["mem_limit"]
+    ]
+    return int(min(free)) // 2 if free else UNKNOWN_MEMORY
+
+
+def has_delivery_limit(queue: Mapping[str, Any]) -> bool:
+    """Whether a queue, as the management API describes it, drops a message that is fetched a few times."""
+    policy, arguments = queue.get("effective_policy_definition") or {}, queue.get("arguments") or {}
+    limits = [each for each in (policy.get("delivery-limit"), arguments.get("x-delivery-limit")) if each]
+    return any(0 <= limit < ENOUGH_LOOKS for limit in limits) if limits else queue.get("type") == "quorum"
+
+
 class Held:
     """Takes messages from a RabbitMQ queue without acknowledging them, so that they can be given back. `seen`
-    counts them, and `total` is the queue's length at the beginning.
+    counts them, and `total` is the queue's length at the beginning. It `is_full` once they cost all the
+    memory that they may.
 
     They are asked for in batches, because the broker reads all that a consumer may get from its disk at once.
     Each batch has a channel of its own: RabbitMQ returns the messages of one consumer in their order when its
@@ -48,11 +71,12 @@ class Held:
         self.queue = queue
         self.channels: list[Any] = []
         self.seen = self.total = 0
+        self.is_full = False
         self._connection = connection
 
-    def take(self, most: float = math.inf) -> Iterator[tuple[Tag, TaskMessage]]:
+    def take(self, memory: int, most: float = math.inf) -> Iterator[tuple[Tag, TaskMessage]]:
         """Yield up to `most` of the queue's messages with their tags, oldest first; messages that arrive
-        meanwhile are left.
+        meanwhile are left. No further batch is taken once they cost the broker `memory` bytes.
         """
         # This also counts them. A declaration would too, but a busy quorum queue answers that with 0.
         first = self._channel().basic_get(self.queue)
@@ -60,11 +84,12 @@ class Held:
             return
         self.total = 1 + int(first.delivery_info["message_count"])
         yield self._read(first)
-        batches = Batches()
+        batches, memory = Batches(), max(memory, Batches.BYTES)
         batches.note(1, len(first.body))
         while (left := int(min(self.total, most)) - self.seen) > 0:
             free = self._connection.channel_max - SPARE_CHANNELS - len(self.channels)
-            if free < 1:
+            self.is_full = memory <= 0
+            if free < 1 or self.is_full:
                 return
             size = min(left, LARGEST_BATCH, max(batches.size, math.ceil(left / free)))
             before, length = self.seen, 0
@@ -75,6 +100,7 @@ class Held:
                 yield from self._last()
                 return
             batches.note(size, length)
+            memory -= size * HELD + length
 
     def _batch(self, size: int) -> Iterator[Any]:
         """The next `size` messages, or those that arrive in time."""

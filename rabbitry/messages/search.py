@@ -12,6 +12,7 @@ from rabbitry.messages.found import Found
 # How many of the oldest messages of a queue in RabbitMQ are searched. To show the message at one place, a
 # quorum queue walks past all older ones: twice the depth takes four times as long.
 DEPTH = 5000
+NO_MEMORY = "; RabbitMQ has too little free memory to deliver more at once"
 
 # Shows how far the work is.
 Tell = Callable[[str], None]
@@ -35,12 +36,17 @@ class Search:
 
     `unlisted` counts the others. `nameless` is the number of results without a task's name, and `longest`
     the length of the longest queue that was not searched to its end.
+
+    Only a search that `is_deliberate` fetches messages where that may harm; another `has_spared` such queues.
     """
 
     wanted: str
     depth: int = DEPTH
     most: int = 20
     tell: Tell = lambda text: None
+    is_deliberate: bool = False
+    has_spared: bool = False
+    fetched: int = 0
     unlisted: Counter[Place] = field(default_factory=Counter)
     unsearched: list[Unsearched] = field(default_factory=list)
     nameless: int = 0
@@ -63,10 +69,10 @@ class Search:
             self._ids.discard((place, kept.pop().id))
             self.unlisted[place] += 1
 
-    def note_length(self, app: str, queue: str, seen: int, length: int) -> None:
+    def note_length(self, app: str, queue: str, seen: int, length: int, is_full: bool = False) -> None:
         """Record that a queue was not searched to its end, if only `seen` of its `length` messages were."""
         if seen < length:
-            why = f"only its oldest {seen:,} were looked at"
+            why = f"only its oldest {seen:,} were looked at" + NO_MEMORY * is_full
             self.unsearched.append(Unsearched(app, f"{length - seen:,} messages of queue {queue}", why))
             self.longest = max(self.longest, length if seen >= self.depth else 0)
 

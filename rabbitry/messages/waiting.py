@@ -5,17 +5,16 @@ from __future__ import annotations
 import base64
 import json
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from contextlib import closing, suppress
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
 from rabbitry.connections import connect
 from rabbitry.errors import StackError
 from rabbitry.messages import called
-from rabbitry.messages.dead_letters import DeadLetter, open_dead_letters, with_dead_letter_queue
+from rabbitry.messages.dead_letters import LOCK
 from rabbitry.messages.found import DEAD, DELAYED, DELAYS, WAITING, Found, destination, matches_task
-from rabbitry.messages.held import Held, connected
+from rabbitry.messages.held import Held, connected, has_delivery_limit, spare_memory
 from rabbitry.messages.search import Search, Unsearched
 from rabbitry.messages.signals import signals_deferred
 from rabbitry.messages.task_message import TaskMessage, seconds
@@ -66,11 +65,6 @@ def in_rabbitmq(
     environment: Environment, stack: Stack, applications: Sequence[Clients], search: Search
 ) -> None:
     """Search the RabbitMQ queues of all applications for waiting tasks, and add the matches to `search`."""
-    done = {
-        (application.stack.app.vhost, application.stack.app.dead_letters)
-        for application in applications
-        if among_dead_letters(application, search)
-    }
     # The look into quorum queues takes root, and a task that `call` has seen end waits in none.
     if any((found := called.read(application, search.wanted)) and found.end for application in applications):
         return
@@ -83,39 +77,16 @@ def in_rabbitmq(
         search.unsearched += [Unsearched(app.name, "quorum queues", why) for app in stack.apps]
     else:
         # The clients know a broker that answers.
-        in_quorum_queues(environment, replace(applications[0].stack, apps=stack.apps), search, done)
+        in_quorum_queues(environment, replace(applications[0].stack, apps=stack.apps), search)
     for clients in applications:
-        in_classic_queues(clients, search, done)
+        in_classic_queues(clients, search)
 
 
-def among_dead_letters(clients: Clients, search: Search) -> bool:
-    """Search one application's dead letters, and add the matches to `search`; False if they cannot
-    be read.
-    """
-    app = clients.stack.app
-    if not with_dead_letter_queue([clients]):
-        return True
-
-    def visit(letter: DeadLetter) -> None:
-        if matches_task(search.wanted, letter.id, letter.task):
-            search.add(_found(app, app.dead_letters, "", letter.message))
-
-    try:
-        with open_dead_letters(clients) as there:
-            there.visit_all(visit, search.tell)
-    except StackError as error:
-        search.unsearched.append(Unsearched(app.name, f"all of queue {app.dead_letters}", error.message))
-        return False
-    search.note_length(app.name, app.dead_letters, there.held.seen, there.held.total)
-    return True
-
-
-def in_quorum_queues(environment: Environment, stack: Stack, search: Search, done: Collection[Queue]) -> None:
-    """Search the oldest `search.depth` messages of each quorum queue that is not in `done`, and add the
-    matches to `search`.
-    """
+def in_quorum_queues(environment: Environment, stack: Stack, search: Search) -> None:
+    """Search the oldest `search.depth` messages of each quorum queue, and add the matches to `search`."""
     apps = {app.vhost: app for app in stack.apps}
-    places, depth = dict.fromkeys(done, 0), search.depth
+    places: dict[Queue, int] = {}
+    depth = search.depth
     while depth or places:
         search.tell("Queues" + (f": {sum(places.values()):,} messages left" if not depth else ""))
         answer = _evaluate(environment, stack, peek_expression(list(apps), search.wanted, places, depth))
@@ -173,12 +144,11 @@ def _text(value: str) -> str:
     return base64.b64decode(value).decode(errors="replace")
 
 
-def in_classic_queues(clients: Clients, search: Search, done: Collection[Queue]) -> None:
+def in_classic_queues(clients: Clients, search: Search) -> None:
     """Search the oldest `search.depth` messages of each of the application's classic queues, and add the
     matches to `search`.
 
-    Their messages must be taken to be seen, and return marked as redelivered: so those of other programs are
-    left alone.
+    Their messages must be fetched to be seen: so a queue that may be another program's is left alone.
     """
     from amqp.exceptions import ChannelError
 
@@ -187,59 +157,41 @@ def in_classic_queues(clients: Clients, search: Search, done: Collection[Queue])
         search.unsearched.append(Unsearched(app.name, "classic queues", "`stack_broker_api_url` is empty"))
         return
     queues = clients.management(f"queues/{app.path}?disable_stats=true&enable_queue_totals=true")
+    if any(queue["name"] == LOCK for queue in queues):
+        search.unsearched.append(Unsearched(app.name, "dead letters", "another process holds them"))
     # LavinMQ has one type, and does not name it.
     classic = [
         queue for queue in queues if queue.get("type", "classic") == "classic" and not queue.get("exclusive")
     ]
-    own = task_queues(clients) if classic else set()
     with connected(clients) as connection:
-        for queue in (one for one in classic if (app.vhost, one["name"]) not in done):
-            name = queue["name"]
-            if name in own:
-                try:
-                    _in_classic_queue(app, Held(connection, name), search)
-                except ChannelError as error:
-                    search.unsearched.append(Unsearched(app.name, f"queue {name}", str(error.reply_text)))
-            elif queue.get("messages"):
-                why = "the queue is not declared for the application, nor bound like one of Celery's"
-                search.unsearched.append(Unsearched(app.name, f"queue {name}", why))
+        for queue in classic:
+            try:
+                if queue["name"] not in (*app.queues, *app.further_queues, app.dead_letters):
+                    why = "the application does not name it" if queue.get("messages") else ""
+                elif why := "" if search.is_deliberate else _harm(connection, queue):
+                    search.has_spared = True
+                else:
+                    _in_classic_queue(clients, Held(connection, queue["name"]), search)
+            except ChannelError as error:
+                why = str(error.reply_text)
+            if why:
+                search.unsearched.append(Unsearched(app.name, f"queue {queue['name']}", why))
 
 
-def task_queues(clients: Clients) -> set[str]:
-    """Return the names of the application's task queues: the declared ones, and those that Celery has made,
-    which are known by their bindings.
-    """
+def _harm(connection: Any, queue: Mapping[str, Any]) -> str:
+    """What fetching a queue's messages would do to them, beside marking them as redelivered; else ""."""
+    with connection.channel() as channel:
+        _, waiting, consumers = channel.queue_declare(queue["name"], passive=True)
+    if waiting and consumers:
+        return "its workers would run later tasks first, while the search holds the oldest"
+    return "each search counts towards its delivery limit" if waiting and has_delivery_limit(queue) else ""
+
+
+def _in_classic_queue(clients: Clients, held: Held, search: Search) -> None:
     app = clients.stack.app
-    bound = {
-        binding["destination"]
-        for binding in clients.management(f"bindings/{app.path}")
-        if binding["source"] == app.exchange
-        or binding["source"] == binding["destination"] == binding["routing_key"]
-    }
-    return {*app.queues, *bound}
-
-
-def oldest_without_consumer(
-    clients: Clients, queues: Sequence[str]
-) -> Iterator[tuple[str, TaskMessage | None]]:
-    """Yield the queues that have a consumer with None, and the others with their oldest message, if any."""
-    from pika.exceptions import ChannelClosedByBroker
-
-    with closing(clients.amqp()) as connection:
-        for queue in queues:
-            # The queue may be gone, or belong to one connection.
-            with suppress(ChannelClosedByBroker), connection.channel() as channel:
-                figures = channel.queue_declare(queue, passive=True).method
-                if figures.consumer_count:
-                    yield queue, None
-                elif figures.message_count and (oldest := channel.basic_get(queue))[0]:
-                    yield queue, TaskMessage(oldest[1].headers or {}, {}, oldest[2])
-
-
-def _in_classic_queue(app: App, held: Held, search: Search) -> None:
     with signals_deferred() as signals:
         try:
-            for _, message in held.take(search.depth):
+            for _, message in held.take(spare_memory(clients), search.depth):
                 if signals:
                     break
                 if matches_task(search.wanted, message.id, message.task):
@@ -248,7 +200,8 @@ def _in_classic_queue(app: App, held: Held, search: Search) -> None:
                     search.tell(f"Queue {held.queue}: {held.seen:,} of {held.total:,}")
         finally:
             held.give_back()
-    search.note_length(app.name, held.queue, held.seen, held.total)
+    search.note_length(app.name, held.queue, held.seen, held.total, held.is_full)
+    search.fetched += held.seen
 
 
 def _found(app: App, queue: str, key: str, message: TaskMessage) -> Found:

@@ -11,6 +11,7 @@ from types import SimpleNamespace
 from typing import Any
 
 from amqp.exceptions import MessageNacked, ResourceLocked
+from amqp.protocol import queue_declare_ok_t
 
 from tests.unit.fake_redis import Store
 from tests.unit.stack_document import stack
@@ -50,16 +51,24 @@ class Broker:
     most: int = 10**9
     largest_batch: int = 0
     channel_max: int = 2047
+    consumers: int = 0
+    free_memory: int = 2**32
 
     def clients(self) -> Any:
         """What the commands use of `Clients`."""
         return SimpleNamespace(
             stack=stack(),
-            management=lambda path, expect: self.told,
+            management=self.management,
             check_alarms=lambda: None,
             records=Store(),
             celery=SimpleNamespace(connection_for_write=self._connect),
         )
+
+    def management(self, path: str, **_: Any) -> Any:
+        if path == "nodes":
+            return [{"mem_limit": 2**27 + self.free_memory, "mem_used": 2**27}, {"running": False}]
+        lock = [{"name": "rabbitry.dead-letters", "exclusive": True}] * self.locked
+        return self.told if "tasks.dead" in path else [self.told, *lock]
 
     @property
     def ids(self) -> list[str]:
@@ -109,10 +118,16 @@ class Channel:
         self.pending: list[int] = []
         self.tag = self.prefetch = 0
 
+    def __enter__(self) -> Channel:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
     def queue_declare(self, name: str, passive: bool = False, exclusive: bool = False) -> Any:
         if exclusive and self.broker.locked:
             raise ResourceLocked("in use")
-        return SimpleNamespace(message_count=len(self.broker.letters))
+        return queue_declare_ok_t(name, len(self.broker.letters), self.broker.consumers)
 
     def queue_purge(self, name: str) -> int:
         self.broker.done.append(f"purged {name}")

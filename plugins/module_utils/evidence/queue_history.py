@@ -1,7 +1,8 @@
 """Follows the queues from look to look: how long their tasks wait, and how many dead letters are new.
 
 Neither broker tells the age of a queue's oldest message. But if the queue has more messages than have arrived
-since some look, and fewer were taken since than it had then, some of them were there at that look.
+since some look, and fewer were taken since than it had then, some of them were there at that look. Only
+acknowledged ones count as taken: a search also has messages delivered, and gives them back.
 """
 
 from __future__ import annotations
@@ -45,11 +46,13 @@ class Flow:
     arrived: int
     taken: int
 
+    def may_have_messages_of(self, then: Flow) -> bool:
+        """Whether fewer were taken than waited at the earlier sample; False if the counters were reset."""
+        return self.arrived >= then.arrived and 0 <= self.taken - then.taken < then.ready
+
     def has_messages_of(self, then: Flow) -> bool:
-        """Whether the queue still has a message that it had at the earlier sample `then`; False if the
-        counters were reset.
-        """
-        return 0 <= self.arrived - then.arrived < self.ready and 0 <= self.taken - then.taken < then.ready
+        """Whether a message waits that waited at the earlier sample `then`."""
+        return self.may_have_messages_of(then) and self.arrived - then.arrived < self.ready
 
 
 class QueueHistory:
@@ -72,7 +75,11 @@ class QueueHistory:
         """
         dead = {(app.vhost, app.dead_letters) for app in question.stack.apps}
         waiting = [
-            queue for queue in queues if queue["ready"] and _has_tasks(queue) and _place(queue) not in dead
+            queue
+            for queue in queues
+            # A search may hold all of them for a moment.
+            if queue["ready"] or (queue["unacknowledged"] and self._flows.get(_place(queue)))
+            if _has_tasks(queue) and _place(queue) not in dead
         ]
         followed = sorted(waiting, key=lambda queue: -queue["ready"])[:FOLLOWED]
         flows = {}
@@ -99,11 +106,12 @@ class QueueHistory:
         self._time, self._flows = now, {place: before.get(place, deque(maxlen=KEPT)) for place in flows}
         waits: dict[str, dict[str, float]] = {}
         for (vhost, queue), looks in self._flows.items():
-            while looks and not flows[vhost, queue].has_messages_of(looks[0]):
+            flow = flows[vhost, queue]
+            while looks and not flow.may_have_messages_of(looks[0]):
                 looks.popleft()
-            if looks:
-                waits.setdefault(vhost, {})[queue] = now - looks[0].time
-            looks.append(flows[vhost, queue])
+            if oldest := next(filter(flow.has_messages_of, looks), None):
+                waits.setdefault(vhost, {})[queue] = now - oldest.time
+            looks.extend([flow] * bool(flow.ready))
         new = {}
         for vhost, count in dead_letters.items():
             earlier = self._dead_letters.get(vhost, [])
@@ -136,7 +144,7 @@ class QueueHistory:
                         session, key, known.get((place, key), "")
                     )
                     ready, arrived = ready + length, arrived + more
-                arrived += self._flows[place][-1].arrived if place in self._flows else 0
+                arrived += self._flows[place][-1].arrived if self._flows.get(place) else 0
                 flows[place] = Flow(now, ready, arrived, arrived - ready)
         return flows
 
@@ -161,9 +169,8 @@ def _in_rabbitmq(api: Management, queues: Sequence[QueueFigures], now: float) ->
             answer = api.statistics(*_place(queue), "message_stats,messages_ready")
             if counters := answer.get("message_stats"):
                 ready = answer.get("messages_ready", queue["ready"])
-                flows[_place(queue)] = Flow(
-                    now, ready, counters.get("publish", 0), counters.get("deliver_get", 0)
-                )
+                taken = sum(counters.get(name, 0) for name in ("ack", "deliver_no_ack", "get_no_ack"))
+                flows[_place(queue)] = Flow(now, ready, counters.get("publish", 0), taken)
     finally:
         api.close()
     return flows

@@ -115,6 +115,8 @@ def dead_letters(
             code = _show(places, chosen, as_json)
         else:
             code = _list(chosen, choice, len(places) > 1, as_json)
+    if not (send or drop) and (fetched := sum(place.held.seen for place in places.values())):
+        report.note(f"\nfetched and returned: {fetched:,} dead letters")
     return code if is_whole else 1
 
 

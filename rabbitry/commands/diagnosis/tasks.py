@@ -58,7 +58,8 @@ def tasks(
 
     --name: a task's ID or part of its name; you can omit `--name` itself
     --app: search only this application; in a project's folder, the default is that project
-    --depth: how many of the oldest messages to search in each RabbitMQ queue; by default 5000
+    --depth: how many of the oldest messages to search in each RabbitMQ queue; by default 5000.
+      It also allows a search of classic queues with consumers, which can change the order of tasks
     --failed: list recent failures, grouped by task and exception; add a name to filter the list
     --revoke: make workers discard the tasks with these IDs instead of running them
     --terminate: with --revoke, also stop tasks that are running
@@ -86,7 +87,7 @@ def tasks(
         return send_again(environment, name.split(), app=app)
     if empty:
         return empty_queue(environment, name, app=app, yes=yes)
-    return find(environment, name, app=app, depth=int(depth or DEPTH), as_json=as_json)
+    return find(environment, name, app=app, depth=int(depth or 0), as_json=as_json)
 
 
 def check(names: Sequence[str], actions: Sequence[str], terminate: bool) -> None:
@@ -103,7 +104,7 @@ def check(names: Sequence[str], actions: Sequence[str], terminate: bool) -> None
 
 
 def find(
-    environment: Environment, wanted: str, *, app: str = "", depth: int = DEPTH, as_json: bool = False
+    environment: Environment, wanted: str, *, app: str = "", depth: int = 0, as_json: bool = False
 ) -> int:
     """Say where the tasks are that have this identifier, or this text in their name.
 
@@ -114,7 +115,7 @@ def find(
         stack = stack.only(app)
     found: list[Found] = []
     with open_clients(environment, stack) as applications, progress_line() as tell:
-        search = Search(wanted, depth, MOST_IN_JSON if as_json else MOST_LINES, tell)
+        search = Search(wanted, depth or DEPTH, MOST_IN_JSON if as_json else MOST_LINES, tell, bool(depth))
         for clients in applications:
             there, answered = workers.at_workers(clients, wanted)
             found += there
@@ -169,13 +170,12 @@ def _note_left_out(search: Search, app: str, several: bool, has_found: bool) -> 
             f"not searched by name: {search.nameless:,} results; Celery writes a task's name into its result"
             " with `result_extended = True`"
         )
-    if search.longest > search.depth:
-        words = [
-            "--depth",
-            str(min(search.longest, FURTHER * search.depth)),
-            *(["--app", app] if app else []),
-        ]
-        lines.append(f"to search further: {COMMAND} {shlex.join([search.wanted, *words])}")
+    if search.fetched:
+        lines.append(f"fetched and returned: {search.fetched:,} messages, which now count as redelivered")
+    if search.longest > search.depth or search.has_spared:
+        depth = search.depth if search.has_spared else min(search.longest, FURTHER * search.depth)
+        words = [search.wanted, "--depth", str(depth), *["--app", app] * bool(app)]
+        lines.append(f"to search further: {COMMAND} {shlex.join(words)}")
     if lines:
         report.note("\n" + "\n".join(lines))
 

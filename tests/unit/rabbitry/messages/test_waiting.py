@@ -36,7 +36,7 @@ def searched(monkeypatch: pytest.MonkeyPatch, *answers: Any) -> tuple[Search, li
     monkeypatch.setattr(
         waiting, "_evaluate", lambda *given: (asked.append(given[-1]), answers[len(asked) - 1])[1]
     )
-    waiting.in_quorum_queues(None, stack(), search, ())
+    waiting.in_quorum_queues(None, stack(), search)
     return search, asked
 
 
@@ -75,31 +75,33 @@ def test_a_queue_that_gives_no_answer_is_named(monkeypatch: pytest.MonkeyPatch) 
 
 
 @pytest.mark.parametrize(
-    ("queue", "source", "is_searched"),
-    [("math", "", True), ("made", "made", True), ("made", "tasks", True), ("events", "", False)],
+    ("queue", "consumers", "is_deliberate", "why"),
+    [
+        ({"name": "math"}, 0, False, ""),
+        ({"name": "tasks.dead"}, 0, False, ""),
+        ({"name": "events"}, 0, True, "does not name it"),
+        ({"name": "math"}, 1, False, "would run later tasks first"),
+        ({"name": "math"}, 1, True, ""),
+        ({"name": "math", "arguments": {"x-delivery-limit": 3}}, 0, False, "delivery limit"),
+    ],
 )
-def test_the_classic_queues_of_other_programs_are_left_alone(
-    queue: str, source: str, is_searched: bool
-) -> None:
+def test_a_classic_queue_is_fetched_only_if_it_is_ours_and_unharmed(queue, consumers, is_deliberate, why):
     plain = dead("plain")
     plain.properties, plain.body = {}, b'{"order": 1}'
-    broker, search = Broker([plain, dead("a")]), Search("shop")
-    clients = broker.clients()
-    clients.management = lambda path: (
-        [{"source": source, "destination": queue, "routing_key": queue}]
-        if path.startswith("bindings")
-        else [{"name": queue, "type": "classic", "messages": 2}]
-    )
-    waiting.in_classic_queues(clients, search, ())
-    assert [one.id for one in search.found()] == ["a"] * is_searched
-    assert (bool(broker.returned), bool(search.unsearched)) == (is_searched, not is_searched)
+    broker = Broker([plain, dead("a")], told={**queue, "messages": 2}, consumers=consumers)
+    search = Search("shop", is_deliberate=is_deliberate)
+    waiting.in_classic_queues(broker.clients(), search)
+    assert [one.id for one in search.found()] == ["a"] * (not why)
+    assert broker.returned == search.fetched == 2 * (not why)
+    assert [why in one.why for one in search.unsearched] == [True] * bool(why)
 
 
-def test_of_a_managed_broker_the_dead_letters_are_searched_and_the_rest_is_named() -> None:
-    managed, search = replace(stack(), managed=("rabbitmq-server",)), Search("shop")
-    broker = Broker([dead("a")])
-    clients = broker.clients()
-    clients.management = lambda path, **_: broker.told if "tasks.dead" in path else []
-    waiting.in_rabbitmq(None, managed, [clients], search)
-    assert [one.id for one in search.found()] == ["a"]
-    assert [one.what for one in search.unsearched] == ["quorum queues"]
+@pytest.mark.parametrize(("depth", "free", "most"), [(100, 2**32, 100), (10**6, 40 * 2**20, 4000)])
+def test_a_search_holds_no_more_than_its_depth_and_the_broker_s_memory_allow(depth, free, most):
+    letters = [dead(str(number)) for number in range(9000)]
+    broker = Broker(letters, told={"name": "tasks.dead", "type": "classic"}, free_memory=free)
+    search = Search("shop", depth)
+    waiting.in_rabbitmq(None, replace(stack(), managed=("rabbitmq-server",)), [broker.clients()], search)
+    assert most / 2 < broker.returned <= most
+    left = f"{9000 - broker.returned:,} messages of queue tasks.dead"
+    assert [one.what for one in search.unsearched] == ["quorum queues", left]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import redis
@@ -43,6 +44,24 @@ def waited(tmp_path, looks, every=15):
 )
 def test_the_oldest_task(tmp_path, looks, seconds):
     assert waited(tmp_path, looks) == seconds
+
+
+@pytest.mark.parametrize("held", [0, 90, 100])
+def test_a_search_is_no_work_done(tmp_path, held):
+    history, question = QueueHistory(tmp_path / "w.json"), Question(Stack.from_data(document()), SECRETS, "")
+    for look, (unacknowledged, delivered) in enumerate([(0, 0), (0, 0), (held, 100), (0, 100)]):
+        ready, counters = 100 - unacknowledged, {"publish": 100, "deliver_get": delivered}
+        answer = {"messages_ready": ready, "message_stats": counters}
+        api = SimpleNamespace(statistics=lambda *_, answer=answer: answer, close=list)
+        queue = {
+            "vhost": "app",
+            "name": "default",
+            "type": "",
+            "ready": ready,
+            "unacknowledged": unacknowledged,
+        }
+        found = history.collect(question, [queue], api, 15.0 * look)
+    assert found["waits"] == {"app": {"default": 45}}
 
 
 def test_the_time_that_a_host_sleeps_is_no_waiting(tmp_path):

@@ -127,9 +127,17 @@ def test_the_newest_of_thousands_is_reached(
 def test_a_look_that_ends_early_says_so(run: Run, broker: Broker, capsys: pytest.CaptureFixture[str]) -> None:
     broker.letters, broker.most = [dead(str(number)) for number in range(10)], 3
     assert run() == 1
-    assert "only 5 of the 10 dead letters" in capsys.readouterr().err
+    assert "only the oldest 5 of the 10 dead letters" in capsys.readouterr().err
     with pytest.raises(StackError, match="`9` among those that were looked at"):
         run("9", show=True)
+
+
+def test_no_more_are_held_than_the_broker_has_memory_for(run: Run, broker: Broker, capsys) -> None:
+    broker.letters, broker.free_memory = [dead(str(number)) for number in range(6000)], 40 * 2**20
+    assert run() == 1 and 2000 < broker.returned < 4000
+    said = capsys.readouterr().err
+    assert "too little free memory" in said and f"fetched and returned: {broker.returned:,}" in said
+    assert [run(every=True, drop=True, yes=True) for _ in range(2)] == [1, 0] and broker.letters == []
 
 
 @pytest.mark.parametrize("options", [{}, {"every": True, "send": True}])

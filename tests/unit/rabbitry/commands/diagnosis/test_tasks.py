@@ -48,7 +48,9 @@ def environment(
     sent = lambda name, args, kwargs, **_: SimpleNamespace(id=f"new {name} {args}")  # noqa: E731
     clients.celery.send_task = sent
     clients.management = lambda path, **_: (
-        broker.told if "tasks.dead" in path else [{"name": name, "type": "quorum"} for name in broker.queues]
+        [*({"name": name, "type": "quorum"} for name in broker.queues), *broker.management(path)]
+        if "?" in path
+        else broker.management(path)
     )
 
     @contextmanager
@@ -80,6 +82,23 @@ def test_each_place_has_a_line(
     assert "1 of the 2 workers of the application `app` did not answer" in said.err
     verb.find(environment, "one", as_json=True)
     assert next(one["state"] for one in json.loads(capsys.readouterr().out)["tasks"]) == "running"
+
+
+def test_a_search_says_what_it_has_fetched_and_how_to_search_what_it_has_spared(
+    environment, monkeypatch, capsys
+):
+    def searched(*given):
+        search = given[-1]
+        search.fetched, search.has_spared = 7, not search.is_deliberate
+
+    monkeypatch.setattr(workers, "at_workers", lambda *_: ([], 2))
+    monkeypatch.setattr(waiting, "in_rabbitmq", searched)
+    monkeypatch.setattr(results, "finished", lambda *_: None)
+    for depth in ("", "5000"):
+        verb.tasks(environment, "one", depth=depth)
+        said = capsys.readouterr().err
+        assert "fetched and returned: 7 messages" in said
+        assert ("./inv tasks one --depth 5000" in said) == (not depth)
 
 
 def test_a_dead_letter_is_sent_as_it_is_and_an_ended_task_as_a_new_one(
@@ -116,7 +135,8 @@ def test_a_dead_letter_that_cannot_be_sent_is_an_error_and_stays(
 
 @pytest.fixture
 def long_queues(broker: Broker, monkeypatch: pytest.MonkeyPatch) -> None:
-    """6,000 dead letters, and 100,000 other tasks in a quorum queue."""
+    """6,000 dead letters in a classic queue, and 100,000 other tasks in a quorum queue."""
+    broker.told = {"name": "tasks.dead", "type": "classic"}
     broker.letters = [dead(f"id-{number}") for number in range(6000)]
     math = {"vhost": "YXBw", "queue": "bWF0aA==", "length": 100_000, "left": 0, "tasks": []}
     monkeypatch.setattr(workers, "at_workers", lambda *_: ([], 2))
@@ -125,7 +145,7 @@ def long_queues(broker: Broker, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.usefixtures("long_queues")
 def test_a_search_says_how_far_it_went(environment: Environment, capsys: pytest.CaptureFixture[str]) -> None:
-    assert verb.find(environment, "id-5999") == 0
+    assert verb.find(environment, "id-5999", depth=6000) == 0
     assert "dead letter" in capsys.readouterr().out
     assert verb.find(environment, "nobody") == 1
     said = capsys.readouterr()
@@ -138,10 +158,10 @@ def test_a_search_says_how_far_it_went(environment: Environment, capsys: pytest.
 
 @pytest.mark.usefixtures("long_queues")
 def test_many_of_one_queue_are_counted(environment: Environment, capsys: pytest.CaptureFixture[str]) -> None:
-    verb.find(environment, "shop.mail")
+    verb.find(environment, "shop.mail", depth=6000)
     said = capsys.readouterr()
     assert len(said.out.splitlines()) == 21 and "5,980 more (dead letter) in tasks.dead" in said.err
-    verb.find(environment, "shop.mail", as_json=True)
+    verb.find(environment, "shop.mail", depth=6000, as_json=True)
     document = json.loads(capsys.readouterr().out)
     assert (len(document["tasks"]), document["not_listed"][0]["number"]) == (1000, 5000)
 
@@ -151,8 +171,9 @@ def test_dead_letters_that_another_process_holds_are_not_denied(
     environment: Environment, broker: Broker, capsys: pytest.CaptureFixture[str]
 ) -> None:
     broker.locked = True
+    broker.letters = []
     assert verb.find(environment, "id-1") == 1
-    assert "not searched: all of queue tasks.dead: another process" in capsys.readouterr().err
+    assert "not searched: dead letters: another process" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize("depth", ["0", "-1", "many"])
