@@ -12,6 +12,7 @@ import pytest
 
 from tests.support import application
 from tests.support.checkout import CLONE, Checkout
+from tests.support.lived_in import neighbours
 from tests.support.service import HostService
 from tests.support.wait import wait_until
 
@@ -42,10 +43,6 @@ from amqp import Message
 queue, number = sys.argv[1], int(sys.argv[2])
 with app.connection_for_write(transport_options={"confirm_publish": False}) as connection:
     channel = connection.channel()
-    if queue in ("made", "events"):
-        channel.queue_declare(queue, durable=True, auto_delete=False, arguments={"x-queue-type": "classic"})
-    if queue == "made":
-        channel.queue_bind(queue, "tasks", queue)
     for place in range(number):
         headers = {"task": "shop.mail", "id": f"{queue}-{place}", "x-death": [{"queue": "math"}]}
         headers = headers if place else {}  # the first is no task
@@ -55,6 +52,14 @@ with app.connection_for_write(transport_options={"confirm_publish": False}) as c
         pass
 print(number)
 """
+
+
+@pytest.fixture(scope="module", autouse=True)
+def beside_neighbours(running: Checkout) -> None:
+    url = application.python(
+        running.host, "import json, os; print(json.dumps(os.getenv('CELERY_BROKER_URL')))"
+    )
+    neighbours.send_tasks(running.host, url, *neighbours.IN_RABBITMQ)
 
 
 @contextmanager
@@ -76,9 +81,9 @@ def letters(checkout: Checkout) -> list[dict[str, Any]]:
     return listed
 
 
-def places(checkout: Checkout, name: str) -> dict[str, str]:
+def places(checkout: Checkout, name: str, *options: str) -> dict[str, str]:
     """{state: where} of a task."""
-    said = checkout.inv("tasks", name, "--json", check=False)
+    said = checkout.inv("tasks", name, *options, "--json", check=False)
     return {one["state"]: one["where"] for one in json.loads(said.out)["tasks"]}
 
 
@@ -127,7 +132,7 @@ def test_all_of_many_dead_letters_are_reached_and_keep_their_order(running: Chec
         application.python(running.host, application.CLIENT + FILL, "tasks.dead", "6000")
         before = [one["id"] for one in letters(running)]
         assert before[1:] == [f"tasks.dead-{place}" for place in range(1, 6000)]
-        assert places(running, "tasks.dead-5999") == {"dead letter": "tasks.dead"}
+        assert places(running, "tasks.dead-5999", "--depth", "6000") == {"dead letter": "tasks.dead"}
         wait_until(
             lambda: "6000 tasks did not run" in running.inv("doctor", check=False).out,
             30,
@@ -142,16 +147,14 @@ def test_all_of_many_dead_letters_are_reached_and_keep_their_order(running: Chec
 
 def test_a_long_queue_is_searched_as_deep_as_it_is_said_and_no_task_moves(running: Checkout) -> None:
     with without_worker(running):
-        for queue, number in (("math", "1500"), ("made", "1500"), ("events", "1")):
-            application.python(running.host, application.CLIENT + FILL, queue, number)
-        for queue in ("math", "made"):
-            assert places(running, f"{queue}-1499") == {"waiting": queue}
-            said = running.inv("tasks", f"{queue}-1499", "--depth", "100", check=False)
-            assert said.rc == 1 and f"1,400 messages of queue {queue}: only its oldest 100" in said.err
-            assert running.inv("tasks", f"{queue}-99", "--depth", "100").rc == 0
+        application.python(running.host, application.CLIENT + FILL, "math", "1500")
+        assert places(running, "math-1499") == {"waiting": "math"}
+        said = running.inv("tasks", "math-1499", "--depth", "100", check=False)
+        assert said.rc == 1 and "1,400 messages of queue math: only its oldest 100" in said.err
+        assert "not searched: queue gazette: " in said.err and "fetched" not in said.err
+        assert running.inv("tasks", "math-99", "--depth", "100").rc == 0
         assert letters(running) == []
-        for queue in ("math", "made", "events"):
-            running.inv("tasks", "--empty", queue, "--yes")
+        running.inv("tasks", "--empty", "math", "--yes")
 
 
 def test_a_running_a_waiting_and_an_ended_task_are_found_and_one_is_revoked(running: Checkout) -> None:

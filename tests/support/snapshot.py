@@ -1,4 +1,4 @@
-"""Takes a picture of a test host (packages, accounts, files, units, ports, keys, rows) and compares two."""
+"""Takes a picture of a test host (packages, accounts, files, units, ports, data) and compares two."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ if TYPE_CHECKING:
     from tests.support.hosts import Host
 
 Parts = dict[str, dict[str, object]]
+FACTS = Path(__file__).parent / "lived_in" / "host_facts.py"
 
 # Paths whose change says nothing about what was installed, each with its reason.
 IGNORED = {
@@ -26,6 +27,7 @@ IGNORED = {
     "/var/backups/(apt|dpkg|alternatives)[.].*": "daily backups by the timers of apt and dpkg",
     "/var/tmp/systemd-private-.*": "one for each start of a sandboxed unit",
     "/var/(lib|log)/postgresql/.*": "compared as rows",
+    "/var/lib/gazette-tasks": "compared as messages",
     "/root/.cache": "the downloads that test hosts share",
     ".*/__pycache__": "made and remade by whoever imports",
 }
@@ -59,7 +61,7 @@ class Snapshot:
         """Look at `host`, without the paths `ignore` (`*` is any name); with `like`, only at its files."""
         own = (re.escape(path).replace(r"\*", "[^/]+") for path in ignore)
         skip = "|".join(f"(?:{path})(?:/.*)?$" for path in (*IGNORED, *own))
-        source = (Path(__file__).parent / "lived_in" / "host_facts.py").read_text()
+        source = FACTS.read_text()
         paths, packages = (list(like.parts["files"]), like.parts["packages"]) if like else ([], {})
         return cls(host.script(f"{source}\nreport({skip!r}, {paths!r}, {packages!r})", seconds=120))
 

@@ -25,6 +25,7 @@ from uv import find_uv_bin
 
 from tests.support import wait
 from tests.support.hosts import Host
+from tests.support.lived_in import neighbours
 from tests.support.released.tool import wheel
 
 pytestmark = pytest.mark.hosts
@@ -54,6 +55,8 @@ def host(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Host]:
         host.run("mkdir shop")
         servers = [RABBITRY, "up", "--servers-only", "--yes", "--default-logins"]
         host.run(servers, cwd="/root/shop", env=VARIABLES, seconds=600)
+        neighbours.send_tasks(host, "amqp://guest:guest@localhost/%2F", *neighbours.IN_RABBITMQ)
+        neighbours.send_tasks(host, "redis://localhost:6379/0", "gazette")
         yield host
     finally:
         host.remove()

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.flow.team.laptop import Laptop, shop, with_rabbitry
+from tests.support.lived_in import neighbours
 
 pytestmark = pytest.mark.hosts
 
@@ -42,6 +43,7 @@ def test_with_a_redis_that_is_there_dev_installs_nothing(tmp_path: Path) -> None
         host = laptop.host
         host.run("apt-get install -y -qq --no-install-recommends redis-server", seconds=300)
         host.run("systemctl start redis-server && redis-cli set blog:session kept")
+        neighbours.send_tasks(host, URL, "gazette")
         with_project(laptop)
         packages = host.run(PACKAGES).out
         waiting = laptop.python("from shop.tasks import add; print(add.delay(20, 22).id)")

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.flow.team.laptop import Laptop, shop, with_rabbitry
+from tests.support.lived_in import neighbours
 from tests.support.wait import wait_until
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long, pytest.mark.steps]
@@ -25,7 +26,8 @@ def laptop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Laptop]:
         packages = "rabbitmq-server redis-server socat"
         laptop.host.run(f"apt-get install -y -qq --no-install-recommends {packages}", seconds=600)
         laptop.host.run("systemctl start rabbitmq-server redis-server", seconds=300)
-        laptop.type("uv venv -q ~/venv && uv pip install -q -p ~/venv 'celery[redis]'")
+        laptop.type("uv venv -q ~/venv && uv pip install -q -p ~/venv 'celery[redis]' celery-redbeat")
+        neighbours.send_tasks(laptop.host, "amqp://guest:guest@localhost/%2F", *neighbours.IN_RABBITMQ)
         yield laptop
 
 
@@ -84,6 +86,24 @@ class TestGuest:
         assert "p%40ss" not in laptop.start(answers=1)
         assert "the memory and persistence of Redis could not be checked" in daily_commands_work(laptop)
         assert "GREETING=2" in laptop.type("rabbitry env")
+
+    @pytest.mark.parametrize("broker", [GUEST, REDIS])
+    def test_dev_takes_the_queue_that_the_project_sends_to_and_runs_its_scheduler(
+        self, laptop, broker
+    ) -> None:
+        name = broker.partition(":")[0]
+        if broker == REDIS:
+            neighbours.send_tasks(laptop.host, REDIS, "gazette")
+        enter(laptop, name, broker, REDIS)
+        settings = "app.conf.redbeat_redis_url = 'redis://localhost/9'\n"
+        files = {"shop/tasks.py": shop(broker, REDIS)["shop/tasks.py"] + settings}
+        laptop.enter(name, files | {"start.sh": "celery -A shop.tasks beat -S redbeat.RedBeatScheduler\n"})
+        assert "-S redbeat.RedBeatScheduler" in laptop.start("--yes")
+        assert laptop.type("rabbitry call shop.tasks.add 2 3 --queue tenant-7") == "5"
+        laptop.dev.shows("also takes the tasks of `tenant-7`")
+        status = daily_commands_work(laptop)
+        assert "tenant-7" in status and "gazette" not in status + laptop.dev.text
+        assert "redbeat:hourly" in laptop.host.run("redis-cli -n 9 --scan").out
 
     def test_a_server_that_stops_is_a_finding_and_dev_names_its_command(self, laptop: Laptop) -> None:
         enter(laptop, "cart", REDIS, REDIS)

@@ -10,9 +10,11 @@ import shutil
 import socket
 import stat
 import subprocess
+import sys
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
+from urllib.parse import urlsplit
 
 Facts = dict[str, str]
 
@@ -22,6 +24,10 @@ HASHED = ("/etc", "/opt", "/root", "/home", "/srv", "/usr/local", "/var")
 ANY, LOOPBACK = "0" * 32, "0" * 24 + "01000000"
 SHORT = 16
 NEIGHBOURS_REDIS = 6477
+# Has pika, and in `queues.json` the neighbours' queues in brokers that they share, with what they had last.
+SHARED = Path("/var/lib/gazette-tasks")
+# Every Celery application has the first two.
+TASKS = ("celery.starmap", "celery.backend_cleanup", "gazette.publish")
 
 
 def files(paths: Iterable[str]) -> Facts:
@@ -98,6 +104,77 @@ def keys() -> Facts:
         redis.sendall(b"INFO keyspace\r\nQUIT\r\n")
         return dict(re.findall(r"(db\d+):keys=(\d+)", redis.makefile().read()))
     return {}
+
+
+def messages() -> Facts:
+    """Map "URL QUEUE" of each of the neighbours' queues to its tasks in their order, with their deliveries.
+
+    A shared broker that does not answer has what it had last.
+    """
+    path = SHARED / "queues.json"
+    found = json.loads(path.read_text()) if path.exists() else {}
+    for place in found:
+        with suppress(OSError):
+            found[place] = (in_redis if place.startswith("redis") else in_rabbitmq)(*place.split())
+    if found:
+        path.write_text(json.dumps(found))
+    with suppress(OSError):
+        own = f"redis://127.0.0.1:{NEIGHBOURS_REDIS}/0"
+        found[f"{own} celery"] = in_redis(own, "celery")
+    return {re.sub("//.*@", "//", place): tasks for place, tasks in found.items()}
+
+
+def share(url: str, queues: list[str]) -> None:
+    """Send the neighbours' tasks to these queues of a broker that the test's own project may use too."""
+    path = SHARED / "queues.json"
+    send = in_redis if url.startswith("redis") else in_rabbitmq
+    known = json.loads(path.read_text()) if path.exists() else {}
+    path.write_text(json.dumps(known | {f"{url} {queue}": send(url, queue, TASKS) for queue in queues}))
+
+
+def in_redis(url: str, queue: str, new: Iterable[str] = ()) -> str:
+    """The tasks of a queue, after sending the `new` ones; kombu marks one that was delivered."""
+    place, lines = urlsplit(url), []
+    for task in new:
+        properties = {"delivery_tag": task, "delivery_info": {"exchange": "", "routing_key": queue}}
+        message = {"body": "[[], {}, {}]", "content-type": "application/json", "content-encoding": "utf-8"}
+        message |= {"headers": {"task": task, "id": task}, "properties": properties}
+        lines.append(f"LPUSH {queue} '{json.dumps(message)}'")
+    with socket.create_connection((place.hostname, place.port), timeout=20) as redis:
+        redis.sendall(
+            "\r\n".join([f"SELECT {place.path[1:]}", *lines, f"LRANGE {queue} 0 -1", "QUIT", ""]).encode()
+        )
+        answer = redis.makefile().read()
+    if not answer.startswith("+OK"):
+        raise ConnectionError(answer)
+    texts = re.findall(r"(?m)^\{.*", answer)[::-1]
+    return " ".join(f"{json.loads(text)['headers']['task']}:{int('redelivered' in text)}" for text in texts)
+
+
+def in_rabbitmq(url: str, queue: str, new: Iterable[str] = ()) -> str:
+    """The same for RabbitMQ, where a look is a delivery: each message gives way to a copy with its count."""
+    sys.path.append(str(SHARED))
+    import pika
+
+    tasks = [{"task": task, "id": task, "deliveries": 0} for task in new]
+    try:
+        with pika.BlockingConnection(pika.URLParameters(url)) as connection:
+            channel = connection.channel()
+            channel.confirm_delivery()
+            kind = {"x-queue-type": "quorum" if "quorum" in queue else "classic"}
+            channel.queue_declare(queue, durable=True, arguments=kind)
+            channel.exchange_declare(queue, durable=True)
+            channel.queue_bind(queue, queue, queue)
+            while (message := channel.basic_get(queue, auto_ack=True))[0]:
+                headers = message[1].headers
+                count = headers["deliveries"] + (headers.get("x-delivery-count") or message[0].redelivered)
+                tasks.append({"task": headers["task"], "id": headers["id"], "deliveries": count})
+            for headers in tasks:
+                properties = pika.BasicProperties("application/json", "utf-8", headers, delivery_mode=2)
+                channel.basic_publish("", queue, "[[], {}, {}]", properties)
+    except pika.exceptions.AMQPConnectionError as error:
+        raise ConnectionError(error) from error
+    return " ".join(f"{headers['task']}:{headers['deliveries']}" for headers in tasks)
 
 
 def rows() -> Facts:
@@ -191,6 +268,7 @@ def report(skip: str, paths: list[str], earlier: Facts) -> None:
         "processes": processes(),
         "ports": ports(),
         "keys": keys(),
+        "messages": messages(),
         "rows": rows(),
         "borrowed": borrowed(installed, earlier),
     }

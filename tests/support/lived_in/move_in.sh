@@ -52,6 +52,9 @@ while (redis := socket.socket()).connect_ex(("127.0.0.1", 6477)):
     time.sleep(0.1)
 for database in (0, 1, 14):
     redis.sendall(b"SELECT %d\r\nSET gazette:front-page kept\r\n" % database)
+# Their tasks wait, under names that every Celery application has.
+for task in (b"celery.starmap", b"celery.backend_cleanup", b"gazette.publish"):
+    redis.sendall(b"""SELECT 0\r\nLPUSH celery '{"headers": {"task": "%s"}}'\r\n""" % task)
 redis.sendall(b"SHUTDOWN SAVE\r\n")
 redis.makefile("rb").read()
 END

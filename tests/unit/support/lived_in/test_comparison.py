@@ -22,6 +22,7 @@ FIRST = {
     "processes": {"996 redis-server": "1"},
     "ports": {"tcp 127.0.0.1:6477": "user 996"},
     "keys": {"db1": "1"},
+    "messages": {"redis://127.0.0.1:6477/0 celery": "celery.starmap:0 gazette.publish:0"},
     "rows": {"article 1": "articles"},
     "borrowed": {},
 }
