@@ -9,4 +9,4 @@ DOCUMENTATION:
 
     Deprecated: no role or playbook of the collection uses this filter. It stays for those of users.
 EXAMPLES: |
-  {{ environment | rabbitry.stack.app_environment(broker_url, backend_url) }}
+  {{ environment | rabbitry.stack.app_environment(broker_url, backend_url, redis_url='') }}

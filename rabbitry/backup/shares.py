@@ -11,6 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import projects
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup.archive import CONTROLLER
 from ansible_collections.rabbitry.stack.plugins.module_utils.gate.servers import Uses, database
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import IDENTITY, Fields
+from ansible_collections.rabbitry.stack.plugins.module_utils.redis.databases import own_database
 
 from rabbitry.backup.archive import Backup
 from rabbitry.backup.definitions import CLUSTER, GLOBAL
@@ -87,10 +88,11 @@ class Shares:
         return None
 
     def _target(self, db: int) -> int | None:
-        if former := next((owner.name for owner in self.then if owner.db == db), ""):
-            return (
-                next(owner.db for owner in self.now if owner.name == former) if self.takes(former) else None
-            )
+        if former := _owner(self.then, db):
+            if not self.takes(former.name):
+                return None
+            results = next(owner.db for owner in self.now if owner.name == former.name)
+            return results if db == former.db else own_database(results, [owner.db for owner in self.now])
         name = self.owner_of(db)
         if not self.takes(name):
             return None
@@ -105,7 +107,7 @@ class Shares:
 
     def owner_of(self, db: int) -> str:
         """Return the application or project that has the Redis database `db` now; "" if none has."""
-        return next((owner.name for owner in self.now if owner.db == db), "")
+        return owner.name if (owner := _owner(self.now, db)) else ""
 
     def title(self, db: int) -> str:
         """Return what the restore plan calls the Redis database `db`, such as "Redis of `shop`"."""
@@ -167,6 +169,11 @@ def recorded_owners(backup: Backup) -> list[Owner]:
         json.loads(file["text"]) for file in state if PurePath(file["path"]).parent.name == projects.DIRECTORY
     ]
     return [Owner(record["name"], record["db"], record["name"], record["name"]) for record in records]
+
+
+def _owner(every: Sequence[Owner], db: int) -> Owner | None:
+    """Who has a Redis database for its results, or else for its own keys."""
+    return ({own_database(one.db): one for one in every} | {one.db: one for one in every}).get(db)
 
 
 def _having(every: Sequence[Owner], kind: str, entry: Fields) -> list[str]:

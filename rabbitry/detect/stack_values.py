@@ -12,7 +12,8 @@ from rabbitry.detect.yaml_text import Template
 GIVEN = {"CELERY_BROKER_URL", "CELERY_RESULT_BACKEND", "PYTHONPATH", "PATH", "HOME"}
 GIVEN_TO_DJANGO = {"DJANGO_SETTINGS_MODULE", "SECRET_KEY"}
 
-BROKER, BACKEND = "stack_app_broker_url", "stack_app_backend_url"
+# The application may empty the database that it gets for anything but its results.
+BROKER, BACKEND, OWN = "stack_app_broker_url", "stack_app_backend_url", "stack_app_redis_url"
 SECRET = re.compile(r"(?:(?:DJANGO|FLASK|APP)_)?SECRET_KEY")
 # What the name of a variable, or else its example or default, has if it is about one of the stack's servers.
 NAMES = {
@@ -20,7 +21,7 @@ NAMES = {
     BROKER: re.compile(r"(?<!MQTT_)(?<!KAFKA_)BROKER|RABBIT|AMQP"),
 }
 REDIS = re.compile(r"REDIS|VALKEY")
-SCHEMES = {"amqp": BROKER, "amqps": BROKER, "pyamqp": BROKER, "redis": BACKEND, "rediss": BACKEND}
+SCHEMES = {"amqp": BROKER, "amqps": BROKER, "pyamqp": BROKER, "redis": OWN, "rediss": OWN}
 # Names that get an address even if nothing else speaks for it. Others may turn an optional feature on.
 USUAL = re.compile(r"(CLOUD)?(CELERY|BROKER|RABBIT|AMQP|REDIS|RESULT)[A-Z_]*")
 # Endings of names for a whole URL, and {ending: filters that take that part from a URL}.
@@ -32,7 +33,7 @@ PARTS |= dict.fromkeys(("PASS", "PASSWORD", "PWD"), "urlsplit('password')")
 PARTS |= dict.fromkeys(("DB", "DATABASE"), PARTS["VHOST"])
 # {server: {filters of a part that a client needs beside the host: its name}}
 NEEDED_PARTS = {
-    BACKEND: {PARTS["PASSWORD"]: "password", PARTS["DB"]: "database number"},
+    **{server: {PARTS["PASSWORD"]: "password", PARTS["DB"]: "database number"} for server in (BACKEND, OWN)},
     BROKER: {PARTS["PASSWORD"]: "password", PARTS["VHOST"]: "virtual host or database"},
 }
 
@@ -62,7 +63,7 @@ def addresses(
         name, sample = variable.name.upper(), examples.get(variable.name) or variable.default
         scheme = sample.partition("://")[0] if "://" in sample else ""
         server = next((server for server, named in NAMES.items() if named.search(name)), "")
-        server = server or (BACKEND if REDIS.search(name) else SCHEMES.get(scheme, ""))
+        server = server or (OWN if REDIS.search(name) else SCHEMES.get(scheme, ""))
         if server and scheme not in SCHEMES and (part := _part(name, sample)):
             parts.setdefault((server, _family(name)), []).append((variable, part))
         elif server and (scheme in SCHEMES or _may_be_address(name, sample)):

@@ -9,7 +9,10 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.gate.servers import DATABASE, database
-from ansible_collections.rabbitry.stack.plugins.module_utils.redis.databases import LAST_DATABASE
+from ansible_collections.rabbitry.stack.plugins.module_utils.redis.databases import (
+    LAST_DATABASE,
+    own_database,
+)
 
 from rabbitry import report
 from rabbitry.ansible import inventory
@@ -94,7 +97,8 @@ def _chosen(environment: Environment, stack: Stack | None, project: Project, ser
     # The first database is that of the inventory's own application. With Redis as the broker, tasks have the
     # upper half.
     numbers = list(range(1, (LAST_DATABASE + 1) // (2 if server.is_broker else 1)))
-    for number in sorted(numbers, key=lambda number: number != project.db):
+    numbers.sort(key=lambda number: (not is_free(own_database(number)), number != project.db))
+    for number in numbers:
         if is_free(number) and (not server.has_own_tasks_database or is_free(LAST_DATABASE - number)):
             return replace(project, db=number, is_provisional=server.with_keys is None)
     others = [other for other in project_folder.recorded(environment.state) if other.name != project.name]

@@ -18,6 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management
     ApiError,
     ManagementError,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.redis.databases import own_database
 
 from rabbitry import report
 from rabbitry.ansible import playbooks
@@ -87,16 +88,25 @@ def remove(
         report.line("the servers run on without a project; to remove them: ./inv destroy --all")
 
 
+def _parts(environment: Environment, stack: Stack, own: Owner) -> list[Part]:
+    """A project's parts of the servers; the database for its own keys only if its import has used that."""
+    used = {address["database"] for address in uses.imported(environment, own.name)}
+    more = [gate.database(number) for number in used & {str(own_database(own.db))}]
+    return list(dict.fromkeys([*uses.parts_of(own, stack), *more]))
+
+
 def _foreseen(environment: Environment, stack: Stack, own: Owner) -> dict[Part, str]:
     """{part of the servers that `--delete-data` will leave: why}, as far as that is known without them."""
     used = uses.of_stack(environment, stack)
-    return {part: why for part in uses.parts_of(own, stack) if (why := used.why_it_stays(part, own.name))}
+    return {
+        part: why for part in _parts(environment, stack, own) if (why := used.why_it_stays(part, own.name))
+    }
 
 
 def _rows_of_data(environment: Environment, stack: Stack | None, own: Owner) -> list[tuple[str, str]]:
     """The rows of the plan that say what `--delete-data` deletes, and what it leaves."""
     staying = _foreseen(environment, stack, own) if stack else {}
-    parts = [part for part in uses.parts_of(own, stack) if part not in staying] if stack else []
+    parts = [part for part in _parts(environment, stack, own) if part not in staying] if stack else []
     going = [*map(str, parts), "its data directory" if stack else "the data directory of `dev`"]
     going += ["its password"] * (Part(USER, own.user) not in staying)
     return [
@@ -153,7 +163,7 @@ def _delete_in_servers(environment: Environment, stack: Stack, own: Owner) -> di
         if stack.has_amqp and BROKER not in stack.managed:
             _add_permissions(used, stack, own, request("GET", "/api/permissions") or ())
         return gate.delete(
-            uses.parts_of(own, stack), own.name, used, lambda db: clients.redis(db=db), request
+            _parts(environment, stack, own), own.name, used, lambda db: clients.redis(db=db), request
         )
 
 

@@ -25,7 +25,7 @@ STEP = "logins"
 # Seconds for the import of an application, as for its trial import.
 DEADLINE = 180.0
 USER = (
-    "give it the whole address, `{{ stack_app_backend_url }}`, or also the user in that address; "
+    "give it the whole address, `{{ stack_app_redis_url }}`, or also the user in that address; "
     "docs/reference/projects.md"
 )
 

@@ -96,7 +96,12 @@ def test_every_decision_reaches_the_plan_a_role_or_a_playbook() -> None:
     attributes = {node.attr for tree in plan for node in ast.walk(tree) if isinstance(node, ast.Attribute)}
     read |= {one.name for one in fields(Decisions)} & attributes | set(DECISIONS.values())
     # Two are for use in other decisions, and the actions `guard` and `seal` read the third.
-    assert load(MODEL).keys() - read == {"stack_app_broker_url", "stack_app_backend_url", "stack_project"}
+    assert load(MODEL).keys() - read == {
+        "stack_app_broker_url",
+        "stack_app_backend_url",
+        "stack_app_redis_url",
+        "stack_project",
+    }
 
 
 def test_a_new_environment_is_this_machine_as_the_local_one_is() -> None:

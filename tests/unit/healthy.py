@@ -59,6 +59,7 @@ HEALTHY: dict[str, Any] = {
     "stack_app_environment": {"LANG": "C.UTF-8", "RETRIES": 3},
     "stack_app_broker_url": "amqp://app:secret@127.0.0.1:5672/app",
     "stack_app_backend_url": "redis://:secret@127.0.0.1:6379/0",
+    "stack_app_redis_url": "redis://:secret@127.0.0.1:6379/8",
     "stack_rabbitmq_vendor_version": "4.2.10",
     "stack_home": "/opt/rabbitry",
     "stack_celery_set": "5.7",

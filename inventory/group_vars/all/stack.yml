@@ -170,10 +170,12 @@ stack_app_environment: {}
 # The URL by which the application connects to the broker.
 stack_app_broker_url: >-
   {{ '<stack_app_broker_url>' if stack_apps else celery_app_broker_url | default(wiring_app_roles.celery_app.broker_url) }}
-# The URL of the stack's result backend. Both URLs have their passwords, and are for your own variables: `REDIS_URL: "{{
-# stack_app_backend_url }}"`.
+# The URL of the stack's result backend.
 stack_app_backend_url: >-
   {{ '<stack_app_backend_url>' if stack_apps else celery_app_result_backend | default(wiring_app_roles.celery_app.result_backend) }}
+# The URL of a Redis database for the application's own keys, such as its cache. These URLs have their passwords, and are for your
+# own variables.
+stack_app_redis_url: "{{ '<stack_app_redis_url>' if stack_apps else rabbitry_plan.redis_urls[wiring_app.label] }}"
 # The URL of the application's SQL database. The application gets it as DATABASE_URL: `postgresql://shop:PASSWORD@db1/shop`. `up`
 # first tries it from each host.
 stack_app_database_url: ""

@@ -8,7 +8,7 @@ import re
 import sys
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 from urllib.parse import quote, unquote, urlsplit
@@ -60,8 +60,10 @@ def addresses_of(app: Any) -> list[Address]:
         with suppress(Exception):
             for address in source:
                 key = address.place, address.database, address.user, address.password
-                if key not in found or address.is_needed > found[key].is_needed:
-                    found[key] = address
+                both = (found.get(key, address), address)
+                # The name tells a check that the application may empty this database.
+                name = max(both, key=lambda one: (CACHE in one.name.lower(), one.is_needed)).name
+                found[key] = replace(max(both, key=lambda one: one.is_needed), name=name)
     known = {address.place for address in found.values()}
     # The code may add a login to pieces, so a whole address of the same server counts instead.
     pieces = {address.place: address for address in _of_pieces(tables) if address.place not in known}

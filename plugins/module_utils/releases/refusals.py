@@ -54,7 +54,7 @@ def address_fault(module: str, address: TriedAddress, host: str = "") -> Fault:
         return Fault(message, f"correct or delete `{name}` in the application's settings")
     if kind == "cache":
         return Fault(message, f"start that server, or correct the address of `{name}`")
-    variable = "stack_app_database_url" if kind == "database" else "stack_app_backend_url"
+    variable = "stack_app_database_url" if kind == "database" else "stack_app_redis_url"
     return Fault(
         message,
         f"let `{name}` take its address and password from a variable, and give it that: "

@@ -32,7 +32,7 @@ VARIABLE = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
 Groups = Mapping[str, list[str]]
 
 # How faults begin for variables that are computed from other ones.
-COMPUTED = ("`stack_app_broker_url`", "`stack_app_backend_url`")
+COMPUTED = ("`stack_app_broker_url`", "`stack_app_backend_url`", "`stack_app_redis_url`")
 
 
 def read_model(values: Mapping[str, object]) -> tuple[dict[str, Any], dict[str, list[Fault]]]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from ...module_utils.redis.databases import LAST_DATABASE, own_database
 from ..inventory.environment import environment_texts
 from ..inventory.programs import app_programs, program_variables
 from ..schema.app_types import App
@@ -91,13 +92,13 @@ def surroundings(servers: Servers) -> Surroundings:
     )
 
 
-def application_roles(servers: Servers, app: App, accounts: Accounts) -> ApplicationRoles:
+def application_roles(servers: Servers, app: App, accounts: Accounts, redis_url: str) -> ApplicationRoles:
     """The roles' variables for one application. Raises ValueError for an address that makes no URL."""
     inputs = servers.inputs
     programs = app_programs([app], inputs.host.name, inputs.inventory.groups)[app["label"]]
     flower = _flower(servers, app, accounts)
     return ApplicationRoles(
-        celery_app=_celery_app(servers, app, programs, flower),
+        celery_app=_celery_app(servers, app, programs, flower, redis_url),
         celery_worker=CeleryWorker(programs=programs, wait_for=servers.wait_for),
         celery_beat=CeleryBeat(
             failover=len(inputs.inventory.hosts_of("scheduler")) > 1,
@@ -108,12 +109,14 @@ def application_roles(servers: Servers, app: App, accounts: Accounts) -> Applica
     )
 
 
-def _celery_app(servers: Servers, app: App, programs: Sequence[Program], flower: Flower) -> CeleryApp:
+def _celery_app(
+    servers: Servers, app: App, programs: Sequence[Program], flower: Flower, redis_url: str
+) -> CeleryApp:
     inputs, overrides = servers.inputs, servers.inputs.overrides
     state, controller, is_local = inputs.decisions.stack_state_dir, inputs.controller, inputs.host.is_local
     hosts = servers.applications_on
     broker_url = overrides.celery_app_broker_url or _broker_url(servers, app)
-    result_backend = overrides.celery_app_result_backend or _result_backend(servers, app)
+    result_backend = overrides.celery_app_result_backend or _database_url(servers, app, app["db"])
     environment = environment_texts(app["environment"]) | program_variables(app["programs"])
     return CeleryApp(
         # On this machine the controller's index, uv and certificates serve the application too.
@@ -133,7 +136,7 @@ def _celery_app(servers: Servers, app: App, programs: Sequence[Program], flower:
             "scheduler": app["scheduler"],
             **({"limits_dead_letters": True} if app["limits_dead_letters"] else {}),
         },
-        environment=app_environment(environment, broker_url, result_backend),
+        environment=app_environment(environment, broker_url, result_backend, redis_url),
         task_log="log" in app["task_records"],
         consumed=[] if app["own_queues"] else [*app["queues"], *app["also_declared"]],
         pools=list(dict.fromkeys(worker.get("pool", "prefork") for worker in app["workers"])),
@@ -167,10 +170,17 @@ def _broker_url(servers: Servers, app: App) -> str:
     return urls.amqp_urls(app["user"], app["password"], hosts, amqp.port, app["vhost"], amqp.tls)
 
 
-def _result_backend(servers: Servers, app: App) -> str:
+def own_redis_urls(servers: Servers, apps: Sequence[App]) -> dict[str, str]:
+    """{label: the URL for the application's own keys}. Any database of a managed Redis may be somebody's."""
+    taken = [app["db"] for app in apps] + [app["broker_db"] for app in apps if not servers.uses_rabbitmq]
+    taken += range(LAST_DATABASE + 1) if "backends" in servers.managed else ()
+    return {app["label"]: _database_url(servers, app, own_database(app["db"], taken)) for app in apps}
+
+
+def _database_url(servers: Servers, app: App, database: int) -> str:
     if not servers.redis_nodes:
-        return _redis_url(servers, app, app["db"])
-    return urls.sentinel_url(servers.redis_password, servers.redis_nodes, servers.sentinel_port, app["db"])
+        return _redis_url(servers, app, database)
+    return urls.sentinel_url(servers.redis_password, servers.redis_nodes, servers.sentinel_port, database)
 
 
 def _redis_url(servers: Servers, app: App, database: int) -> str:

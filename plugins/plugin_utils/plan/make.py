@@ -11,7 +11,7 @@ from ..stack import apps as applications
 from ..stack.description import DescribedHost, DescribedStack
 from . import described, host_roles, projects, server_roles
 from .accounts import Accounts, accounts
-from .application_roles import ApplicationRoles, application_roles, surroundings
+from .application_roles import ApplicationRoles, application_roles, own_redis_urls, surroundings
 from .containers import Containers, containers
 from .inputs import Inputs
 from .ports import Ports, ports
@@ -45,7 +45,8 @@ class Plan:
 
     apps: list[App]
     by_app: dict[str, ApplicationRoles]
-    """By the application's label."""
+    redis_urls: dict[str, str]
+    """Both by the application's label; the URLs are for its own keys."""
     kept: list[str]
     """The labels of the applications whose releases this run leaves as they are."""
     servers_only: list[str]
@@ -90,11 +91,12 @@ def plan(inputs: Inputs, current: str = "", also_kept: Sequence[str] = ()) -> Pl
         if inputs.servers_only or inputs.is_without_source
         else projects.kept_labels(apps, current, stored.in_use)
     )
-    logins = accounts(servers, apps)
+    logins, urls = accounts(servers, apps), own_redis_urls(servers, apps)
     backup, monitoring = host_roles.backup(servers, apps), host_roles.monitoring(servers)
     return Plan(
         apps=apps,
-        by_app={app["label"]: application_roles(servers, app, logins) for app in apps},
+        by_app={app["label"]: application_roles(servers, app, logins, urls[app["label"]]) for app in apps},
+        redis_urls=urls,
         kept=list(dict.fromkeys([*kept, *also_kept, *bare])),
         servers_only=bare,
         rabbitmq=server_roles.rabbitmq(servers, apps, logins),

@@ -113,8 +113,12 @@ APPLICATION = {
         "{{ '<stack_app_backend_url>' if stack_apps else celery_app_result_backend"
         " | default(wiring_app_roles.celery_app.result_backend) }}",
         secret=True,
-        more='Both URLs have their passwords, and are for your own variables: `REDIS_URL: "{{ '
-        'stack_app_backend_url }}"`.',
+    ),
+    "stack_app_redis_url": Setting(
+        "the URL of a Redis database for the application's own keys, such as its cache",
+        "{{ '<stack_app_redis_url>' if stack_apps else rabbitry_plan.redis_urls[wiring_app.label] }}",
+        secret=True,
+        more="These URLs have their passwords, and are for your own variables.",
     ),
     "stack_app_database_url": Setting(
         "the URL of the application's SQL database",

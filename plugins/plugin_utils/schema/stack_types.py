@@ -185,6 +185,7 @@ class StackVariables(TypedDict):
     stack_app_environment: Environment | None
     stack_app_broker_url: str | None
     stack_app_backend_url: str | None
+    stack_app_redis_url: str | None
     stack_app_database_url: str | None
     stack_app_packages: list[str] | None
     stack_app_directories: list[str | Directory] | None
@@ -297,6 +298,7 @@ class StackValues:
     stack_rabbitmq_vendor_key: str
     stack_app_broker_url: str
     stack_app_backend_url: str
+    stack_app_redis_url: str
     stack_home: str
     stack_quorum_group_size: int
     stack_dead_letter_limit: int

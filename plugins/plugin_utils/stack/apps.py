@@ -205,9 +205,12 @@ def app_services(applications: Iterable[App], kind: str) -> list[str]:
     return [app_service(app, kind) for app in applications if app[cast(Literal["beat", "flower"], kind)]]
 
 
-def app_environment(environment: Environment, broker_url: str, backend_url: str) -> dict[str, object]:
+def app_environment(
+    environment: Environment, broker_url: str, backend_url: str, redis_url: str = ""
+) -> dict[str, object]:
     """Return an application's environment variables with the placeholders replaced by its own URLs."""
     addresses = {"<stack_app_broker_url>": broker_url, "<stack_app_backend_url>": backend_url}
+    addresses["<stack_app_redis_url>"] = redis_url or backend_url
 
     def with_urls(value: object) -> object:
         if isinstance(value, str):

@@ -45,7 +45,7 @@ DECISIONS = {
     "stack_app_source": SOURCE,
     "stack_app_module": "shop",
     "stack_flower_enabled": False,
-    "stack_app_environment": {"CACHE": "{{ stack_app_backend_url }}", "DJANGO_SETTINGS_MODULE": "settings"},
+    "stack_app_environment": {"CACHE": "{{ stack_app_redis_url }}", "DJANGO_SETTINGS_MODULE": "settings"},
     "stack_app_release_commands": [["python", "-c", "import shop; shop.surroundings('release')"]],
     "stack_programs": [
         {

@@ -104,3 +104,7 @@ def test_without_projects_the_backups_of_all_releases_are_restored_whole(name: s
     assert moved(given, 0, 3) == {0: 0, 3: 3}
     assert all(some == (saved.get(kind) or []) for kind, some in given.definitions(saved, {}).items() if some)
     assert given.definitions(saved, {})["permissions"] == saved["permissions"] and not [*given.remarks("")]
+
+
+def test_a_project_s_own_keys_are_restored_with_it_and_follow_it() -> None:
+    assert moved(shares(owners(shop=1, blog=2), owners(blog=1, shop=2), "shop"), 1, 9, 10) == {1: 2, 9: 10}

@@ -102,6 +102,7 @@ def test_each_is_told_once_with_the_file_that_needs_it(tmp_path: Path) -> None:
 
 
 BROKER, BACKEND = "{{ stack_app_broker_url }}", "{{ stack_app_backend_url }}"
+OWN = "{{ stack_app_redis_url }}"
 
 
 def given(variable: Variable) -> str | None:
@@ -116,11 +117,12 @@ def given(variable: Variable) -> str | None:
         ("RABBITMQ_URL", BROKER),
         ("CLOUDAMQP_URL", BROKER),
         ("SHOP_CELERY_BROKER", BROKER),
-        ("REDIS_URL", BACKEND),
-        ("SHOP_REDIS", BACKEND),
+        ("REDIS_URL", OWN),
+        ("SHOP_REDIS", OWN),
+        ("REDIS_RESULT_BACKEND", BACKEND),
         ("CELERY_BACKEND", BACKEND),
         ("RABBITMQ_HOST", "{{ stack_app_broker_url | urlsplit('hostname') }}"),
-        ("REDIS_PASSWORD", "{{ stack_app_backend_url | urlsplit('password') }}"),
+        ("REDIS_PASSWORD", "{{ stack_app_redis_url | urlsplit('password') }}"),
         ("REDIS_PREFIX", ""),
         ("DATABASE_URL", ""),
         ("DJANGO_SECRET_KEY", "{{ stack_app_secret_key }}"),
@@ -146,7 +148,7 @@ def test_what_becomes_the_secret_key_is_generated_whatever_it_is_called() -> Non
         ("TRACING_BROKER_URL", "", None),
         ("USE_REDIS", "", None),
         ("RABBITMQ_API_URL", "http://localhost:15672", None),
-        ("REDIS_URL", "", BACKEND),
+        ("REDIS_URL", "", OWN),
         ("SOCKETS_QUEUE", "redis://localhost/1", BACKEND),
     ],
 )

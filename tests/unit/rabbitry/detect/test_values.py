@@ -64,7 +64,7 @@ def test_the_password_of_redis_comes_with_its_host_or_is_named(tmp_path, has_pas
         'os.getenv("SHOP_REDIS_HOST", "localhost")\n' + 'os.getenv("SHOP_REDIS_PASSWORD", "")' * has_password
     )
     given = with_settings(lines)
-    found = evaluated(tmp_path, given, "stack_app_environment", stack_app_backend_url="redis://:pw@cache1/0")
+    found = evaluated(tmp_path, given, "stack_app_environment", stack_app_redis_url="redis://:pw@cache1/0")
     assert list(found.values()) == ["cache1", *["pw"] * has_password]
     assert ("no password" in str(said(tmp_path / "project", {}, "note"))) is not has_password
 
@@ -90,7 +90,7 @@ def test_the_password_of_redis_comes_with_its_host_or_is_named(tmp_path, has_pas
 )
 def test_an_address_is_given_with_all_its_parts_or_whole(tmp_path, reads, values):
     given = with_settings(reading(reads), Procfile="worker: REDIS_PORT=6379 celery -A mill worker")
-    urls = {"stack_app_backend_url": BACKEND, "stack_app_broker_url": "amqp://shop:word@mq1/shop"}
+    urls = {"stack_app_redis_url": BACKEND, "stack_app_broker_url": "amqp://shop:word@mq1/shop"}
     assert evaluated(tmp_path, given, "stack_app_environment", **urls) == values
     assert said(tmp_path / "project", {}, "note") == []
 
@@ -100,7 +100,7 @@ def test_a_variable_that_may_be_an_address_is_asked_about(tmp_path, reads):
     names = [word.partition("=")[0] for word in reads.split()]
     assert "stack_app_environment" not in written(tmp_path, with_settings(reading(f"{reads} USE_REDIS")))
     assert f"before {', '.join(names)} if" in said(tmp_path, {}, "edit")[0]
-    assert f'#   {names[0]}: "{{{{ stack_app_backend_url' in text_of(tmp_path, {})
+    assert f'#   {names[0]}: "{{{{ stack_app_redis_url' in text_of(tmp_path, {})
 
 
 @pytest.mark.parametrize("file", [".env.example", "deploy/env.prod.sample"])

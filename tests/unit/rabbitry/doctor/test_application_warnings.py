@@ -236,7 +236,7 @@ app.conf.beat_schedule = {
 
 
 def test_addresses_that_fail_or_are_another_application_s_are_named() -> None:
-    address = {"name": "CACHE", "kind": "Redis", "place": "127.0.0.1:6379", "is_of_stack": True, "error": ""}
+    address = {"name": "LOCKS", "kind": "Redis", "place": "127.0.0.1:6379", "is_of_stack": True, "error": ""}
     shared = replace(STACK, apps=(replace(STACK.app, name="shop", db=2, broker_db=13),))
 
     def warned(stack: Stack, other_database: str = "", **differing: str) -> str:
@@ -244,6 +244,10 @@ def test_addresses_that_fail_or_are_another_application_s_are_named() -> None:
         return "".join(said({"project": {**project, "addresses": [address | differing]}}, stack))
 
     assert warned(shared, database="2") == warned(STACK, database="1") == ""
+    assert warned(shared, database="10", name="CACHES['default']") == ""
+    assert "shares Redis database 2 with results" in warned(shared, database="2", name="CACHES['default']")
+    on_redis = replace(shared, endpoints=replace(shared.endpoints, amqp=None))
+    assert "database 13 with waiting tasks" in warned(on_redis, database="13", name="$CACHE_URL")
     assert "uses database 1 of the stack's Redis" in warned(shared, database="1")
-    assert "the stack's Redis at 127.0.0.1:6379, by `CACHE`: no" in warned(shared, database="2", error="no")
+    assert "the stack's Redis at 127.0.0.1:6379, by `LOCKS`: no" in warned(shared, database="2", error="no")
     assert "`db.sqlite3`, and not that of DATABASE_URL" in warned(STACK, "db.sqlite3", database="0")

@@ -65,3 +65,9 @@ def test_a_project_does_not_get_the_name_of_somebodys_user_or_virtual_host(share
     shared.up(shared.init("shop"))
     shared.in_broker = {"users": [{"name": "blog"}], "vhosts": [{"name": "blog2"}]}
     assert shared.init("blog").app() == "blog3"
+
+
+def test_a_number_is_preferred_whose_database_for_own_keys_is_free_too(shared: Shared) -> None:
+    shared.up(shared.init("shop"))
+    shared.with_keys = {10}
+    assert shared.init("blog").project.db == 3

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from rabbitry.ansible import playbooks
@@ -22,6 +24,17 @@ def test_what_is_the_projects_alone_is_deleted(shared: Shared) -> None:
     shared.permissions = [{"vhost": "shop", "user": user} for user in ("shop", "admin", "monitor")]
     shared.delete(shop)
     assert shared.deleted == ALL
+
+
+@pytest.mark.parametrize(("used", "more"), [("9", [9]), ("5", [])])
+def test_the_database_for_its_own_keys_goes_if_it_has_used_that(
+    shared: Shared, used: str, more: list
+) -> None:
+    shop = shared.up(shared.init("shop"))
+    report = {"project": {"addresses": [{"kind": "Redis", "is_of_stack": True, "database": used}]}}
+    (shop.state / "applications.json").write_text(json.dumps({"shop": {"report": report}}))
+    shared.delete(shop)
+    assert shared.deleted == [*ALL, *more]
 
 
 @pytest.mark.parametrize(("service", "deleted"), [("redis-server", ALL[1:]), ("rabbitmq-server", ALL[:1])])

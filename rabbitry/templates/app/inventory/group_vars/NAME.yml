@@ -26,7 +26,7 @@
 # Your database, such as postgresql://shop:PASSWORD@db1/shop. docs/database.md says how to keep the password out of this file.
 # stack_app_database_url: ""
 
-# Environment variables of the application, such as `{REDIS_URL: "{{ stack_app_backend_url }}"}`.
+# Environment variables of the application, such as `{REDIS_URL: "{{ stack_app_redis_url }}"}`.
 # stack_app_environment: {}
 
 # Packages of the hosts' system that the application needs, such as `[libmagic1]`.

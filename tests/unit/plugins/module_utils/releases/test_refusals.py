@@ -132,7 +132,7 @@ def test_a_client_with_an_address_in_pieces_needs_the_password_too(tmp_path, run
         DeploymentError, match=r"the stack's Redis .* by `shop.CACHE`: Authentication"
     ) as raised:
         tried(tmp_path, code, running, KEY="wrong-password")
-    assert "stack_app_backend_url" in raised.value.hint and "wrong-password" not in raised.value.message
+    assert "stack_app_redis_url" in raised.value.hint and "wrong-password" not in raised.value.message
     # For another stack this Redis is a foreign one, so the login is really tried.
     (address,) = tried(tmp_path, code, closed, KEY=PASSWORD).addresses
     assert (address["error"], address["is_of_stack"]) == ("", False)
@@ -167,3 +167,8 @@ def test_only_an_import_that_needs_the_servers_waits_for_them(tmp_path, running,
     for code in (f"redis.Redis(port={running}).ping()", f"CACHE = redis.Redis(port={running})"):
         with pytest.raises(ServersNeededError):
             tried(tmp_path, code, running, is_before_servers=True)
+
+
+def test_an_address_that_a_cache_has_too_is_named_after_the_cache(tmp_path, running):
+    code = "CLIENT = redis.Redis.from_url(CACHE_URL := os.environ['CELERY_RESULT_BACKEND'])"
+    assert [one["name"] for one in tried(tmp_path, code, running).addresses] == ["shop.CACHE_URL"]

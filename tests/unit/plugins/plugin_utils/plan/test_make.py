@@ -190,3 +190,19 @@ def test_tasks_can_share_the_database_of_the_results(choice: str, databases: lis
     plan = planned({"workers": ["web1"]}, stack_apps=apps, **managed)
     urls = [one.celery_app.broker_url for one in plan.by_app.values()]
     assert [url.partition(":6379")[2] for url in urls] == databases
+
+
+@pytest.mark.parametrize(
+    ("decisions", "databases"),
+    [
+        ({}, [8, 9, 10, 11, 12]),
+        # The tasks are in 15 to 11.
+        ({"stack_broker": "redis"}, [8, 9, 10, 3, 4]),
+        ({"stack_backend_url": "redis://:pw@cache.example.org/0"}, [0, 1, 2, 3, 4]),
+    ],
+)
+def test_an_application_s_own_keys_get_a_database_that_nobody_else_has(decisions, databases) -> None:
+    apps = [{"name": name, "environment": {"URL": "<stack_app_redis_url>"}} for name in "abcde"]
+    plan = planned(stack_apps=apps, stored={"app_passwords": list("abcde")}, **decisions)
+    urls = [roles.celery_app.environment["URL"] for roles in plan.by_app.values()]
+    assert [urlsplit(url).path for url in urls] == [f"/{number}" for number in databases]

@@ -26,6 +26,7 @@ stack_app_environment:
   PIN: 0042
   DATABASE: "{{ stack_app_database_url | urlsplit('path') }}"
   REDIS_DB: "{{ stack_app_backend_url | urlsplit('path') }}"
+  CACHE_DB: "{{ stack_app_redis_url | urlsplit('path') }}"
   KEY: "{{ stack_app_secret_key }}"
   RAW: !unsafe "{{ not a template }}"
 stack_programs: [{name: web, command: gunicorn site.wsgi, port: 8000}]
@@ -63,6 +64,7 @@ def test_each_project_has_its_own_values_and_the_sample_gives_way(team: Path) ->
             "PIN": "0042",
             "DATABASE": f"/{name}",
             "REDIS_DB": f"/{db}",
+            "CACHE_DB": f"/{db + 8}",
             "KEY": app["secret_key"],
             "RAW": "{{ not a template }}",
         }

@@ -24,7 +24,7 @@ SERVERS = {"env": "prod", "host": ["deploy@web1.example.org", "deploy@web2.examp
 # Those of a project; `faults_of` begins with those of the sample.
 DEFAULTS = {"stack_queues": [], "stack_bindings": [], "stack_workers": [{"name": "default"}]}
 OF_THE_STACK = {
-    "stack_app_backend_url": "redis://:pw@cache1:6379/3",
+    "stack_app_redis_url": "redis://:pw@cache1:6379/3",
     "stack_app_database_url": "postgresql://shop:pw@db1/shop",
     "stack_app_secret_key": "key",
 }

@@ -174,7 +174,7 @@ def test_a_source_decides_what_its_files_tell(tmp_path: Path, capsys: pytest.Cap
         "stack_app_environment": {
             "DATABASE_URL": "{{ stack_app_database_url }}",
             "DJANGO_SECRET_KEY": "{{ stack_app_secret_key }}",
-            "REDIS_URL": "{{ stack_app_backend_url }}",
+            "REDIS_URL": "{{ stack_app_redis_url }}",
         },
     }
     assert said == [
