@@ -33,7 +33,7 @@ def note(name, number):
 
 def work(name, number):
     note(name, number)
-    threading.Event().wait(0 if place("enough").exists() else 0.15)
+    threading.Event().wait(0.15)
 
 
 class OwnRequest(Request):
