@@ -12,7 +12,7 @@ from tests.support.checkout import CLONE, Checkout
 
 HERE, SOURCE = Path(__file__).parent, "/srv/shop"
 # A task is late once so many later ones have begun before it: more than a worker holds, half of the backlog.
-LATE = 40
+LATE = 30
 # In each of the three replacements, kombu may put the task that it is just reading from Redis at the end.
 LATE_IN_REDIS = 3
 

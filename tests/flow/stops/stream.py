@@ -15,7 +15,7 @@ from pathlib import Path
 import shop
 from wait import wait_until
 
-BACKLOG, BETWEEN, SECONDS = 80, 20, 180
+BACKLOG, BETWEEN, SECONDS = 60, 8, 180
 KINDS = (shop.ordinary, shop.own, shop.ordinary, shop.batched)
 clone, *pools = sys.argv[1:]
 sent = dict.fromkeys([*pools, *(f"plain-{pool}" for pool in pools)], 0)
