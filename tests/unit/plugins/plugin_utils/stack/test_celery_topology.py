@@ -16,7 +16,7 @@ from celery.events.event import event_exchange
 from kombu import Exchange, Queue
 from kombu.transport import native_delayed_delivery as kombu_delay
 
-from rabbitry.messages.dead_letters import ENOUGH_LOOKS
+from rabbitry.messages.held import ENOUGH_LOOKS
 from tests.support.celery_faults.library import LIB
 
 QUEUES = ["default", "slow"]
