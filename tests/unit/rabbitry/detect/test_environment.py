@@ -149,7 +149,7 @@ def test_what_becomes_the_secret_key_is_generated_whatever_it_is_called() -> Non
         ("USE_REDIS", "", None),
         ("RABBITMQ_API_URL", "http://localhost:15672", None),
         ("REDIS_URL", "", OWN),
-        ("SOCKETS_QUEUE", "redis://localhost/1", BACKEND),
+        ("SOCKETS_QUEUE", "redis://localhost/1", OWN),
     ],
 )
 def test_an_address_turns_no_optional_feature_on(name: str, default: str, value: str | None) -> None:
