@@ -17,6 +17,14 @@ GUEST, REDIS = "amqp://guest@localhost//", "redis://localhost:6379/0"
 OBJECTS = "for what in users vhosts policies; do rabbitmqctl -q list_$what; done"
 # As Docker's proxy does for a container's published port.
 FORWARD = "systemd-run --unit=forward socat TCP-LISTEN:16379,bind=127.0.0.1,fork,reuseaddr TCP:127.0.0.1:6379"
+FORWARDING = """
+app.conf.redbeat_redis_url = "redis://localhost/9"
+
+
+@app.task
+def forward(number):
+    return add.apply_async((2, 3), queue=f"tenant-{number}").id
+"""
 
 
 @pytest.fixture(scope="module")
@@ -95,11 +103,11 @@ class TestGuest:
         if broker == REDIS:
             neighbours.send_tasks(laptop.host, REDIS, "gazette")
         enter(laptop, name, broker, REDIS)
-        settings = "app.conf.redbeat_redis_url = 'redis://localhost/9'\n"
-        files = {"shop/tasks.py": shop(broker, REDIS)["shop/tasks.py"] + settings}
+        files = {"shop/tasks.py": shop(broker, REDIS)["shop/tasks.py"] + FORWARDING}
         laptop.enter(name, files | {"start.sh": "celery -A shop.tasks beat -S redbeat.RedBeatScheduler\n"})
         assert "-S redbeat.RedBeatScheduler" in laptop.start("--yes")
-        assert laptop.type("rabbitry call shop.tasks.add 2 3 --queue tenant-7") == "5"
+        sent = laptop.type("rabbitry call shop.tasks.forward 7").strip('"')
+        assert laptop.python(f"from shop.tasks import app; print(app.AsyncResult('{sent}').get(60))") == "5"
         laptop.dev.shows("also takes the tasks of `tenant-7`")
         status = daily_commands_work(laptop)
         assert "tenant-7" in status and "gazette" not in status + laptop.dev.text
