@@ -84,7 +84,7 @@ def note_sent(sender: str, **_: object) -> None:
             note_once(queue.name, sender)
 
 
-@lru_cache
+@lru_cache(maxsize=10_000)
 def note_once(queue: str, task: str) -> None:
     with Path(os.environ["RABBITRY_DEV"], SENT).open("a", encoding="utf-8") as file:
         file.write(json.dumps([queue, task]) + "\n")
