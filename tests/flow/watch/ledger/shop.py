@@ -39,11 +39,6 @@ def forward(**options):
 
 
 @app.task
-def report(number):
-    work(number)
-
-
-@app.task
 def fetch():
     one, _other = socket.socketpair()
     one.recv(1)

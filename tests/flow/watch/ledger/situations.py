@@ -138,7 +138,7 @@ def the_consumer_was_cancelled(project):
 
 @situation(before_look=6)
 def a_routed_queue_has_no_worker(project):
-    project.send(1, queue="reports")
+    project.send(1, queue="reports", by_worker=True)
 
 
 @situation(before_look=6)
