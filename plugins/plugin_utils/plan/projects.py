@@ -170,13 +170,13 @@ def _at_its_port(program: Program, project: Project) -> Program:
 
 
 def addresses(name: str, plan: Vars | None, unknown_yet: str) -> Vars:
-    """Return the variables with a project's broker URL and result backend URL; both have the value
+    """Return the variables with a project's URLs of the broker and of Redis; each has the value
     `unknown_yet` while the plan lacks the project.
     """
     planned = (plan or {}).get("by_app", {}).get(name)
     return {
         variable: planned["celery_app"][key] if planned else unknown_yet for variable, key in URLS.items()
-    }
+    } | {"stack_app_redis_url": (plan or {}).get("redis_urls", {}).get(name, unknown_yet)}
 
 
 def kept_labels(apps: Iterable[App], current: str, in_use: Mapping[str, str]) -> list[str]:

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from ...in_application.fact_types import Project, UnknownTask
 from ...model import BROKER, Stack, Worker
 from ...model_settings import POOLS_WITH
+from ...redis.databases import own_database
 from ...releases.refusals import address_fault
 from ..evidence import Evidence
 from ..finding import Finding
@@ -262,6 +263,20 @@ def bad_entry(stack: Stack, evidence: Evidence) -> Finding | None:
     return _first(sentences, BAD_ENTRIES[project.bad_entries[0]["kind"]][1])
 
 
+def shared_cache(stack: Stack, evidence: Evidence) -> Finding | None:
+    """A cache has the Redis database of the tasks or of their results, and clearing it empties that."""
+    project, app = _project(evidence), stack.app
+    held = {str(app.broker_db): "waiting tasks"} if not stack.has_amqp else {}
+    held[str(app.db)] = "results, unfinished chords and Rabbitry's records"
+    sentences = [
+        f"the cache `{address['name']}` of `{app.module}` shares Redis database {address['database']} "
+        f"with {held[address['database']]}: clearing the cache deletes them"
+        for address in (project.addresses if project else ())
+        if address["is_of_stack"] and address["database"] in held and "cache" in address["name"].lower()
+    ]
+    return _first(sentences, "") if sentences else None
+
+
 def address_unusable(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application cannot connect or log in to a database, cache or Redis that its settings name."""
     project = _project(evidence)
@@ -292,12 +307,12 @@ def foreign_database(stack: Stack, evidence: Evidence) -> Finding | None:
             command="let `DATABASES` read DATABASE_URL, or give its variables the pieces: docs/database.md",
         )
     # The only application of a stack has all databases of Redis, and default logins share the first one.
-    own = {"", str(app.db), str(app.broker_db), *["0"] * stack.default_logins}
+    own = {"", str(app.db), str(app.broker_db), str(own_database(app.db)), *["0"] * stack.default_logins}
     sentences = [
         f"`{address['name']}` of `{app.module}` uses database {address['database']} of the stack's Redis, "
         f"which is for another application: its own is {app.db}"
         for address in (project.addresses if project and app.name != ONLY else ())
         if address["is_of_stack"] and address["kind"] == "Redis" and address["database"] not in own
     ]
-    remedy = "give it `{{ stack_app_backend_url }}` in `stack_app_environment`, which has its own database"
+    remedy = "give it `{{ stack_app_redis_url }}` in `stack_app_environment`, which has its own database"
     return _first(sentences, remedy) if sentences else None
