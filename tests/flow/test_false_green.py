@@ -8,13 +8,12 @@ from dataclasses import dataclass
 import pytest
 
 from tests.flow import pools
-from tests.flow.stops import beside_plain
 from tests.support import application
 from tests.support.checkout import Checkout
 from tests.support.service import HostService
 from tests.support.wait import wait_until
 
-pytestmark = pytest.mark.hosts
+pytestmark = [pytest.mark.hosts, pytest.mark.ci]
 
 # Smoke's own promise is 15 s when all is well; what is broken may cost its probes their deadlines.
 RED_WITHIN, GREEN_WITHIN = 60, 90
@@ -177,10 +176,3 @@ def test_smoke_is_green_when_all_is_fixed(running: Checkout) -> None:
         GREEN_WITHIN,
         "smoke is green again",
     )
-
-
-def test_a_stream_fares_as_under_a_plain_worker(running: Checkout) -> None:
-    """The last one, since it replaces the sample; tests/flow/stops has the other brokers and pools."""
-    if running.host.suite != "trixie":
-        pytest.skip("one release of Debian is enough")
-    beside_plain.compare(running, "rabbitmq", "quorum", ["prefork"])

@@ -13,7 +13,7 @@ from tests.support.checkout import CLONE, ORIGIN, Checkout
 from tests.support.hosts import Host
 from tests.support.snapshot import Snapshot
 
-pytestmark = pytest.mark.hosts
+pytestmark = [pytest.mark.hosts, pytest.mark.ci]
 
 
 @dataclass(frozen=True)

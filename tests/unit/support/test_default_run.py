@@ -28,7 +28,7 @@ class Calls:
 raise SystemExit(pytest.main(["--collect-only", "-qq", "-m", "not ci", "tests/flow"], [Calls()]))
 """
 # Each costs a minute or more.
-GROUPS_WITH_HOSTS = 6
+GROUPS_WITH_HOSTS = 5
 PIKA = "BlockingConnection is deprecated and will be removed in Pika 2.0. Use Connection instead"
 # A module, the warning that its call causes, and whether the run fails.
 WARNINGS = [

@@ -6,9 +6,12 @@ import json
 import shutil
 from pathlib import Path
 
+import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.projects import Project
 
 from tests.unit.plugins.plugin_utils.plan.test_gather import run, shown, team
+
+pytestmark = pytest.mark.ci
 
 __all__ = ["team"]
 
