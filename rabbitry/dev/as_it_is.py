@@ -245,8 +245,8 @@ class AsItIs:
         yield from map(self._command, self._taken("beat"))
         if (report := self._report_for_beat) and (self._scheduler or report.has_schedule):
             name, origin = self._scheduler or ("", "for the application's schedule")
-            words = ["beat", "-l", "INFO", *["-S", name] * bool(name), "-s", str(self.place.run / "schedule")]
-            yield self._command(self._celery("beat", words, origin))
+            words = [*(["-S", name] if name else []), "-s", str(self.place.run / "schedule")]
+            yield self._command(self._celery("beat", ["beat", "-l", "INFO", *words], origin))
 
     def _others(self) -> Iterator[Command]:
         if "stack_programs" in self.stated:

@@ -72,7 +72,7 @@ class Search:
     def note_length(self, app: str, queue: str, seen: int, length: int, is_full: bool = False) -> None:
         """Record that a queue was not searched to its end, if only `seen` of its `length` messages were."""
         if seen < length:
-            why = f"only its oldest {seen:,} were looked at" + NO_MEMORY * is_full
+            why = f"only its oldest {seen:,} were looked at" + (NO_MEMORY if is_full else "")
             self.unsearched.append(Unsearched(app, f"{length - seen:,} messages of queue {queue}", why))
             self.longest = max(self.longest, length if seen >= self.depth else 0)
 

@@ -111,7 +111,8 @@ class QueueHistory:
                 looks.popleft()
             if oldest := next(filter(flow.has_messages_of, looks), None):
                 waits.setdefault(vhost, {})[queue] = now - oldest.time
-            looks.extend([flow] * bool(flow.ready))
+            if flow.ready:
+                looks.append(flow)
         new = {}
         for vhost, count in dead_letters.items():
             earlier = self._dead_letters.get(vhost, [])

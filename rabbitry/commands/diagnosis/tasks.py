@@ -174,7 +174,7 @@ def _note_left_out(search: Search, app: str, several: bool, has_found: bool) -> 
         lines.append(f"fetched and returned: {search.fetched:,} messages, which now count as redelivered")
     if search.longest > search.depth or search.has_spared:
         depth = search.depth if search.has_spared else min(search.longest, FURTHER * search.depth)
-        words = [search.wanted, "--depth", str(depth), *["--app", app] * bool(app)]
+        words = [search.wanted, "--depth", str(depth), *(["--app", app] if app else [])]
         lines.append(f"to search further: {COMMAND} {shlex.join(words)}")
     if lines:
         report.note("\n" + "\n".join(lines))
