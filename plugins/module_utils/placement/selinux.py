@@ -23,6 +23,8 @@ TOOLS = "/usr/sbin:/sbin:/usr/bin:/bin"
 # Types of ports that belong to no service; another label may be added to such a port.
 GENERIC = re.compile(r"^(?:unreserved|ephemeral|reserved|hi_reserved|.*unreserved)_port_t$")
 PROTOCOL = "tcp"
+# It has `semanage`, which minimal installations lack.
+PACKAGE = "policycoreutils-python-utils"
 
 Run = Callable[[Sequence[str]], tuple[bool, str]]
 
@@ -108,6 +110,7 @@ class Labels:
 
     ledger: Ledger
     changes: Changes
+    install: Callable[[str], None]
     run: Run = run
     label_of: Callable[[Path], str] = label_of
     find: Callable[[str], str | None] = lambda name: shutil.which(name, path=TOOLS)
@@ -115,10 +118,9 @@ class Labels:
     def converge(self, ports: Sequence[PortLabel], directories: Sequence[DirectoryLabel]) -> None:
         """Give each port, and each directory with everything in it, its wanted SELinux type."""
         if (ports or directories) and not self.find("semanage"):
-            raise SelinuxError(
-                "SELinux is enabled and `semanage`, which labels ports and directories, is not installed",
-                "sudo dnf install policycoreutils-python-utils",
-            )
+            self.install(PACKAGE)
+            if self.changes.check:
+                return
         if ports:
             labelled_ports = self._ports()
             for port in ports:

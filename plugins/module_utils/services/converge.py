@@ -170,10 +170,16 @@ class Converge:
             if needed:
                 self.files.all(needed)
             if labels and selinux.enabled():
-                selinux.Labels(ledger=self.ledger, changes=self.files.changes).converge(**labels)
+                selinux.Labels(
+                    ledger=self.ledger, changes=self.files.changes, install=self._install_tool
+                ).converge(**labels)
         finally:
             self._save()  # also what was created before a failure
         self.outcome.paths += self.files.changes.names
+
+    def _install_tool(self, name: str) -> None:
+        self._save()  # `install` reads the ledger again
+        self.install({"names": [name]})
 
     def start(
         self, services: Sequence[Service], shared: Mapping[str, str], restart: bool, prune: bool

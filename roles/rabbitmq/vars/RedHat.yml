@@ -37,6 +37,8 @@ __rabbitmq_ports:
   - {port: "{{ __rabbitmq_tls_port | int or 5671 }}", type: amqp_port_t}
   - {port: "{{ __rabbitmq_management_tls_port | int or 15672 }}", type: amqp_port_t}
   - {port: "{{ rabbitmq_distribution_port | int }}", type: rabbitmq_port_t}
+  - {port: "{{ 15692 if 'rabbitmq_prometheus' in rabbitmq_plugins and not rabbitmq_tls | bool else 15672 }}", type: amqp_port_t}
+  - {port: "{{ 15691 if 'rabbitmq_prometheus' in rabbitmq_plugins and __rabbitmq_tls_port | int else 15672 }}", type: amqp_port_t}
 __rabbitmq_directory_types:
   - {path: "{{ __rabbitmq_data }}", type: rabbitmq_var_lib_t}
   - {path: "{{ __rabbitmq_log }}", type: rabbitmq_var_log_t}

@@ -57,7 +57,7 @@ def policy() -> Policy:
 
 
 def labels(policy: Policy, root: Path, check: bool = False, **more: Any) -> selinux.Labels:
-    found = {"find": lambda name: f"/usr/sbin/{name}", **more}
+    found = {"find": lambda name: f"/usr/sbin/{name}", "install": pytest.fail, **more}
     return selinux.Labels(
         ledger=Ledger("redis", root / "ledger"),
         changes=Changes(check=check),
@@ -115,12 +115,14 @@ def test_a_path_is_no_pattern() -> None:
     assert selinux.pattern("/data/a.b+c/") == r"/data/a\.b\+c(/.*)?"
 
 
-def test_without_the_tool_the_package_is_named(policy: Policy, tmp_path: Path) -> None:
-    one = labels(policy, tmp_path, find=lambda name: None)
+@pytest.mark.parametrize("check", [False, True])
+def test_the_tool_is_installed_when_a_label_is_needed(policy: Policy, tmp_path: Path, check: bool) -> None:
+    one = labels(policy, tmp_path, check, find=lambda name: None, install=policy.calls.append)
     one.converge([], [])
-    with pytest.raises(selinux.SelinuxError, match="`semanage`") as failed:
-        one.converge([{"port": 6380, "type": "redis_port_t"}], [])
-    assert failed.value.hint == "sudo dnf install policycoreutils-python-utils"
+    assert policy.calls == []
+    one.converge([{"port": 6380, "type": "redis_port_t"}], [])
+    label = [] if check else ["semanage port -a -t redis_port_t -p tcp 6380"]
+    assert policy.changes == ["policycoreutils-python-utils", *label]
 
 
 def test_a_command_that_fails_is_shown(policy: Policy, tmp_path: Path) -> None:
