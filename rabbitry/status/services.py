@@ -93,7 +93,8 @@ def _servers(overview: Overview) -> Table:
     wrong = {finding.service for finding in overview.findings}
     for node in (NO_NODE | figures for figures in broker["nodes"]):
         used = f"{size(node['mem_used'])} of {size(node['mem_limit'])}"
-        disk = f"{size(node['disk_free'])} free"
+        # RabbitMQ tells neither without its statistics.
+        used, disk = (used, f"{size(node['disk_free'])} free") if node["mem_limit"] else ("-", "-")
         alarms = " ".join(broker["alarms"]) or "none"
         cells = (node["name"], alarms, used, disk) if node["running"] else (node["name"], "-", "-", "-")
         rows.append(Row(cells, bool(broker["alarms"]) or BROKER in wrong or not node["running"]))

@@ -12,7 +12,7 @@ from ..health.servers import alarms_of
 from ..model import BROKER, WATCHER, Endpoint
 from ..phrases import REFUSES_CONNECTIONS
 from ..rabbitmq import amqp
-from ..rabbitmq.management_api import ApiError, Management
+from ..rabbitmq.management_api import ApiError, Management, ManagementError
 from . import rabbitmq_figures as figures
 from . import rabbitmq_files, redis
 from .question import Depth, Question
@@ -126,7 +126,7 @@ def _full_answer(question: Question) -> BrokerAnswer | None:
 
 def _lists(api: Management, question: Question) -> BrokerAnswer:
     """Read the nodes, users, vhosts, permissions, queues and connections from RabbitMQ. Raises ApiError."""
-    nodes, users, vhosts, permissions, queues, connections, consumers = (
+    nodes, users, vhosts, permissions, queues, connections = (
         api.request("GET", f"/api/{path}")
         for path in (
             "nodes",
@@ -135,10 +135,15 @@ def _lists(api: Management, question: Question) -> BrokerAnswer:
             "permissions",
             "queues?disable_stats=true&enable_queue_totals=true",
             "connections",
-            "consumers",
         )
     )
-    counts = figures.consumer_counts(consumers)
+    consumers = None
+    try:
+        consumers = api.request("GET", "/api/consumers")
+    except ManagementError as error:
+        if error.status != figures.NO_STATISTICS:
+            raise
+    counts = figures.consumer_counts(consumers or ())
     purposes = figures.Purposes(api, queues, [app.exchange for app in question.stack.apps])
     with_figures: list[QueueFigures] = []
     for queue in queues:
@@ -150,15 +155,15 @@ def _lists(api: Management, question: Question) -> BrokerAnswer:
         with_figures.append(queue | own)
     for user in users:
         user.pop("password_hash", None)
-    return {
+    answer: BrokerAnswer = {
         "alarms": alarms_of(nodes),
         "nodes": [node | figures.node_figures(node) for node in nodes],
-        "queues": with_figures,
         "users": users,
         "vhosts": vhosts,
         "permissions": permissions,
         "connections": connections,
     }
+    return answer if consumers is None else {**answer, "queues": with_figures}
 
 
 def objects(question: Question) -> dict[str, VhostObjects]:

@@ -22,6 +22,8 @@ from ..redis.queues import TICKS
 from .question import Question
 
 TIMEOUT = 2.0
+# The answer to /api/consumers of a broker that collects no statistics.
+NO_STATISTICS = 400
 DELAYED = "celery_delayed_"
 PRODUCTS = ("rabbitmq", "erlang", "lavinmq")
 # Of a quorum queue: the nodes that it is on.
@@ -64,18 +66,20 @@ def by_api(api: management_api.Management, vhosts: Collection[str], apps: Sequen
         # LavinMQ has no health checks.
         health = get("health/checks/alarms", 503, 404)
         alarms = health.get("alarms", []) if isinstance(health, dict) else []
-        queues, consumers = [], []
+        queues, consumers, lists_consumers = [], [], True
         for vhost in vhosts:
             path = quote(vhost, safe="")
             queues += _entries(get(f"queues/{path}?disable_stats=true&enable_queue_totals=true", 404))
-            consumers += _entries(get(f"consumers/{path}", 404))
+            listed = get(f"consumers/{path}", 404, NO_STATISTICS)
+            lists_consumers &= isinstance(listed, list) or "bad_request" not in str(listed)
+            consumers += _entries(listed)
         counts = consumer_counts(consumers)
         shown = [queue_figures(queue, counts) for queue in queues if _is_listed(queue)]
         _classify(api, shown, queues, apps)
         _weigh_dead_letters(api, shown, apps)
     finally:
         api.close()
-    return {
+    answer: BrokerAnswer = {
         "versions": {name: overview[key] for name in PRODUCTS if (key := f"{name}_version") in overview},
         "alarms": sorted(set(map(_alarm_name, alarms))),
         "nodes": [node_figures(node, alarms) for node in nodes],
@@ -91,6 +95,9 @@ def by_api(api: management_api.Management, vhosts: Collection[str], apps: Sequen
             for each in consumers
         ],
     }
+    if not lists_consumers:
+        del answer["consumers"]
+    return answer
 
 
 def _alarm_name(alarm: Mapping[str, str]) -> str:
@@ -199,15 +206,19 @@ def broker_at(end: Endpoint, question: Question) -> BrokerAnswer:
     vhosts = [app.vhost for app in question.stack.apps]
     answer = by_api(question.management(end, "monitor", TIMEOUT), vhosts, question.stack.apps)
     same_node = (broker.amqp for broker in question.stack.brokers if broker.management == end)
-    with suppress(AmqpError, OSError):  # the monitor of a managed broker may have no right to AMQP
+    try:
         if amqp := next(same_node, question.stack.endpoints.amqp):
             _add_new_consumers(answer, amqp, question)
+    except (AmqpError, OSError) as error:
+        # The monitor of a managed broker may have no right to AMQP.
+        if "consumers" not in answer:
+            raise NoAnswer(f"RabbitMQ has no statistics, and counts no consumers by AMQP: {error}") from error
     return answer
 
 
 def _add_new_consumers(answer: BrokerAnswer, end: Endpoint, question: Question) -> None:
     """Count by AMQP the consumers of each queue for which the management API lists fewer than it has workers,
-    or more.
+    or more; of every queue if the API lists none.
 
     The API lists a consumer up to five seconds late, and a worker replaces its consumers while it receives
     countdown tasks (the patch `countdown_prefetch`). The port of such a consumer is unknown.
@@ -215,13 +226,16 @@ def _add_new_consumers(answer: BrokerAnswer, end: Endpoint, question: Question) 
     for app in question.stack.apps:
         vhost, workers = app.vhost, Counter(name for worker in app.workers for name in worker.queues)
         own = (queue for queue in answer["queues"] if queue["vhost"] == vhost)
-        if not (short := [queue for queue in own if 0 < workers[queue["name"]] != queue["consumers"]]):
+        is_listed = "consumers" in answer
+        short = [queue for queue in own if not is_listed or 0 < workers[queue["name"]] != queue["consumers"]]
+        if not short:
             continue
         place, login = (end.host, end.port), question.login("monitor")
         with Connection(*place, *login, vhost, timeout=TIMEOUT, context=question.context(end)) as connection:
             for queue in short:
                 _, counted = connection.count(queue["name"]) or (0, 0)
-                queue["consumers"] = min(queue["consumers"], max(counted, workers[queue["name"]]))
+                listed = queue["consumers"] if is_listed else counted
+                queue["consumers"] = min(listed, max(counted, workers[queue["name"]]))
                 for _ in range(counted - queue["consumers"]):
                     answer["consumers"].append(
                         {"vhost": vhost, "queue": queue["name"], "peer": 0, "prefetch": 0}
@@ -243,7 +257,7 @@ def managed_broker(question: Question, end: Endpoint) -> BrokerAnswer:
     if management:
         try:
             answer = broker_at(management, question)
-            del answer["consumers"]
+            answer.pop("consumers", None)
             # LavinMQ tells its memory and disk to administrators only.
             return {
                 **answer,
