@@ -35,6 +35,7 @@
     packages_names: >-
       {{ (packages_facts | selectattr('key', 'search', '_packages$') | map(attribute='value') | flatten)
         + (packages_vendor.names if not ansible_facts.rabbitry.packages['rabbitmq-server'].installed else [])
-        + (rabbitry_plan.apps | map(attribute='packages') | flatten if group_names | intersect(['workers', 'scheduler', 'dashboard']) else [])
+        + (rabbitry_plan.apps | map(attribute='packages') | flatten | rabbitry.stack.system_packages(ansible_facts.os_family)
+          if group_names | intersect(['workers', 'scheduler', 'dashboard']) else [])
         + (['supervisor'] if ansible_facts.rabbitry.supervisor == 'supervisord' else [])
         + (ansible_facts.rabbitry.newer | selectattr('role', 'eq', 'service') | map(attribute='pin') | list) }}

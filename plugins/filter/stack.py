@@ -10,6 +10,7 @@ from ansible.errors import AnsibleFilterError
 from jinja2 import pass_context
 
 from ..module_utils.layout import stable_path
+from ..module_utils.packages import libraries
 from ..module_utils.rabbitmq import cluster, exported, objects
 from ..module_utils.releases import shell_environment
 from ..plugin_utils import backup_key, controller_files, host_reports, packed_modules
@@ -80,6 +81,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
         host_reports.restored,
         host_reports.retired,
         layout.own_directories,
+        libraries.system_packages,
         library.celery_library,
         loader_variables.celery_loader_variables,
         managed_addresses.managed_ca,

@@ -1,74 +1,102 @@
-"""Finds the system packages for a library or program that an application or its build lacks."""
+"""Finds the system packages that an application lacks, and their names on each family of systems."""
 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from pathlib import Path
 
 from . import versions
 
-MANAGERS = ("apt", "dnf", "brew")
-# (pattern of an error message, packages for apt, for dnf, for brew); the first match counts.
+# {family of systems: its package manager}
+MANAGERS = {"Debian": "apt", "RedHat": "dnf", "Darwin": "brew"}
+# {Debian's package: (those of dnf, those of brew)}; "" is none, as for what comes with Apple's own tools.
+NAMES = {
+    "build-essential": ("gcc gcc-c++ make", ""),
+    "cargo": ("cargo", "rust"),
+    "default-libmysqlclient-dev": ("mariadb-connector-c-devel", "mysql-client"),
+    "ffmpeg": ("ffmpeg-free", "ffmpeg"),
+    "g++": ("gcc-c++", ""),
+    "gcc": ("gcc", ""),
+    "gdal-bin": ("gdal", "gdal"),
+    "imagemagick": ("ImageMagick", "imagemagick"),
+    "libcairo2": ("cairo", "cairo"),
+    "libcurl4-openssl-dev": ("libcurl-devel", "curl"),
+    "libffi-dev": ("libffi-devel", "libffi"),
+    "libgdal-dev": ("gdal-devel", "gdal"),
+    "libgl1": ("mesa-libGL", ""),
+    "libharfbuzz-subset0": ("harfbuzz", "harfbuzz"),
+    "libjpeg-dev": ("libjpeg-turbo-devel", "jpeg-turbo"),
+    "libkrb5-dev": ("krb5-devel", "krb5"),
+    "libldap-dev": ("openldap-devel", "openldap"),
+    "libmagic1": ("file-libs", "libmagic"),
+    "libmemcached-dev": ("libmemcached-awesome-devel", "libmemcached"),
+    "libpango-1.0-0": ("pango", "pango"),
+    "libpangoft2-1.0-0": ("pango", "pango"),
+    "libpq-dev": ("libpq-devel", "libpq"),
+    "libpq5": ("libpq", "libpq"),
+    "libsasl2-dev": ("cyrus-sasl-devel", ""),
+    "libssl-dev": ("openssl-devel", "openssl@3"),
+    "libxml2-dev": ("libxml2-devel", ""),
+    "libxmlsec1-dev": ("xmlsec1-devel xmlsec1-openssl-devel libtool-ltdl-devel", "libxmlsec1"),
+    "libxslt1-dev": ("libxslt-devel", ""),
+    "libzbar0": ("zbar", "zbar"),
+    "pkg-config": ("pkgconf-pkg-config", "pkgconf"),
+    "poppler-utils": ("poppler-utils", "poppler"),
+    "python3-dev": ("python3-devel", ""),
+    "tesseract-ocr": ("tesseract", "tesseract"),
+    "unixodbc": ("unixODBC", "unixodbc"),
+    "zlib1g-dev": ("zlib-devel", ""),
+}
+# (pattern of an error message, Debian's packages); the first match counts.
 KNOWN = (
-    (r"\bpg_config\b|libpq-fe\.h", "libpq-dev gcc python3-dev", "libpq-devel gcc python3-devel", "libpq"),
+    (r"\bpg_config\b|libpq-fe\.h", "libpq-dev gcc python3-dev"),
     (
         r"\b(?:mysql|mariadb)_config\b|Can not find valid pkg-config name|mysql\.h",
         "default-libmysqlclient-dev pkg-config gcc python3-dev",
-        "mariadb-connector-c-devel pkgconf gcc python3-devel",
-        "mysql-client pkgconf",
     ),
-    (r"\blibpq\.so", "libpq5", "libpq", "libpq"),
-    (r"\blibGL\.so", "libgl1", "mesa-libGL", ""),
-    (r"failed to find libmagic", "libmagic1", "file-libs", "libmagic"),
-    (r"[Cc]ould not find the GDAL library", "gdal-bin", "gdal", "gdal"),
-    (r"Unable to find zbar shared library", "libzbar0", "zbar", "zbar"),
-    (
-        r"cannot load library 'libgobject-2|cannot load library 'libpango",
-        "libpangoft2-1.0-0",
-        "pango",
-        "pango",
-    ),
-    (
-        r"libxml2 and libxslt development packages",
-        "libxml2-dev libxslt1-dev",
-        "libxml2-devel libxslt-devel",
-        "",
-    ),
-    (
-        r"xmlsec",
-        "libxmlsec1-dev pkg-config gcc python3-dev",
-        "xmlsec1-devel xmlsec1-openssl-devel libtool-ltdl-devel pkgconf gcc python3-devel",
-        "libxmlsec1 pkgconf",
-    ),
-    (r"openssl/\w+\.h", "libssl-dev gcc python3-dev", "openssl-devel gcc python3-devel", "openssl"),
-    (r"krb5-config|gssapi\.h", "libkrb5-dev gcc python3-dev", "krb5-devel gcc python3-devel", "krb5"),
-    (r"gdal-config|\bgdal\.h", "libgdal-dev g++ python3-dev", "gdal-devel gcc-c++ python3-devel", "gdal"),
-    (
-        r"curl-config|curl/curl\.h",
-        "libcurl4-openssl-dev libssl-dev gcc python3-dev",
-        "libcurl-devel openssl-devel gcc python3-devel",
-        "curl",
-    ),
-    (
-        r"jpeglib\.h|not be found for jpeg",
-        "libjpeg-dev zlib1g-dev gcc python3-dev",
-        "libjpeg-turbo-devel zlib-devel gcc python3-devel",
-        "jpeg-turbo",
-    ),
-    (r"[Cc]an't find Rust|cargo\b.*not (?:found|installed)", "cargo gcc", "cargo gcc", "rust"),
-    (r"Git executable not found", "git", "git", "git"),
-    (r"\bffi\.h\b", "libffi-dev gcc python3-dev", "libffi-devel gcc python3-devel", "libffi"),
-    (r"\b(?:lber|ldap)\.h\b|`python-ldap=", "libldap-dev libsasl2-dev gcc", "openldap-devel gcc", "openldap"),
+    (r"\blibpq\.so|libpq library not found", "libpq5"),
+    (r"\blibGL\.so", "libgl1"),
+    (r"failed to find libmagic", "libmagic1"),
+    (r"[Cc]ould not find the GDAL library", "gdal-bin"),
+    (r"Unable to find zbar shared library", "libzbar0"),
+    (r"cannot load library 'libgobject-2|cannot load library 'libpango", "libpangoft2-1.0-0"),
+    (r"libxml2 and libxslt development packages", "libxml2-dev libxslt1-dev"),
+    (r"xmlsec", "libxmlsec1-dev pkg-config gcc python3-dev"),
+    (r"openssl/\w+\.h", "libssl-dev gcc python3-dev"),
+    (r"krb5-config|gssapi\.h", "libkrb5-dev gcc python3-dev"),
+    (r"gdal-config|\bgdal\.h", "libgdal-dev g++ python3-dev"),
+    (r"curl-config|curl/curl\.h", "libcurl4-openssl-dev libssl-dev gcc python3-dev"),
+    (r"jpeglib\.h|not be found for jpeg", "libjpeg-dev zlib1g-dev gcc python3-dev"),
+    (r"[Cc]an't find Rust|cargo\b.*not (?:found|installed)", "cargo gcc"),
+    (r"Git executable not found", "git"),
+    (r"\bffi\.h\b", "libffi-dev gcc python3-dev"),
+    (r"\b(?:lber|ldap)\.h\b|`python-ldap=", "libldap-dev libsasl2-dev gcc"),
     (
         r"\bPython\.h\b|(?:gcc|cc|clang)\S*'?:? (?:failed: )?No such file or directory"
         r"|No such file or directory: '\S*(?:gcc|cc|g\+\+)'|need a C compiler"
         r"|command '\S*(?:gcc|cc|clang)' failed|[Uu]nable to find a compiler",
         "gcc python3-dev",
-        "gcc python3-devel",
-        "",
     ),
 )
 SHARED = re.compile(r"\b(?P<name>lib[\w+.-]+?)\.so\.(?P<version>\d+)\S*: cannot open shared object file")
+
+
+def system_packages(names: Iterable[str], family: str = "Debian") -> list[str]:
+    """Return what an application's system packages are called on a `family` of systems, as in `os_family`.
+
+    Debian's names of common libraries are translated, and other names stay. A name that begins with `apt:`,
+    `dnf:` or `brew:` is for that package manager alone, and is not translated.
+    """
+    manager, found = MANAGERS.get(family, "apt"), []
+    for name in names:
+        only, _, own = name.partition(":")
+        if only in MANAGERS.values():
+            found += [own] if only == manager else []
+        else:
+            others = dict(zip(("dnf", "brew"), NAMES.get(name.removesuffix("t64"), ()), strict=False))
+            found += others.get(manager, name).split()
+    return list(dict.fromkeys(found))
 
 
 def hint_for(said: str) -> str:
@@ -80,13 +108,15 @@ def hint_for(said: str) -> str:
 
 
 def packages_for(said: str, root: Path = Path("/")) -> list[str]:
-    """The system packages whose absence caused the error message `said`; [] when it is not recognised."""
+    """The system packages whose absence caused the error message `said`; [] when it is not recognised.
+
+    They have Debian's names on each system, since a project's settings hold for all its environments.
+    """
     manager = versions.manager(root)
-    if manager not in MANAGERS:
-        return []
-    for pattern, *names in KNOWN:
+    family = next((family for family in MANAGERS if MANAGERS[family] == manager), "")
+    for pattern, names in KNOWN if family else ():
         if re.search(pattern, said):
-            return [_name_on_host(name, root) for name in names[MANAGERS.index(manager)].split()]
+            return [_name_on_host(name, root) for name in names.split() if system_packages([name], family)]
     library = SHARED.search(said)
     # Only on Debian do the names of packages follow from those of libraries.
     if library is None or manager != "apt":

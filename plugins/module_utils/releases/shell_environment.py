@@ -10,6 +10,8 @@ from collections.abc import Mapping
 
 # The PATH of systemd's services; Ubuntu's has the last directory.
 SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/snap/bin"
+# Homebrew does not link libpq into its prefix, and psycopg finds the library by `pg_config` in this folder.
+LIBPQ = "opt/libpq/bin"
 OPEN_FILES = 65536
 # Output reaches a log at once, and in order with the errors.
 UNBUFFERED = {"PYTHONUNBUFFERED": "1"}
@@ -58,7 +60,8 @@ def process_environment(
     The programs of the virtual environment `venv` are first on PATH. They are followed by the PATH among the
     `variables`, or else by `path`, or else by the system's, which on a Mac begins at Homebrew's `prefix`.
     """
-    system = f"{prefix}/bin:{prefix}/sbin:/usr/bin:/bin:/usr/sbin:/sbin" if prefix else SYSTEM_PATH
+    mac = f"{prefix}/bin:{prefix}/sbin:/usr/bin:/bin:/usr/sbin:/sbin:{prefix}/{LIBPQ}"
+    system = mac if prefix else SYSTEM_PATH
     return {
         **UNBUFFERED,
         "RABBITRY_OPEN_FILES": str(OPEN_FILES),

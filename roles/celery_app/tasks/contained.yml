@@ -21,7 +21,7 @@
         commit: "{{ __celery_app_fetched.origin.commit }}"
         exclude: "{{ celery_app_exclude }}"
         package: "{{ __celery_app_fetched.package }}"
-        system_packages: "{{ celery_app_packages }}"
+        system_packages: "{{ celery_app_packages | rabbitry.stack.system_packages }}"
         directories: "{{ celery_app_directories | rabbitry.stack.own_directories(celery_app_user, celery_app_group) }}"
         packages: "{{ __celery_app_fetched.files }}"
         environment:

@@ -7,6 +7,9 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import libraries
 
+from rabbitry.detect.installation import PORTABLE
+from rabbitry.detect.packages import SYSTEM
+
 SHARED = "ImportError: {}: cannot open shared object file: No such file or directory"
 
 
@@ -50,10 +53,29 @@ def test_debian_has_a_package_for_it(said: str, packages: list[str], debian: Pat
     assert libraries.packages_for(said, debian) == packages
 
 
-def test_red_hat_calls_them_otherwise(tmp_path: Path) -> None:
+def test_a_hint_has_names_that_hold_on_every_system(tmp_path: Path) -> None:
     (tmp_path / "usr/bin").mkdir(parents=True)
     assert libraries.packages_for("pg_config", tmp_path) == []
     (tmp_path / "usr/bin/dnf").touch()
-    assert libraries.packages_for("pg_config", tmp_path) == ["libpq-devel", "gcc", "python3-devel"]
-    assert libraries.packages_for(SHARED.format("libpq.so.5"), tmp_path) == ["libpq"]
+    assert libraries.packages_for("pg_config", tmp_path) == ["libpq-dev", "gcc", "python3-dev"]
     assert libraries.packages_for(SHARED.format("libstrange.so.5"), tmp_path) == []
+
+
+@pytest.mark.parametrize(
+    ("family", "names"),
+    [
+        ("Debian", "libpq5 libpq-dev python3-dev libmagic1t64 jq libc6:i386 libvips42"),
+        ("RedHat", "libpq libpq-devel python3-devel file-libs jq libc6:i386 vips"),
+        ("Darwin", "libpq libmagic jq libc6:i386 gcc"),
+    ],
+)
+def test_each_family_gets_its_own_names(family: str, names: str) -> None:
+    given = "libpq5 libpq-dev python3-dev libmagic1t64 jq libc6:i386 apt:libvips42 dnf:vips brew:gcc"
+    assert libraries.system_packages(given.split(), family) == names.split()
+
+
+def test_each_name_that_init_or_a_hint_writes_is_translated() -> None:
+    written = {*PORTABLE, *(name for names in SYSTEM.values() for name in names)}
+    written |= {name for _, names in libraries.KNOWN for name in names.split()}
+    alike = {"gettext", "ghostscript", "git", "graphviz", "pandoc"}
+    assert written - libraries.NAMES.keys() == alike
