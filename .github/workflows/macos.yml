@@ -20,7 +20,7 @@ jobs:
       - run: ./inv test --suite unit
       - if: matrix.celery == '5.6'
         run: |
-          printf 'stack_celery_set: "5.6"\nstack_queue_type: classic\n' >inventory/group_vars/local.yml
+          printf 'stack_celery_set: "5.6"\n' >inventory/group_vars/local.yml
       - run: ./inv up --check
       - run: ./inv up
       - run: ./inv smoke

@@ -41,6 +41,8 @@
         rolespec_validate: false
       vars:
         __celery_app_folder: "{{ rabbitry_folder }}"
+        # The working folder may have other pins than the release.
+        __celery_app_asked_set: "{{ '' if wiring_app.own_set else wiring_app.celery_set }}"
 
     - name: Write packages.json
       rabbitry.stack.document:

@@ -54,7 +54,7 @@ from ..plugin_utils.source.application import Application, sources
 from ..plugin_utils.stack import brokers as broker_kinds
 from ..plugin_utils.stack import cluster_nodes
 from ..plugin_utils.stack.application_facts import remember
-from ..plugin_utils.stack.celery_versions import fitting_set
+from ..plugin_utils.stack.celery_versions import LEADING
 from ..plugin_utils.stack.description import stack_hosts
 from .from_disk import ModuleRunner
 
@@ -320,10 +320,10 @@ def read_roles(
     """
     given, stack, resolver, faults = inventory.given, inventory.stack, inventory.resolver, inventory.faults
     for app in applications(stack):
-        if app["own_set"] and not faults and app["label"] not in inventory.kept:
-            venv = None if engine else facts["applications"].get(app["label"], {}).get("venv")
-            celery_set = fitting_set(venv["packages"] if venv else {}) or fetched[app["label"]].celery_set
-            remember(str(inventory.state), app["label"], celery_set=celery_set)
+        venv = None if engine else facts["applications"].get(app["label"], {}).get("venv")
+        if not faults and app["label"] not in inventory.kept and (venv or not app["venv"]):
+            pins = venv["packages"] if venv else fetched[app["label"]].celery
+            remember(str(inventory.state), app["label"], pins={n: pins[n] for n in LEADING if n in pins})
     ansible_facts = {**given.get("ansible_facts", {}), **host_facts(facts, None, engine)}
     probed = replace(resolver, given={**given, "ansible_facts": ansible_facts})
     names = [name for options in inventory.roles.values() for name in options if name in given]

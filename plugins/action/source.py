@@ -16,11 +16,10 @@ from ..plugin_utils.fault import refusal
 from ..plugin_utils.source import application
 from ..plugin_utils.source.commands import Tools
 from ..plugin_utils.source.groups import Chosen
-from ..plugin_utils.stack import celery_versions
+from ..plugin_utils.stack.celery_versions import fitting_set, lock_text, with_pinned_versions
 
 # Ansible makes this directory for one run, and all hosts of the run share it.
 RUN = C.DEFAULT_LOCAL_TMP
-LOCKS = Path(__file__).resolve().parents[2] / "roles/celery_app/files/locks"
 
 
 class ActionModule(ActionBase):
@@ -37,22 +36,23 @@ class ActionModule(ActionBase):
             source=given["source"],
             module=given["module"],
             requirements=given["requirements"],
-            celery_set=given["set"],
             install=given["install"],
             venv=given["venv"],
             exclude=given["exclude"],
             chosen=Chosen(given["groups"], given["extras"]),
             sample=Path(given["sample"]),
-            poetry=text("poetry.txt"),
+            poetry=lock_text("poetry.txt"),
             locate=partial(resolve_inventory_path, self._loader),
         )
         tools = Tools(Path(given["cache"]), given["index"], run=RUN)
         found = application.resolve(decisions, tools) if given["fetch"] else application.Application()
         if found.faults:
             return {**result, **refusal(found.faults)}
+        celery_set = fitting_set(found.celery, given["set"])
         return {
             **result,
             "changed": False,
+            "set": celery_set,
             "root": str(found.root or ""),
             "package": found.package,
             "identity": found.identity,
@@ -67,10 +67,5 @@ class ActionModule(ActionBase):
                 "origin": found.packages.origin,
                 "offered": {name: list(part) for name, part in found.packages.offered.items()},
             },
-            "leading": celery_versions.with_pinned_versions(text(f"{given['set']}.in"), found.packages.pins),
+            "leading": with_pinned_versions(lock_text(f"{celery_set}.in"), found.packages.pins),
         }
-
-
-def text(name: str) -> str:
-    """The text of a requirements or lock file of the role celery_app."""
-    return (LOCKS / name).read_text(encoding="utf-8")

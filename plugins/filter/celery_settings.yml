@@ -15,7 +15,7 @@ DOCUMENTATION:
     it is said by `broker_tls` and `backend_tls`, by default both, and without a file the system's CAs count.
     `broker` is a kind of brokers.py beside this file; with Redis, `longest_countdown` are the seconds that a
     task may wait at a worker. A `visibility_timeout` replaces the one that follows from these.
-    Raises ValueError for no queue, an unknown set, and a set that does not work with the queue type.
+    Raises ValueError for no queue, and for an unknown set.
 EXAMPLES: |
   {{ queues | rabbitry.stack.celery_settings(exchange='tasks', queue_type='', longest_task=300,
       prefetch=4, celery_set='5.7', events=True, brokers=1, master='', settings=None, ca_file='',

@@ -111,6 +111,7 @@ options:
           hosts: {description: Addresses of its nodes., type: list, elements: str, required: true}
           port: {description: The port of all nodes., type: int, required: true}
           tls: {description: Whether that speaks TLS., type: bool, default: false}
+          transient: {description: Why to try a transient queue; empty for never., type: str, default: ""}
           logins:
             description: Accounts of applications.
             type: list

@@ -62,7 +62,7 @@ options:
     type: bool
     default: true
   set:
-    description: Name of the pinned set of Celery packages.
+    description: The pinned set of Celery packages, for an application whose own pins go with it.
     type: str
     required: true
   cache:
@@ -135,6 +135,10 @@ wish:
 packages:
   description: The file C(origin) that lists the packages, and those C(offered) by groups that are not chosen.
   type: dict
+  returned: success
+set:
+  description: The set that fits the application's pins.
+  type: str
   returned: success
 leading:
   description: Packages of the Celery set whose versions the application's requirements must not change.

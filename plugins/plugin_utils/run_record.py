@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from .reads import Read
     from .schema.app_types import App
 
-NAME, SCHEMA = "last-up.json", 4
+NAME, SCHEMA = "last-up.json", 5
 
 # The keys for the digests of a successful run's inputs: of `up`, of `topology`, and of `up` or `deploy`
 # without the applications' sources.

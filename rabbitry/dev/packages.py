@@ -8,7 +8,7 @@ import shutil
 import tempfile
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from pathlib import Path
 from typing import Any
 
@@ -17,13 +17,16 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.errors import Hinte
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import trees
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import (
     build,
+    kept,
     pythons,
     requirements,
     uv,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.requirements import Line
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versions import lock_text
 
 from rabbitry.ansible import inventory
+from rabbitry.detect.installation import OF_ITS_TIME
 from rabbitry.dev.folder import has_lists, own_venv, package_lists, up_to
 from rabbitry.dev.log import Log
 from rabbitry.env.description import Description, local_path, play
@@ -41,6 +44,7 @@ class Needed:
     fields.
     """
 
+    set: str
     lock: str
     wanted: str
     leading: str
@@ -184,21 +188,14 @@ class Packages:
         if (venv / COMPLETE).exists() and (venv / "bin/python").exists():
             (venv / COMPLETE).touch()
             return venv
-        lacking = "none" if self.top else "none with Python 3.11 or newer"
+        lacking = "none; to use your own, activate it first" if self.top else "none with Python 3.11 or newer"
         self.log.say(f"building a virtual environment, since the project has {lacking}")
         needed = self._read()
-        # The release's Python may have been downloaded.
-        homes = (
-            pythons.choose(home, description.python, pythons.Wish(**needed.wish)) for home in self._homes
-        )
-        python = min(homes, key=lambda python: bool(python.download))
         with tempfile.TemporaryDirectory() as sent:
             program = self._uv(needed, sent)
-            if python.download:
-                (home / pythons.FOLDER).mkdir(exist_ok=True)
-                pythons.download(home, python, program, description.python_mirror)
+            python, lock = self._python(needed, program), lock_text(f"{needed.set}.txt")
             trees.delete(venv)
-            texts = description.lock, needed.wanted, python.path, python.version, needed.lock, needed.leading
+            texts = lock, needed.wanted, python.path, python.version, needed.lock, needed.leading
             build.fill(venv, build.Recipe(*texts, install=needed.package), program)
             if needed.package:
                 self._install_project(program, venv, needed)
@@ -209,9 +206,24 @@ class Packages:
                 trees.delete(old.parent, first=COMPLETE)
         return venv
 
-    @property
-    def _homes(self) -> tuple[Path, Path]:
-        return self.description.directory, Path(self.description.home)
+    def _python(self, needed: Needed, program: uv.Uv) -> pythons.Python:
+        """Find or download the project's Python; if it names none, preferably the one that `init` writes."""
+        description, home, wish = self.description, self.description.directory, pythons.Wish(**needed.wish)
+
+        def get(wanted: str) -> pythons.Python:
+            # The release's Python may have been downloaded.
+            found = (pythons.choose(place, wanted, wish) for place in (home, Path(description.home)))
+            python = min(found, key=lambda python: bool(python.download))
+            if python.download:
+                (home / pythons.FOLDER).mkdir(exist_ok=True)
+                pythons.download(home, python, program, description.python_mirror)
+            return python
+
+        of_its_time = OF_ITS_TIME.get(kept.series(needed.lock or needed.wanted))
+        if of_its_time and self.top and not (description.python or wish.versions):
+            with suppress(HintedError):
+                return get(of_its_time)
+        return get(description.python)
 
     def _install_project(self, program: uv.Uv, venv: Path, needed: Needed) -> None:
         """Install the project itself in editable mode, for one that can only be imported after
@@ -232,7 +244,7 @@ class Packages:
         given |= {"celery_app_module": ""} if self.top and not is_installable else {}
         play(self.environment, self.app, self.description.directory, given)
         data = json.loads((self.description.directory / "packages.json").read_text(encoding="utf-8"))
-        return Needed(*(data[key] for key in ("lock", "wanted", "leading", "package", "files", "wish")))
+        return Needed(*(data[key] for key in (field.name for field in fields(Needed))))
 
     def _uv(self, needed: Needed | None = None, sent: str = "") -> uv.Uv:
         """Return uv with the settings that it has on a host, after copying the project's package files into

@@ -11,7 +11,7 @@ from typing import cast
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import build
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.dev_guard import FACTS
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import celery_versions
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import deprecated_features
 
 from rabbitry.dev.commands import Command
 from rabbitry.errors import StackError, listed
@@ -22,9 +22,9 @@ class Facts:
     """One message of a process; in_application/dev_guard.py writes it.
 
     `queues` are those that a worker takes. `dev` has `added` some of them, and may have `renamed` the worker.
-    The project's processes have `sent` its tasks to these queues. `rabbitmq` is the broker's version, which
-    only a Celery before 5.7 asks for. `refused` is the address for which the process has ended, since `dev`
-    had `announced` another one.
+    The project's processes have `sent` its tasks to these queues. `queue_error` is the broker's answer to
+    the own queues of a Celery before 5.7. `refused` is the address for which the process has ended, since
+    `dev` had `announced` another one.
     """
 
     queues: tuple[str, ...] = ()
@@ -32,7 +32,7 @@ class Facts:
     sent: tuple[str, ...] = ()
     renamed: str = ""
     celery: str = ""
-    rabbitmq: str = ""
+    queue_error: str = ""
     refused: str = ""
     announced: str = ""
 
@@ -71,12 +71,10 @@ def refusal(command: Command) -> StackError | None:
 
 
 def misfit(told: Sequence[Facts]) -> StackError | None:
-    """Why the workers' Celery cannot work with their RabbitMQ, as `up` judges it; None if it can."""
-    for facts in (facts for facts in told if facts.rabbitmq):
-        if celery_versions.incompatibility(facts.celery, "classic", facts.rabbitmq):
-            return StackError(
-                f"Celery {facts.celery} does not work with RabbitMQ {facts.rabbitmq}: the broker refuses its "
-                "control queues (error 541), and plain tasks wait behind countdown tasks",
-                "./inv help rabbitmq/transient_queues   # require `celery>=5.7`, or permit those queues",
-            )
+    """Why the workers' Celery cannot work with their RabbitMQ; None if it can."""
+    for facts in (facts for facts in told if deprecated_features.TRANSIENT_QUEUES in facts.queue_error):
+        return StackError(
+            f"RabbitMQ refuses the queues by which Celery {facts.celery} controls workers, so no task runs",
+            f"{deprecated_features.PERMIT}   # for the stack's own broker: ./inv up --servers-only",
+        )
     return None

@@ -7,14 +7,13 @@ from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files, projects
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.dev_loader import ADDRESSES
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import library
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import celery_versions, library
 
 from rabbitry.found.environment import FoundEnvironment
 from rabbitry.stack.project_folder import SETTINGS
 
 # For the first import of a project that reads Celery's variables, and has no value for them.
 URL = "redis://localhost:6379/0"
-CELERY_SET = "5.7"
 
 
 def with_own_variables(environment: FoundEnvironment, described: Any) -> Any:
@@ -47,5 +46,5 @@ def without_settings(environment: FoundEnvironment) -> dict[str, object] | None:
         },
         "files": library.celery_library(str(home)),
         "services": [{"name": "stack-beat", "command": ["celery", "beat"], "runtime_dirs": []}],
-        "lock": (library.FOLDER.with_name("locks") / f"{CELERY_SET}.txt").read_text(encoding="utf-8"),
+        "lock": celery_versions.lock_text(f"{celery_versions.NEWEST}.txt"),
     }

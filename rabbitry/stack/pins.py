@@ -32,7 +32,7 @@ def broker_of(environment: Environment) -> str:
     except OSError:
         return ""
     found = re.search(r"^RABBITRY_RABBITMQ_IMAGE=(\S+)", text, re.M)
-    return found[1] if found else broker_image.FOR_OLDER_CELERY
+    return found[1] if found else broker_image.OLDER
 
 
 def ended(environment: Environment, today: date, *, has_vendor: bool = False) -> Iterator[Fault]:

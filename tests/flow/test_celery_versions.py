@@ -1,4 +1,7 @@
-"""One host runs an application for each series of Celery that projects pin, and none of their tasks waits."""
+"""One host runs an application for each series of Celery that projects pin, and none of their tasks waits.
+
+That holds on Debian 13, and on the newest RabbitMQ with the defaults of its makers.
+"""
 
 from __future__ import annotations
 
@@ -9,6 +12,7 @@ import pytest
 import yaml
 
 from tests.support import application
+from tests.support.broker import deny_deprecated_features
 from tests.support.checkout import CLONE, Checkout
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
@@ -20,6 +24,7 @@ PINS = {
     "c55": {"celery": "5.5.3", "kombu": "5.5.4", "tornado": "6.5.2"},
     "c56": {"celery": "5.6.3", "kombu": "5.6.2", "redis": "8.0.1"},
     "newer-kombu": {"celery": "5.6.3", "kombu": "5.7.0"},
+    "older-newer-kombu": {"celery": "5.4.0", "kombu": "5.7.0"},
     "c57": {"celery": "5.7.0"},
 }
 CODE = """\
@@ -51,9 +56,11 @@ print(json.dumps([found, answers]))
 """
 
 
-@pytest.fixture(scope="module")
-def checkout() -> Iterator[Checkout]:
-    with Checkout.fresh("versions") as found:
+@pytest.fixture(scope="module", params=["trixie", "testing"])
+def checkout(request: pytest.FixtureRequest) -> Iterator[Checkout]:
+    with Checkout.fresh("versions", request.param) as found:
+        if request.param == "testing":
+            deny_deprecated_features(found.host)
         apps = []
         for name, pins in PINS.items():
             folder = f"/srv/apps/{name}"
@@ -80,6 +87,10 @@ def test_an_application_runs_with_the_versions_that_it_pins(checkout: Checkout, 
     versions, answers = application.python(checkout.host, CLIENT, seconds=300, app=name)
     assert {package: versions[package] for package in PINS[name]} == PINS[name]
     assert answers == [6, 3, 4]
+
+
+def test_smoke_passes(checkout: Checkout) -> None:
+    assert "checks passed" in checkout.inv("smoke", seconds=900).out
 
 
 def test_a_second_run_changes_nothing(checkout: Checkout) -> None:

@@ -10,6 +10,7 @@ import pytest
 
 from tests.flow import flower
 from tests.projects import flask_project
+from tests.support.broker import deny_deprecated_features
 from tests.support.checkout import CLONE, Checkout
 from tests.support.wait import wait_until
 
@@ -85,6 +86,7 @@ def plan(checkout: Checkout) -> list[tuple[str, str]]:
 @pytest.fixture(scope="module")
 def newest() -> Iterator[Checkout]:
     with Checkout.fresh("newest", "testing") as found:
+        deny_deprecated_features(found.host)
         flask_project.write(found.host)
         found.host.write(LOCAL, json.dumps(flask_project.DECISIONS))
         yield found
@@ -135,3 +137,14 @@ def test_pruning_leaves_flower_its_events(newest: Checkout) -> None:
     before = heard(newest)
     assert "checks passed" in newest.inv("smoke", seconds=QUICK).out
     wait_until(lambda: heard(newest) > before, 30, "Flower hears of the tasks that smoke has sent")
+
+
+@pytest.mark.long
+def test_status_and_doctor_need_no_statistics(newest: Checkout) -> None:
+    without = {"rabbitmq_settings": {"deprecated_features.permit.management_metrics_collection": False}}
+    newest.host.write(LOCAL, json.dumps(flask_project.DECISIONS | DECLARED | without))
+    newest.inv("up", seconds=UP)
+    assert "nothing wrong" in newest.inv("status", seconds=QUICK).out
+    assert "no problem found" in newest.inv("doctor", seconds=QUICK).out
+    newest.host.run(["systemctl", "stop", "stack-worker-default"])
+    assert newest.inv("status", seconds=QUICK, check=False).rc == 1

@@ -32,7 +32,7 @@ if [ -d "$SERVERS" ]; then
 else
   apt-get install -y -qq --no-install-recommends rabbitmq-server redis-server >/dev/null 2>&1
 fi
-apt-get install -y -qq age >/dev/null 2>&1 && mv /usr/bin/age {LIBEXEC}/age
+apt-get install -y -qq age libpq5 >/dev/null 2>&1 && mv /usr/bin/age {LIBEXEC}/age
 useradd --create-home --home-dir {HOME} --shell /bin/bash --user-group dev
 install -d -o dev -g dev "$PREFIX" {HOME}/Library {HOME}/.cache
 for name in Cellar Library bin etc lib opt sbin share var var/db var/lib var/log var/run; do

@@ -24,7 +24,7 @@ CALL = (
     " print('Celery', celery.__version__, 'says', add.delay(2, 3).get(timeout=60))\""
 )
 # The inventory's lines for the sample; Celery 5.7 is the default.
-CHOICE = {"5.6": "{stack_celery_set: '5.6', stack_queue_type: classic}", "5.7": ""}
+CHOICE = {"5.6": "{stack_celery_set: '5.6'}", "5.7": ""}
 UP = 600
 
 

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import TESTED, support
 
 from tests.macos import servers
-from tests.macos.mac import Mac
+from tests.macos.mac import CLONE, Mac
 
 UP = 600
 # Ubuntu 24.04 has RabbitMQ 3.12, RHEL 9 Redis 6.2.
@@ -27,6 +27,9 @@ def test_the_stack_runs_and_is_backed_up(rabbitmq: str, server: str, release: st
         pytest.skip(reason)
     mac = Mac.start(packages=packages)
     try:
+        if rabbitmq == "3.12":
+            # No Homebrew has this release, which does not know the setting.
+            mac.run(f"echo 'rabbitmq_deprecated_features: []' >{CLONE}/inventory/group_vars/local.yml")
         mac.inv("up", seconds=UP)
         status = mac.inv("status", "--json").out
         assert f'"{rabbitmq}.' in status and f'"{release}.' in status

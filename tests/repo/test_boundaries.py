@@ -68,8 +68,8 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
         "dotenv",
         "watchfiles",
     ),
-    # It judges a Celery and a RabbitMQ as `up` does.
-    "rabbitry/dev/workers.py": ("rabbitry", *PURE),
+    # It builds an environment from the locks that `up` uses.
+    "rabbitry/dev/packages.py": ("rabbitry", *PURE),
     # The application's Python imports them.
     "rabbitry/dev/injected/": ("celery", "rabbitry_call"),
     # The settings' files and the manual's tables of ports and of variables are made from the schema.

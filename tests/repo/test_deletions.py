@@ -94,6 +94,7 @@ EXCEPTIONS = {
         plugins/modules/redis_member.py write
     """,
     "it is in the state directory, in a cache, or was written by the same command": """
+        in_application/dev_guard.py refusal_of_queues
         plugins/action/containment.py run
         plugins/action/managed_objects.py run
         plugins/plugin_utils/passwords.py take_over

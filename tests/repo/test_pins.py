@@ -71,26 +71,19 @@ def test_every_pin_gets_fixes() -> None:
 
 
 @pytest.mark.parametrize(
-    ("present", "celery_set", "image"),
+    ("present", "image"),
     [
-        ("", "5.7", broker_image.NEWEST),
-        ("", "5.6", broker_image.FOR_OLDER_CELERY),
-        ("rabbitmq:4.0.5-management", "5.7", broker_image.FOR_OLDER_CELERY),
-        ("rabbitmq:4.2.9-management", "5.7", "rabbitmq:4.2.9-management"),
-        ("rabbitmq:4.4.0-management", "5.6", broker_image.NEWEST),
-        ("rabbitmq:4.9.0-management", "5.7", "rabbitmq:4.9.0-management"),
+        ("", broker_image.NEWEST),
+        ("rabbitmq:4.0.5-management", broker_image.OLDER),
+        ("rabbitmq:4.2.9-management", "rabbitmq:4.2.9-management"),
+        ("rabbitmq:4.4.0-management", broker_image.NEWEST),
+        ("rabbitmq:4.9.0-management", "rabbitmq:4.9.0-management"),
     ],
 )
 def test_a_broker_in_a_container_never_gets_an_image_that_cannot_open_its_data(
-    present: str, celery_set: str, image: str
+    present: str, image: str
 ) -> None:
-    assert broker_image.choose_image(present, [(celery_set, "classic")]) == image
-
-
-def test_an_older_celery_is_refused_on_the_newest_broker_with_the_way_to_an_older_one() -> None:
-    (fault,) = broker_image.faults(broker_image.NEWEST, [("5.6", "classic"), ("5.7", "classic")])
-    assert "Celery 5.6" in fault.message and fault.hint == broker_image.REPLACE
-    assert not list(broker_image.faults("", [("5.6", "classic")]))
+    assert broker_image.choose_image(present) == image
 
 
 def test_doctor_warns_of_the_ended_pins_that_a_stack_uses(tmp_path: Path) -> None:

@@ -14,6 +14,7 @@ from urllib.parse import quote
 import pika
 from pika.adapters.blocking_connection import BlockingChannel
 
+from tests.support.hosts import Host
 from tests.support.remote import Remote
 from tests.support.wait import wait_until
 
@@ -135,3 +136,12 @@ def get(channel: BlockingChannel, queue: str) -> bytes | None:
         return None
     channel.basic_ack(method.delivery_tag)
     return bytes(body)
+
+
+def deny_deprecated_features(host: Host) -> None:
+    """Give the RabbitMQ that a host will get the defaults of 4.3, which Debian's package has changed.
+
+    Any `deprecated_features` line in rabbitmq.conf replaces both.
+    """
+    denied = "-rabbit permit_deprecated_features #{transient_nonexcl_queues=>false,global_qos=>false}"
+    host.run(["systemctl", "set-environment", f"RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS={denied}"])

@@ -121,12 +121,12 @@ WANTED = Wanted(
         WantedPort(number=5672, bind="127.0.0.1", purpose="AMQP", variable="stack_amqp_port"),
         WantedPort(number=4369, bind="127.0.0.1", purpose="epmd", shared_with=("epmd", "systemd")),
     ),
-    celery=(("5.7", "quorum"),),
     disk_limit=200_000_000,
     processes=2,
 )
 SEEN: dict[str, Any] = {
     "ahead": [0.0, 0.1],
+    "permits_deprecated": False,
     "ports": {"open": [], "has_address": False},
     "os": system_with(
         {"system": "Linux", "id": "debian", "version": "13", "name": "Debian GNU/Linux 13 (trixie)"}

@@ -216,8 +216,7 @@ stack_app_defaults: ""
 stack_app_scheduler: ""
 # Where the application is installed; on Linux, the default is /opt/rabbitry. On macOS it is `$(brew --prefix)/var/rabbitry`.
 stack_home: ""
-# Which pinned set of Celery packages to use; if empty, the set that fits your lock file. `"5.6"` is for Celery 5.6 and older. One
-# of `5.6`, `5.7`.
+# The Celery version of an application that pins none. One of `5.6`, `5.7`.
 stack_celery_set: ""
 
 ## Queues and workers

@@ -11,9 +11,10 @@ import os
 import sys
 import traceback
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
+from uuid import uuid4
 
 FACTS = ".facts"
 LOOPBACK = ("", "localhost", "127.0.0.1", "::1")
@@ -76,9 +77,15 @@ def guard(app: Any, announced: str) -> None:
     app.steps["consumer"].add(DevGuard)
 
 
-def rabbitmq_version(app: Any) -> str:
-    """The version that the application's RabbitMQ names; "" for another broker or one that refuses."""
-    with suppress(Exception), app.connection_for_read() as connection:
-        if connection.transport.driver_type == "amqp":
-            return str(connection.ensure_connection(max_retries=0).connection.server_properties["version"])
+def refusal_of_queues(app: Any) -> str:
+    """The error with which the application's RabbitMQ refuses a worker's own queues; else ""."""
+    try:
+        with app.connection_for_read() as connection:
+            if connection.transport.driver_type == "amqp":
+                channel = connection.ensure_connection(max_retries=0).default_channel
+                for queue in (app.control.mailbox.get_queue(uuid4()), app.events.Receiver(channel).queue):
+                    queue(channel).queue_declare()
+                    queue(channel).delete()
+    except Exception as error:
+        return str(error)
     return ""

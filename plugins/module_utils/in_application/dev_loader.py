@@ -219,7 +219,7 @@ def start_worker(sender: Any, **_: object) -> None:
         added=[name for name in app.amqp.queues.consume_from if name not in own],
         renamed=rename(sender),
         celery=celery.__version__,
-        rabbitmq=dev_guard.rabbitmq_version(app) if tuple(celery.VERSION[:2]) < (5, 7) else "",
+        queue_error=dev_guard.refusal_of_queues(app) if tuple(celery.VERSION[:2]) < (5, 7) else "",
     )
     if "RABBITRY_DEBUGGER" in os.environ:
         lift_limits(sender)

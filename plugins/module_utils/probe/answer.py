@@ -251,6 +251,7 @@ class HostFacts(LedgerFacts, HostName, _AddedByPreflight):
     # {server: whether it has data on the host}
     data: dict[str, bool]
     cookie: Cookie | None
+    permits_deprecated: bool
     peers: list[UnreachablePeer]
     ports: PortGuards
     time: float

@@ -7,6 +7,7 @@ import platform
 import sys
 import time
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import cast
 
@@ -18,6 +19,7 @@ from ..host.ports import Listener, clients_of, listeners
 from ..layout import HERE
 from ..packages import versions
 from ..rabbitmq import erlang_cookie
+from ..rabbitmq.deprecated_features import LINES
 from ..services import resting
 from . import foreign_servers, guarded_ports, peers
 from .answer import AppOnHost, Cookie, DatabaseFault, HostFacts, LedgerFacts, ManagedFault
@@ -28,6 +30,12 @@ LEDGERS = f"{HERE.state}/ledger"
 # report them.
 PYTHON = (3, 11)
 ARGUMENTS = extended(DOCUMENTED, ledgers={"default": LEDGERS})
+
+
+def _permits_deprecated() -> bool:
+    with suppress(OSError):
+        return LINES[-1].encode() in Path(f"{HERE.prefix}/etc/rabbitmq/rabbitmq.conf").read_bytes()
+    return False
 
 
 def collect(params: ProbeRequest, check: bool = False) -> HostFacts:
@@ -88,6 +96,7 @@ def collect(params: ProbeRequest, check: bool = False) -> HostFacts:
         "strangers": [],
         "data": {},
         "cookie": None,
+        "permits_deprecated": _permits_deprecated(),
         "peers": peers.unreachable_peers(arguments["peers"]),
         "ports": guarded_ports.port_guards(arguments["address"]),
         "time": 0,

@@ -11,6 +11,7 @@ from typing import TypeVar
 
 from .. import tls
 from ..rabbitmq.amqp import REFUSED, AmqpError, Connection
+from ..rabbitmq.deprecated_features import TRANSIENT_QUEUES
 from ..redis import client
 from . import managed_redis
 from .answer import ManagedFault
@@ -30,7 +31,7 @@ def login_faults(asked: ManagedServers) -> list[ManagedFault]:
     fault for each failure; [] when all works.
 
     `why` is `name`, `refused`, `silent`, `certificate`, `chain` (only some clients refuse the certificate),
-    `login`, `vhost`, `limit`, `right`, one of `managed_redis.missing_abilities`, or `answer`.
+    `login`, `vhost`, `limit`, `right`, `transient`, one of `managed_redis.missing_abilities`, or `answer`.
     """
     found = []
     if rabbitmq := asked.get("rabbitmq"):
@@ -92,10 +93,10 @@ def _rabbitmq(
             ) as broker:
                 is_logged_in = True
                 for name in CONTROL:
-                    # It goes with the connection.
+                    queue = {"name": name.format(uuid.uuid4().hex), "durable": False, "auto_delete": True}
+                    # An exclusive queue goes with the connection, and another one after a second.
                     broker.declare_queue(
-                        {"name": name.format(uuid.uuid4().hex), "durable": False, "auto_delete": True},
-                        exclusive=True,
+                        {**queue, "arguments": {"x-expires": 1000}}, exclusive=not place["transient"]
                     )
         except AmqpError as error:
             faults.append({**account, "why": _amqp_fault_kind(error, is_logged_in), "text": str(error)})
@@ -105,10 +106,12 @@ def _rabbitmq(
 
 
 def _amqp_fault_kind(error: AmqpError, is_logged_in: bool) -> str:
-    """Classify an AMQP error as `limit`, `right`, `login`, `vhost` or `answer`. Its code and whether the
-    login succeeded count most, since RabbitMQ and LavinMQ have different texts.
+    """Classify an AMQP error as `transient`, `limit`, `right`, `login`, `vhost` or `answer`. Its code and
+    whether the login succeeded count most, since RabbitMQ and LavinMQ have different texts.
     """
     text = str(error)
+    if TRANSIENT_QUEUES in text:
+        return "transient"
     if "limit" in text and "is reached" in text:
         return "limit"
     if error.code == REFUSED:

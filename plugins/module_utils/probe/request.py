@@ -71,6 +71,7 @@ class ManagedRabbitmq(ManagedServer):
     """A managed RabbitMQ, and the accounts to try."""
 
     logins: list[BrokerLogin]
+    transient: str
 
 
 class RedisNeeds(TypedDict):

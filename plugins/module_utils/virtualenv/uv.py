@@ -16,6 +16,7 @@ from ..host import trees
 from ..layout import HERE, is_darwin, stable_path
 from ..masking import masked
 from ..releases.error import DeploymentError
+from ..releases.shell_environment import LIBPQ
 
 OLDEST = (3, 11)
 DEADLINE = 600
@@ -36,11 +37,7 @@ HINTS = (
         r"certificate|UnknownIssuer|SSLError",
         "set celery_app_ca_file to the file of your certificate authority",
     ),
-    (
-        r"No solution found|unsatisfiable|conflict",
-        "allow more versions in the application's requirements; "
-        'where that is a Celery before 5.7, write `stack_celery_set: "5.6"` and `stack_queue_type: classic`',
-    ),
+    (r"No solution found|unsatisfiable|conflict", "allow more versions in the application's requirements"),
     (
         r"hash",
         "the lock has no hash for the file that this host needs: if it was made for another Python, set "
@@ -82,6 +79,10 @@ def environment(ca_file: str, index: str = "") -> dict[str, str]:
         "NO_COLOR": "1",
     }
     variables |= {"PIP_DISABLE_PIP_VERSION_CHECK": "1", "PIP_NO_INPUT": "1", "LC_ALL": "C.UTF-8"}
+    if HERE.prefix:
+        # Homebrew does not link the databases' libraries into its prefix, where a build would find them.
+        variables["PATH"] = f"{variables.get('PATH', os.defpath)}:{HERE.prefix}/{LIBPQ}"
+        variables.setdefault("PKG_CONFIG_PATH", f"{HERE.prefix}/opt/mysql-client/lib/pkgconfig")
     if ca_file:
         variables |= {"SSL_CERT_FILE": ca_file, "PIP_CERT": ca_file}
     index = index or variables.get("UV_DEFAULT_INDEX") or variables.get("PIP_INDEX_URL", "")

@@ -165,12 +165,6 @@ def duplicates(values: Iterable[T]) -> list[T]:
     return [value for value, count in Counter(values).items() if count > 1]
 
 
-def celery_sets_and_queue_types(all_apps: Iterable[App]) -> tuple[tuple[str, str], ...]:
-    """Return each combination of Celery version set and queue type that the applications use, once."""
-    combinations = ((str(app["celery_set"] or ""), str(app["offered_type"] or "")) for app in all_apps)
-    return tuple(dict.fromkeys(pair for pair in combinations if all(pair)))
-
-
 def processes(worker: Worker) -> int:
     """The number of a worker's child processes; 0 when the host's processors decide, 1 without prefork."""
     if worker.get("pool", "prefork") != "prefork":

@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from dataclasses import dataclass
 
-from ..inventory.apps import celery_sets_and_queue_types
-from ..schema.app_types import App
 from ..stack import broker_image
 from .servers import Servers
 
@@ -23,7 +20,7 @@ class Containers:
     """Those that compose.yaml uses."""
 
 
-def containers(servers: Servers, apps: Iterable[App]) -> Containers:
+def containers(servers: Servers) -> Containers:
     decisions, controller = servers.decisions, servers.inputs.controller
     compose = controller.root / "compose"
     # Docker gives no container more open files than it has itself.
@@ -40,9 +37,7 @@ def containers(servers: Servers, apps: Iterable[App]) -> Containers:
             "RABBITRY_MANAGEMENT_PORT": decisions.stack_management_port,
             "RABBITRY_REDIS_PORT": decisions.stack_redis_port,
             "RABBITRY_MONITOR_USER": decisions.stack_monitor_user,
-            "RABBITRY_RABBITMQ_IMAGE": broker_image.choose_image(
-                servers.inputs.host.broker_image, celery_sets_and_queue_types(apps)
-            ),
+            "RABBITRY_RABBITMQ_IMAGE": broker_image.choose_image(servers.inputs.host.broker_image),
             "RABBITRY_OPEN_FILES": min(decisions.stack_open_files, most_files),
             "RABBITRY_MEMORY": decisions.stack_container_memory,
         },

@@ -300,9 +300,8 @@ class _Gatherer:
 
     def host(self) -> Host:
         given, name = self.given, str(self.given["inventory_hostname"])
-        way, _ = self.resolver.values(
-            [variable for variable in ("ansible_host", "ansible_connection") if variable in given], given
-        )
+        named = [variable for variable in ("ansible_host", "ansible_connection") if variable in given]
+        way, _ = self.resolver.values(named, given)
         connection = str(way.get("ansible_connection", "ssh"))
         facts = given.get("ansible_facts") or {}
         probed = facts.get("rabbitry") or {}
@@ -319,6 +318,8 @@ class _Gatherer:
             newer_packages=probed.get("newer", ()),
             engine_open_files=int(probed.get("engine", {}).get("files") or 0),
             broker_image=brokers.get(project, "") if brokers else "",
+            broker_release=probed.get("broker_release"),
+            permits_deprecated=probed.get("permits_deprecated", False),
             open_roles=probed.get("ports", {}).get("open", Host.open_roles),
             has_address=probed.get("ports", {}).get("has_address", False),
         )

@@ -61,6 +61,9 @@ class Host:
     """How many open files Docker can give to a container; 0 if that is not known."""
     broker_image: str = ""
     """The image of the broker's container; "" while the stack has none."""
+    broker_release: str | None = None
+    """The RabbitMQ that the host has or would get from its system; "" if its package manager does not say."""
+    permits_deprecated: bool = False
     open_roles: Sequence[str] = ("rabbitmq", "flower", "watch")
     """The roles that were set up here with open ports."""
     has_address: bool = False

@@ -110,7 +110,7 @@ def plan(inputs: Inputs, current: str = "", also_kept: Sequence[str] = ()) -> Pl
         home=home,
         broker=_broker(servers),
         accounts=logins,
-        containers=containers(servers, apps),
+        containers=containers(servers),
         described_stack=described.stack(servers, logins),
         described_host=described.host(servers, apps, backs_up=backup.enabled, monitors=monitoring.enabled),
     )

@@ -7,11 +7,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from ...module_utils.default_logins import GUEST, GUEST_VHOST
+from ...module_utils.packages import pins
+from ...module_utils.rabbitmq.deprecated_features import FEATURES, STATISTICS
+from ...module_utils.version import numbers
 from ..schema.app_types import App
 from ..schema.value_types import Definition
 from ..sizes import size
 from ..stack import apps as applications
-from ..stack import cluster_nodes
+from ..stack import broker_image, cluster_nodes
 from ..stack import rabbitmq_entries as entries
 from .accounts import Accounts
 from .containers import in_directory
@@ -38,6 +41,7 @@ class Rabbitmq:
     consumer_timeout: int
     tcp_keepalive: bool
     memory_high_watermark: str | float
+    deprecated_features: list[str]
     plugins: list[str]
     vhosts: Sequence[Definition]
     users: Sequence[Definition]
@@ -87,6 +91,7 @@ def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbi
         consumer_timeout=applications.apps_consumer_timeout(apps),
         tcp_keepalive=applications.apps_tcp_keepalive(apps),
         memory_high_watermark=_watermark(servers),
+        deprecated_features=_deprecated_features(servers),
         plugins=entries.plugins(decisions.stack_parameters) + metrics,
         vhosts=vhosts,
         users=[*_own_users(servers, vhosts), *users],
@@ -120,6 +125,24 @@ def _own_users(servers: Servers, vhosts: Sequence[Definition]) -> list[Definitio
             "permissions": entries.on_all(names, configure="^$", write="^$"),
         },
     ]
+
+
+def _deprecated_features(servers: Servers) -> list[str]:
+    """The features of Celery before 5.7, which RabbitMQ 4.3 and newer permit only if they are told to.
+
+    They do not follow the applications: a rollback, `dev` or another project may bring an older Celery at any
+    time, and the change would restart the broker. A release that is not known yet is taken to be a new one.
+    """
+    host, decisions = servers.inputs.host, servers.decisions
+    newer = dict(map(pins.split, _newer(servers, "rabbitmq")))
+    release = newer.get("rabbitmq-server", host.broker_release)
+    if servers.is_contained:
+        release = broker_image.release(broker_image.choose_image(host.broker_image))
+    elif decisions.stack_rabbitmq_source == "vendor":
+        release = decisions.stack_rabbitmq_vendor_version
+    # Lines that are there stay. RabbitMQ before 3.13 does not start with them.
+    since = (3, 13) if host.permits_deprecated else (4, 3)
+    return [] if release is None or () < numbers(release) < since else [*FEATURES, STATISTICS]
 
 
 def _watermark(servers: Servers) -> str | float:

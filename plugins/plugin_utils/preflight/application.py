@@ -11,9 +11,12 @@ from ...module_utils.version import numbers
 from ...module_utils.virtualenv.pythons import Wish
 from ..fault import Fault
 from ..schema.app_types import App
+from ..schema.stack_types import StackVariables
 from ..source import location
+from ..source.application import Application
 from ..source.error import ProjectError
 from ..stack.apps import app_service, variable_of
+from ..stack.brokers import RABBITMQ, kind_of
 from ..stack.celery_versions import judge
 from .python import NEEDED
 
@@ -123,6 +126,15 @@ def judge_download(seen: AppOnHost, app: App, wish: Wish, host: str, system: Hos
     )
 
 
+def judge_celery(seen: AppOnHost, app: App, source: Application, stack: StackVariables) -> Iterator[Fault]:
+    """Yield a fault if no task can run with the Celery of an application's source or existing environment."""
+    venv = seen.get("venv")
+    pins, origin = (venv["packages"], app["venv"]) if venv else (source.celery, source.packages.origin)
+    queue_type = app["imposed_type"] if kind_of(stack) == RABBITMQ else ""
+    if fault := judge(pins, origin or source.shown, queue_type, variable_of(app, "queue_type")):
+        yield fault
+
+
 def check_build(apps: Sequence[App]) -> Iterator[Fault]:
     """Yield faults for settings that need a release, such as build commands, when the application's source is
     an `existing:` directory on the hosts.
@@ -146,5 +158,3 @@ def _environment(venv: AppVenv, app: App, groups: tuple[str, ...], host: str) ->
     elif missing:
         hint = f"{path}/bin/pip install {' '.join(missing)}"
         yield Fault(f"{start} has no {' and no '.join(missing)}", hint)
-    elif fault := judge(packages, str(app["celery_set"] or ""), path, variable_of(app, "celery_set")):
-        yield fault

@@ -1,4 +1,4 @@
-"""Checks whether a host's RabbitMQ release works with the Celery set and with the existing data."""
+"""Checks whether a host's RabbitMQ release is supported, and opens the existing data."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from ...module_utils.probe.answer import NO_PACKAGE, Cookie, HostFacts
 from ...module_utils.rabbitmq.erlang_cookie import refusal
 from ...module_utils.version import numbers
 from ..fault import Fault
-from ..stack import celery_versions
 from ..stack.rabbitmq_releases import upgrade_refusal
 from ..supported import REFUSED, support
 from .derivatives import base_distribution
@@ -22,6 +21,15 @@ REBUILD_WITHOUT_EXPORT = (
     "./inv rebuild --without-export   # or --definitions FILE with an earlier export (.state/*/backup); "
     "what the inventory does not declare is lost, and messages stay in the old data"
 )
+# RabbitMQ in each distribution, for hosts without package lists: (id, version) -> RabbitMQ.
+DISTRIBUTED = {("debian", "12"): "3.10.8", ("debian", "13"): "4.0.5", ("ubuntu", "24.04"): "3.12.1"}
+
+
+def system_release(seen: HostFacts) -> str:
+    """The RabbitMQ that a host has, or would get from its system; "" if that is not known."""
+    package, system = seen["packages"].get(SERVER, NO_PACKAGE), base_distribution(seen["os"])
+    distributed = DISTRIBUTED.get((system["id"], system["version"]), "")
+    return package["installed"] or package["candidate"] or distributed
 
 
 def judge_cookie(seen: Cookie | None, cookie: str, host: str) -> list[Fault]:
@@ -33,20 +41,13 @@ def judge_cookie(seen: Cookie | None, cookie: str, host: str) -> list[Fault]:
 
 
 def judge_broker(
-    seen: HostFacts,
-    host: str,
-    celery: Iterable[tuple[str, str]],
-    vendor_version: str,
-    rebuilds: bool = False,
-    upgrades: bool = False,
+    seen: HostFacts, host: str, vendor_version: str, rebuilds: bool = False, upgrades: bool = False
 ) -> Iterator[Fault]:
-    """Yield faults if the RabbitMQ release that a host has or would get does not fit its data or the
-    applications' Celery versions. `seen` are the host's probed facts; `vendor_version` is the release from
-    RabbitMQ's vendor, "" for the distribution's packages.
+    """Yield faults if the RabbitMQ release that a host has or would get is too old, or does not fit its data.
 
-    `celery` are the Celery sets and queue types of the applications. With `rebuilds` or `upgrades` the
-    release in the package sources is checked, not the installed one; with `rebuilds` it need not open the old
-    data.
+    `vendor_version` is the release from RabbitMQ's vendor, "" for the distribution's packages. With
+    `rebuilds` or `upgrades` the release in the package sources is checked, not the installed one; with
+    `rebuilds` it need not open the old data.
     """
     if not vendor_version and seen["vendor"]:
         have = seen["recorded"].get("rabbitmq-server", "")
@@ -58,9 +59,7 @@ def judge_broker(
         return
     package = seen["packages"].get(SERVER, NO_PACKAGE)
     installed, candidate = package["installed"], package["candidate"]
-    system = base_distribution(seen["os"])
-    distributed = celery_versions.DISTRIBUTED.get((system["id"], system["version"]), "")
-    version = vendor_version or installed or candidate or distributed
+    version = vendor_version or system_release(seen)
     if (rebuilds or upgrades) and release(newer_packages(seen, vendor_version)):
         version = candidate
     row = support("RabbitMQ", version)
@@ -69,9 +68,6 @@ def judge_broker(
         hint = "write `stack_rabbitmq_source: vendor` and `stack_rabbitmq_vendor_url`"
         yield Fault(f"{what}: {row['note']}", hint)
         return
-    for pair in celery:
-        if fault := celery_versions.incompatibility(*pair, version):
-            yield Fault(f"host {host}: {fault.message}", fault.hint)
     before = seen["recorded"].get(SERVER, "")
     if not rebuilds and before and seen["data"].get("rabbitmq"):
         yield from _data_faults(host, before, installed, version, "" if vendor_version else candidate)

@@ -11,7 +11,6 @@ from ...module_utils.probe.answer import HostFacts
 from ...module_utils.version import numbers
 from ..fault import Fault
 from ..schema.app_types import App
-from ..stack import broker_image
 from ..stack.apps import variable_of
 from .application import existing_directory
 from .derivatives import base_distribution
@@ -114,7 +113,6 @@ def judge_contained(
         *judge_engine(engine, seen["os"], wanted.host),
         *judge_applications(apps),
         *judge_cluster(engine["services"].get(project, []), wanted.nodes),
-        *broker_image.faults(engine["brokers"].get(project, ""), wanted.celery),
         *judge_published(seen, engine, ports, project, wanted.host),
     ]
 

@@ -53,7 +53,7 @@ def digest_inputs(
 
 def packages_checksum(source: Application) -> str:
     """A checksum of all that an application's source decides beside its code: packages, Python, Celery."""
-    decided = [asdict(source.packages), asdict(source.python), source.celery_set, source.package]
+    decided = [asdict(source.packages), asdict(source.python), source.celery, source.package]
     return fingerprint.checksum(decided)
 
 

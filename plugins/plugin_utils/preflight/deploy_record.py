@@ -55,7 +55,7 @@ class Recorder:
         """The record of an application whose role has the resolved variables `values`. None unless its
         release is a copy of a folder's files, and runs in an environment that Rabbitry builds.
         """
-        of_source = {key: value for key, value in app.items() if key in (*KEYS.values(), "own_set", "index")}
+        of_source = {key: value for key, value in app.items() if key in (*KEYS.values(), "index")}
         is_as_fetched = all(values.get(ROLE[name]) == of_source[key] for name, key in KEYS.items())
         if not source.root or app["venv"] or not is_as_fetched:
             return None

@@ -8,6 +8,7 @@ from ...module_utils.containers.engine import Engine
 from ...module_utils.host.machine import System
 from ...module_utils.layout import LINUX
 from ...module_utils.probe.answer import HostFacts
+from .broker import system_release
 from .derivatives import base_distribution
 
 # Ansible's fact `distribution` by the ID in os-release, where it is not just the capitalised ID.
@@ -30,6 +31,7 @@ KEPT: Final = (
     "host_name",
     "packages",
     "ports",
+    "permits_deprecated",
     "ahead",
 )
 # The `os_family` of a stack in containers, by which roles choose the paths in the official images.
@@ -83,6 +85,7 @@ def host_facts(seen: HostFacts, verdict: Work | None, engine: Engine | None = No
         "distribution_major_version": str(system["version"]).partition(".")[0],
     }
     own: dict[str, object] = {**{name: seen[name] for name in KEPT}, "sealed": seen["seal"] or {}}
+    own["broker_release"] = system_release(seen)
     if engine:
         facts |= {"os_family": CONTAINER, "system": "Linux"}
         own |= {"layout": LINUX.facts(), "supervisor": "compose", "engine": engine}

@@ -39,11 +39,10 @@ class Wanted:
     """What the stack needs of one host, such as free ports, disk space and memory; preflight compares it with
     the host's probed facts.
 
-    `home` is the applications' directory ("": the platform's default), `apps` their number, `celery` their
-    Celery sets and queue types. `vendor_version` is the release from RabbitMQ's vendor ("": the
-    distribution's). `rebuilds` says whether the broker is set up anew, `upgrades` whether packages are
-    upgraded. `disk_limit` is the broker's free-space alarm in bytes, `processes` the number of all workers'
-    processes (0: one for each processor).
+    `home` is the applications' directory ("": the platform's default), `apps` their number. `vendor_version`
+    is the release from RabbitMQ's vendor ("": the distribution's). `rebuilds` says whether the broker is set
+    up anew, `upgrades` whether packages are upgraded. `disk_limit` is the broker's free-space alarm in bytes,
+    `processes` the number of all workers' processes (0: one for each processor).
     """
 
     host: str
@@ -52,7 +51,6 @@ class Wanted:
     ports: tuple[WantedPort, ...] = ()
     home: str = ""
     apps: int = 1
-    celery: tuple[tuple[str, str], ...] = ()
     vendor_version: str = ""
     rebuilds: bool = False
     upgrades: bool = False
@@ -105,7 +103,7 @@ def judge(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault], list[str]]:
     if "brokers" in wanted.groups and not is_foreign:
         faults += broker.judge_cookie(seen["cookie"], wanted.cookie, wanted.host)
         options = wanted.rebuilds, wanted.upgrades
-        faults += broker.judge_broker(seen, wanted.host, wanted.celery, wanted.vendor_version, *options)
+        faults += broker.judge_broker(seen, wanted.host, wanted.vendor_version, *options)
     is_new = not seen["seal"]
     faults += judge_trust(seen, {port.number for port in wanted.ports}, wanted.host)
     faults += judge_ports(other_listeners, wanted.ports, wanted.host, is_mac(seen))

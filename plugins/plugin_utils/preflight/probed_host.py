@@ -20,8 +20,7 @@ from ..inventory.backups import warn_of_local_backups
 from ..schema.app_types import App
 from ..schema.stack_types import StackVariables
 from ..source.application import Application
-from ..stack import brokers, cluster_nodes
-from ..stack.celery_versions import python_fault
+from ..stack import brokers, celery_versions, cluster_nodes
 from ..stack.managed_addresses import managed_server
 from . import (
     application,
@@ -92,12 +91,13 @@ class ProbedHost:
         for app in (one for one in self.apps if one["label"] not in self.kept):
             existing: AppOnHost = {} if self.engine else facts["applications"].get(app["label"], {})
             faults += application.judge_application(existing, app, groups, host)
+            faults += application.judge_celery(existing, app, self.sources[app["label"]], stack)
             faults += database.judge(facts["databases"].get(app["label"]), app, host)
             if not self.engine and set(groups) & set(APPLICATION_GROUPS):
                 python = existing["python"]["version"] if "python" in existing else facts["python"]["version"]
                 used, wish = self.sources[app["label"]].packages, self.sources[app["label"]].python
                 faults += application.judge_download(existing, app, wish, host, facts)
-                faults += filter(None, [python_fault(used.pins, python, used.origin)])
+                faults += filter(None, [celery_versions.python_fault(used.pins, python, used.origin)])
         return faults
 
     def warnings(self) -> list[str]:
@@ -127,6 +127,16 @@ class ProbedHost:
             )
             for name in dict.fromkeys(others)
         ]
+        permitted = self.role_variables[0].get("rabbitmq_deprecated_features")
+        if (
+            permitted
+            and "brokers" in target.own_groups
+            and not (self.engine or self.facts["permits_deprecated"])
+        ):
+            features = ", ".join(permitted)
+            unkept += [
+                Fault(f"for Celery before 5.7 and `status`, RabbitMQ is told to permit {features}", "")
+            ]
         return [fault.as_dict() for fault in (*found, *unkept, *self._of_managed_servers()[1])]
 
     def certificates(self) -> list[str]:

@@ -12,7 +12,7 @@ from ...module_utils.probe.request import ProbeRequest
 from .. import fingerprint
 from ..fault import Fault
 from ..inventory import managed_servers, variables
-from ..inventory.apps import applications, celery_sets_and_queue_types, check_apps, processes
+from ..inventory.apps import applications, check_apps, processes
 from ..inventory.broker import check_broker
 from ..inventory.broker_kind import check_broker_kind
 from ..inventory.programs import check_programs, port_variable, valid_programs
@@ -24,7 +24,6 @@ from ..sizes import size
 from ..source.application import Application
 from ..stack import brokers, celery_programs
 from ..stack.apps import of_project, variable_of
-from ..stack.celery_versions import incompatibility
 from ..stack.rabbitmq_vendor import uses_vendor_packages, vendor_fault
 from . import application, between_hosts, broker_change, database, deploy, encryption
 from .between_hosts import check_reach
@@ -116,11 +115,6 @@ def check(stack: StackVariables, target: TargetHost) -> list[Fault]:
         fault = vendor_fault("", url, version, erlang, VENDOR) if version and erlang else None
         faults += [fault] if fault else []
     faults += variables.check_contained(stack)
-    if has_rabbitmq and "brokers" not in target.own_groups:
-        # On the broker's host the preflight compares with the broker's version too.
-        faults += [
-            fault for pair in celery_sets_and_queue_types(apps) if (fault := incompatibility(*pair, ""))
-        ]
     return faults
 
 
@@ -202,7 +196,8 @@ def probe_arguments(
         "brokers": broker_change.probe_request(stack, applications(stack)),
     }
     if set(target.own_groups) & set(APPLICATION_GROUPS):
-        arguments["managed"] = managed_logins.probe_request(stack, apps, beats, planned) or None
+        celery = [source.celery for source in sources.values()]
+        arguments["managed"] = managed_logins.probe_request(stack, apps, beats, planned, celery) or None
         arguments["databases"] = database.probe_request(apps, runs_on)
         with_mirror = [app for app in apps if app["python_mirror"]]
         arguments["mirrors"] = [{"name": app["label"], "url": app["python_mirror"]} for app in with_mirror]
@@ -227,7 +222,6 @@ def host_needs(stack: StackVariables, role_values: Mapping[str, Any], target: Ta
         ports=tuple(ports(stack, role_values, target)),
         home=str(stack["stack_home"] or ""),
         apps=len(apps),
-        celery=celery_sets_and_queue_types(apps),
         vendor_version=str(stack["stack_rabbitmq_vendor_version"] or "")
         if uses_vendor_packages(stack)
         else "",

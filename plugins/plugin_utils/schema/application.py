@@ -294,11 +294,10 @@ APPLICATION = {
         more="On macOS it is `$(brew --prefix)/var/rabbitry`.",
     ),
     "stack_celery_set": Setting(
-        "which pinned set of Celery packages to use; if empty, the set that fits your lock file",
+        "the Celery version of an application that pins none",
         "",
         choices=("5.6", "5.7"),
         example='"5.7"',
         scope="shared",
-        more='`"5.6"` is for Celery 5.6 and older.',
     ),
 }

@@ -18,7 +18,6 @@ from ..fault import Fault
 from ..fingerprint import checksum
 from ..schema.app_types import App
 from ..schema.stack_types import StackVariables
-from ..stack import celery_versions
 from ..stack.apps import variable_of
 from . import celery_series, folder, git_origin, groups, location, lock, origins, project, python_wish, wheel
 from .commands import Tools
@@ -32,7 +31,6 @@ ROLE = {
     "module": "celery_app_module",
     "requirements": "celery_app_requirements_file",
     "install": "celery_app_install",
-    "set": "celery_app_set",
     "venv": "celery_app_venv",
     "django": "celery_app_django_settings",
     "exclude": "celery_app_exclude",
@@ -43,7 +41,7 @@ ROLE = {
 MOST_UNCOMMITTED = 100
 FROM_FOLDER = "write the folder of the project, with its lock, instead of the archive"
 # {decision: key of an application in the stack's model}.
-KEYS = {name: name for name in ROLE} | {"set": "celery_set", "django": "django_settings"}
+KEYS = {name: name for name in ROLE} | {"django": "django_settings"}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -58,7 +56,6 @@ class Decisions:
     source: str
     module: str
     requirements: str
-    celery_set: str
     install: str = project.AUTO
     venv: str = ""
     django: str = ""
@@ -79,7 +76,7 @@ class Application:
     machine. Hosts get the files of `root` as a release, or install `package`, which is the path of a wheel or
     a requirement such as `shop==1.4.2`, or use the directory `existing` that they already have. `checksums`
     change with the source and its packages. `origins` are packages that must not come from the public index,
-    see `lock.refuse_unlocked`. `celery_set` fits the required Celery, "" when any set does. `python` is
+    see `lock.refuse_unlocked`. `celery` are the result of `celery_series.versions`. `python` is
     what the project asks for. `origin` is recorded with the release; `repository` is that of a `git+` source.
     """
 
@@ -91,7 +88,7 @@ class Application:
     existing: str = ""
     packages: Packages = field(default_factory=Packages)
     origins: dict[str, str] = field(default_factory=dict)
-    celery_set: str = ""
+    celery: Mapping[str, str] = field(default_factory=dict)
     python: Wish = field(default_factory=Wish)
     checksums: list[str] = field(default_factory=list)
     origin: Origin = field(default_factory=origin_of)
@@ -170,10 +167,7 @@ class _Resolved(Application):
         self.checksums += [checksum(state)] if (state := git_state(self.origin)) else []
         if not self.faults:
             # This may ask the package index, which would only repeat a fault that is known.
-            self.celery_set = celery_series.set_of(self.packages, self.package, self.tools)
-        celery_set = decisions.celery_set or self.celery_set
-        pinned = celery_versions.judge(self.packages.pins, celery_set, self.packages.origin, names["set"])
-        self.faults += [pinned] if pinned else []
+            self.celery = celery_series.versions(self.packages, self.package, self.tools)
 
     def _refuse(self, decision: str, value: str, reason: object, hint: str) -> None:
         if isinstance(reason, groups.UnknownPartError):
@@ -347,7 +341,6 @@ def sources(
         source=app.get("source") or "",
         module=app.get("module") or "",
         requirements=app.get("requirements") or "",
-        celery_set="" if app.get("own_set") else app.get("celery_set") or "",
         install=app.get("install") or "auto",
         venv=app.get("venv") or "",
         sample=collection / SAMPLE,

@@ -1,11 +1,11 @@
-"""Finds out which Celery set fits an application, by asking uv where the application pins no Celery."""
+"""Finds out which Celery an application requires, by asking uv where its own files do not say."""
 
 from __future__ import annotations
 
 import hashlib
 
 from ...module_utils.virtualenv import requirements
-from ..stack.celery_versions import fitting_set, wanted_set
+from ..stack.celery_versions import LEADING, required_versions
 from .commands import Tools
 from .error import CommandError
 from .lock import Packages
@@ -13,16 +13,15 @@ from .lock import Packages
 COMPILE = ("pip", "compile", "--quiet", "--no-header", "--no-annotate", "--only-binary=:all:")
 
 
-def set_of(packages: Packages, package: str, tools: Tools) -> str:
-    """Return the pinned set of Celery packages, such as "5.6", that fits the application's requirements; ""
-    when every set does, or when uv cannot tell.
+def versions(packages: Packages, package: str, tools: Tools) -> dict[str, str]:
+    """The versions of Celery, kombu and redis-py that an application requires, as far as it decides them.
 
     `package` is its wheel, or a requirement such as `shop==1.4.2`: uv resolves what it depends on.
     """
-    required = fitting_set(packages.pins) or wanted_set(packages.lock or packages.wanted)
-    if required or packages.lock or not package:
-        return required
-    return fitting_set(_resolve_versions(f"{package}\n", tools))
+    found = required_versions(packages.lock or packages.wanted) | dict(packages.pins)
+    if package and not packages.lock and found.keys().isdisjoint(("celery", "kombu")):
+        found = _resolve_versions(f"{package}\n", tools) | found
+    return {name: found[name] for name in LEADING if name in found}
 
 
 def _resolve_versions(requirement: str, tools: Tools) -> dict[str, str]:

@@ -25,8 +25,10 @@ class AppFacts(TypedDict, total=False):
     queues. A key is absent until a run has found its value.
     """
 
+    pins: Mapping[str, str]
+    """The versions of Celery, kombu and redis-py that it requires."""
     celery_set: str
-    """The set that fits the Celery that it pins."""
+    """What earlier releases saved in place of `pins`."""
     report: Mapping[str, Any]
     """That of its trial import, which `Report.of` reads."""
     queues: dict[str, SavedQueue]

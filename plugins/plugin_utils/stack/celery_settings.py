@@ -88,14 +88,11 @@ def celery_settings(
     it is said by `broker_tls` and `backend_tls`, by default both, and without a file the system's CAs count.
     `broker` is a kind of brokers.py beside this file; with Redis, `longest_countdown` are the seconds that a
     task may wait at a worker. A `visibility_timeout` replaces the one that follows from these.
-    Raises ValueError for no queue, an unknown set, and a set that does not work with the queue type.
+    Raises ValueError for no queue, and for an unknown set.
     """
     if not queues or isinstance(queues, str):
         raise ValueError(f"queues is `{queues}`, not a list of at least one name")
     queue_type = queue_type or celery_versions.versions_of(celery_set)["queue_type"]
-    fault = celery_versions.incompatibility(celery_set, queue_type, "")
-    if fault:
-        raise ValueError(f"{fault.message}; {fault.hint}")
     wrong = [name for name in settings or {} if name != name.lower()]
     if wrong:
         raise ValueError(

@@ -19,12 +19,10 @@ from .application_report import Binding, Queue, Report
 from .brokers import RABBITMQ
 from .celery_settings import celery_timeouts
 from .celery_topology import EVENTS_EXCHANGE, exact_keys
-from .celery_versions import SETS
+from .celery_versions import NEWEST, SETS, fitting_set
 from .celery_workers import POOLS
 from .loader_variables import CELERY, STACK
 
-# The Celery set of an application that pins no Celery version.
-NEWEST = next(iter(SETS))
 # Seconds of the longest task and of the longest countdown, where the inventory names none.
 LONGEST_TASK, LONGEST_COUNTDOWN = 300, 3600
 # Processes of a worker in a container, whose memory is limited, and with the defaults `stack`.
@@ -58,6 +56,7 @@ def fit_app(app: DeclaredApp, facts: AppFacts, around: Surroundings) -> App:
     report = Report.of(facts.get("report") or {})
     defaults = app["defaults"] or facts.get("defaults") or CELERY
     celery_set = app["celery_set"] or facts.get("celery_set") or NEWEST
+    celery_set = fitting_set(facts["pins"], app["celery_set"] or "") if "pins" in facts else celery_set
     offered = app["queue_type"] or SETS.get(celery_set, SETS[NEWEST])["queue_type"]
     # A cluster that is down to one broker keeps its queues, which may have tasks.
     wants_type = app["queue_type"] or around.is_clustered or facts.get("has_quorum")

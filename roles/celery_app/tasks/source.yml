@@ -11,7 +11,7 @@
     groups: "{{ celery_app_groups }}"
     extras: "{{ celery_app_extras }}"
     fetch: "{{ not __celery_app_kept | default(false) }}"
-    set: "{{ celery_app_set }}"
+    set: "{{ __celery_app_asked_set | default(celery_app_set) }}"
     cache: "{{ celery_app_cache }}"
     index: "{{ celery_app_index }}"
   register: __celery_app_fetched

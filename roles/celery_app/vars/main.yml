@@ -41,7 +41,7 @@ __celery_app_made: {release: "{{ __celery_app_release.digest }}", venv: "{{ __ce
 # The host's own code or environment has no digest: the links lead there at once.
 __celery_app_own: "{{ celery_app_venv != '' or celery_app_source is match('existing:') }}"
 
-__celery_app_lock: "{{ lookup('ansible.builtin.file', 'locks/' ~ celery_app_set ~ '.txt') }}"
+__celery_app_lock: "{{ lookup('ansible.builtin.file', 'locks/' ~ __celery_app_fetched.set | default(celery_app_set) ~ '.txt') }}"
 
 __celery_app_uv_lock: "{{ lookup('ansible.builtin.file', 'locks/uv.txt') }}"
 

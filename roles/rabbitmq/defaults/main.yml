@@ -42,6 +42,7 @@ rabbitmq_disk_free_limit: 500MB
 rabbitmq_log_level: info
 rabbitmq_plugins:
   - rabbitmq_management
+rabbitmq_deprecated_features: []
 rabbitmq_settings: {}
 rabbitmq_admin_user: ""
 rabbitmq_vhosts: []

@@ -151,6 +151,11 @@ argument_specs:
         default:
           - rabbitmq_management
         description: Every plugin that is on; others are turned off.
+      rabbitmq_deprecated_features:
+        type: list
+        elements: str
+        default: []
+        description: Deprecated features to permit, from RabbitMQ 3.13 on. Celery before 5.7 needs `transient_nonexcl_queues` and `global_qos`.
       rabbitmq_settings:
         type: dict
         default: {}

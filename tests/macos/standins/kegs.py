@@ -24,8 +24,12 @@ SOURCE = CONDA.resolve() if CONDA.exists() else Path("/usr")
 REDIS = "valkey" if (SOURCE / "bin/valkey-server").exists() else "redis"
 MINOR = f"3.{sys.version_info.minor}"
 ERLANG, PYTHON = "erlang", f"python@{MINOR}"
-NEEDS = {"rabbitmq": [ERLANG], "redis": [], ERLANG: [], PYTHON: [], "age": []}
-PACKAGES = {"rabbitmq": "rabbitmq-server", "redis": f"{REDIS}-server", ERLANG: "erlang", "age": "age"}
+NEEDS = {"rabbitmq": [ERLANG], "redis": [], ERLANG: [], PYTHON: [], "age": [], "libpq": []}
+PACKAGES = {"rabbitmq": "rabbitmq-server", "redis": f"{REDIS}-server", ERLANG: "erlang"}
+# Those that are made of Debian's packages in any case, and those that are not linked into the prefix.
+OF_DEBIAN, KEG_ONLY = {"age": "age", "libpq": "libpq5"}, ("libpq",)
+# The defaults of Homebrew's RabbitMQ, which is newer than the one at hand. rabbitmq.conf overrides them.
+DENIED = "[{rabbit, [{permit_deprecated_features, #{transient_nonexcl_queues=>false, global_qos=>false}}]}]."
 RABBITMQ_ENV = f"""CONFIG_FILE={ETC}/rabbitmq/rabbitmq
 NODE_IP_ADDRESS=127.0.0.1
 NODENAME=rabbit@localhost
@@ -56,9 +60,9 @@ def version(name: str) -> str:
     """The upstream version of the package that the keg is made of."""
     if name == PYTHON:
         return sys.version.split()[0]
-    if CONDA.exists() and name != "age":
+    if CONDA.exists() and name not in OF_DEBIAN:
         return next((SOURCE / "conda-meta").glob(f"{PACKAGES[name]}-[0-9]*.json")).name.split("-")[-2]
-    package = "erlang-base" if name == ERLANG else PACKAGES[name]
+    package = "erlang-base" if name == ERLANG else (PACKAGES | OF_DEBIAN)[name]
     shown = subprocess.run(
         ["dpkg-query", "-W", "-f", "${Version}", package], capture_output=True, text=True, check=True
     ).stdout
@@ -81,7 +85,7 @@ def pour(name: str, on_request: bool, revision: int = 0) -> None:
     receipt = {"time": int(time.time()), "installed_on_request": on_request, "runtime_dependencies": needed}
     (keg / "INSTALL_RECEIPT.json").write_text(json.dumps(receipt))
     relink(OPT / name, keg)
-    for folder in ("bin", "sbin"):
+    for folder in () if name in KEG_ONLY else ("bin", "sbin"):
         for program in sorted((keg / folder).glob("*")):
             relink(PREFIX / folder / program.name, program)
     print(f"==> Summary\n{keg}: {sum(1 for _ in keg.rglob('*'))} files, 1MB")
@@ -117,11 +121,16 @@ def rabbitmq(keg: Path) -> None:
         folder.mkdir(parents=True, exist_ok=True)
     once(ETC / "rabbitmq/rabbitmq-env.conf", RABBITMQ_ENV)
     once(ETC / "rabbitmq/enabled_plugins", PLUGINS)
+    (keg / "defaults.config").write_text(f"{DENIED}\n")
     path = f"{PREFIX}/sbin:/usr/sbin:/usr/bin:/bin:{PREFIX}/bin"
     service(
         keg,
         ProgramArguments=[f"{OPT}/rabbitmq/sbin/rabbitmq-server"],
-        EnvironmentVariables={"PATH": path, "CONF_ENV_FILE": f"{ETC}/rabbitmq/rabbitmq-env.conf"},
+        EnvironmentVariables={
+            "PATH": path,
+            "CONF_ENV_FILE": f"{ETC}/rabbitmq/rabbitmq-env.conf",
+            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": f"-config {OPT}/rabbitmq/defaults",
+        },
         StandardOutPath=f"{VAR}/log/rabbitmq/std_out.log",
         StandardErrorPath=f"{VAR}/log/rabbitmq/std_error.log",
     )
@@ -160,7 +169,14 @@ def age(keg: Path) -> None:
     relink(keg / "bin/age", Path("/usr/local/libexec/standins/age"))
 
 
-KEGS = {"rabbitmq": rabbitmq, "redis": redis, ERLANG: erlang, PYTHON: python, "age": age}
+def libpq(keg: Path) -> None:
+    relink(keg / "lib/libpq.dylib", next(Path("/usr/lib").glob("*/libpq.so.5")))
+    (keg / "bin").mkdir()
+    (keg / "bin/pg_config").write_text(f"#!/bin/sh\necho {OPT}/libpq/lib\n")
+    (keg / "bin/pg_config").chmod(0o755)
+
+
+KEGS = {"rabbitmq": rabbitmq, "redis": redis, ERLANG: erlang, PYTHON: python, "age": age, "libpq": libpq}
 
 
 def once(path: Path, text: str) -> None:

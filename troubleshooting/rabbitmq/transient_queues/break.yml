@@ -1,4 +1,4 @@
-# Lets the broker deny such queues, and writes a client that wants one.
+# Lets the broker deny such queues, and makes the workers declare theirs as Celery before 5.7 does.
 - name: Deny transient queues
   hosts: brokers
   gather_facts: false
@@ -12,16 +12,12 @@
       ansible.builtin.systemd_service:
         name: rabbitmq-server
         state: restarted
-    - name: Make a place
-      ansible.builtin.file:
-        path: /tmp/rabbitry-trouble
-        state: directory
-        mode: "0755"
-    - name: Write the program
-      ansible.builtin.copy:
-        content: |
-          import pika
-          channel = pika.BlockingConnection(pika.URLParameters("{{ celery_app_broker_url }}")).channel()
-          channel.queue_declare("trouble", durable=False, exclusive=False)
-        dest: /tmp/rabbitry-trouble/declare.py
-        mode: "0600"
+    - name: Give the workers the old defaults
+      ansible.builtin.replace:
+        path: /etc/rabbitry/celery.env
+        regexp: "^RABBITRY_SETTINGS=.*$"
+        replace: >-
+          RABBITRY_SETTINGS='{"control_queue_exclusive": false, "event_queue_exclusive": false}'
+    - name: Restart the workers
+      ansible.builtin.command: systemctl restart --no-block stack-worker-*
+      changed_when: true

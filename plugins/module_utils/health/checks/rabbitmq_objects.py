@@ -1,8 +1,9 @@
-"""Problems of RabbitMQ's policies and bindings: what they do to the application's tasks."""
+"""Problems of RabbitMQ's policies, bindings and queues: what they do to the application's tasks."""
 
 from __future__ import annotations
 
 from ...model import Stack
+from ...rabbitmq.deprecated_features import PERMIT, TRANSIENT_QUEUES
 from .. import dead_letter_policies, task_routes
 from ..broker_objects import BrokerObjects
 from ..evidence import Evidence
@@ -31,3 +32,16 @@ def wrong_bindings(stack: Stack, evidence: Evidence) -> Finding | None:
         return None
     first, *others = faults
     return Finding(first.wrong, tuple(finding.wrong for finding in others[:3]), command=first.command)
+
+
+def transient_queues(stack: Stack, evidence: Evidence) -> Finding | None:
+    """A worker takes no tasks, because RabbitMQ refuses its queues for commands and events."""
+    # After a fix the worker's log keeps the refusal until the worker has connected again.
+    if evidence.node_files["settings"].get(f"deprecated_features.permit.{TRANSIENT_QUEUES}") == "true":
+        return None
+    consumed = {name for name, queue in evidence.broker.queues_of(stack.app.vhost).items() if queue.consumers}
+    for worker in (worker for worker in stack.app.workers if not consumed.issuperset(worker.queues)):
+        if log_line := evidence.last_line(worker.service, f"Feature .{TRANSIENT_QUEUES}"):
+            wrong = f"RabbitMQ refuses the queues of `{worker.service}` for commands and events"
+            return Finding(wrong, (log_line,), command=PERMIT if "rabbitmq-server" in stack.managed else "")
+    return None

@@ -9,25 +9,33 @@ from typing import Any
 
 from ....module_utils.probe.answer import ManagedFault
 from ....module_utils.probe.request import PASSWORD_MARK, ManagedServers, ProbeRequest
+from ....module_utils.rabbitmq.deprecated_features import PERMIT
 from ...fault import Fault
 from ...schema.app_types import App
 from ...schema.stack_types import StackVariables
 from ...stack.apps import app_logins
 from ...stack.brokers import RABBITMQ, REDIS, kind_of
+from ...stack.celery_versions import has_celery_before
 from ...stack.managed_addresses import GROUPS, managed_ca, managed_server
 from . import managed_redis
 
 NAMES = {RABBITMQ: "RabbitMQ", REDIS: "Redis"}
 VARIABLES = {RABBITMQ: "stack_broker_url", REDIS: "stack_backend_url"}
+# How a Celery before each series uses transient queues that are not exclusive; 5.6 has settings for that.
+TRANSIENT = {"needed": (5, 6), "default": (5, 7)}
 FOR_THEM = "   # for the administrator of {}"
 
 
 def probe_request(
-    stack: StackVariables, apps: Sequence[App], beats: int = 1, planned: Sequence[App] = ()
+    stack: StackVariables,
+    apps: Sequence[App],
+    beats: int = 1,
+    planned: Sequence[App] = (),
+    celery: Sequence[Mapping[str, str]] = (),
 ) -> ManagedServers:
     """Return the managed RabbitMQ and Redis, with their logins, that the module `probe` is to try (its
     argument `managed`); {} if the stack has none. `beats` is the number of hosts with beat. The logins are
-    those of the `planned` applications, which the run will use.
+    those of the `planned` applications, which the run will use, and `celery` has the pins of each.
     """
     broker, backend = (managed_server(str(stack.get(name) or "")) for name in VARIABLES.values())
     servers: ManagedServers = {}
@@ -35,11 +43,15 @@ def probe_request(
         logins = app_logins(
             app for app in planned or apps if app["user"] and app["password"] and app["vhost"]
         )
+        uses = (
+            use for use, series in TRANSIENT.items() for pins in celery if has_celery_before(pins, series)
+        )
         servers["rabbitmq"] = {
             "hosts": broker["hosts"],
             "port": broker["port"],
             "tls": broker["tls"],
             "logins": logins,
+            "transient": next(uses, ""),
         }
     if backend["hosts"]:
         servers["redis"] = {
@@ -69,7 +81,8 @@ def judge(
     of_redis = [fault for fault in seen if fault["why"] in managed_redis.WHYS]
     faults, notes = managed_redis.judge(of_redis, question["redis"], exists=exists) if of_redis else ([], [])
     for fault in (failure for failure in seen if failure not in of_redis):
-        (notes if fault["why"] == "chain" else faults).append(_fault(fault, host, url_user))
+        is_avoidable = fault["why"] == "transient" and question["rabbitmq"]["transient"] != "needed"
+        (notes if fault["why"] == "chain" or is_avoidable else faults).append(_fault(fault, host, url_user))
     return faults, notes
 
 
@@ -131,6 +144,9 @@ def _fault(one: ManagedFault, host: str, url_user: str | None) -> Fault:
         case "chain":
             message = f"other versions of Python refuse the certificate of {server} at {address}: {text}"
             return Fault(message, f"write the root CA as `stack_managed_ca`, or have it issued again{theirs}")
+        case "transient":
+            message = f"{server} at {address} refuses the queues by which Celery before 5.7 controls workers"
+            return Fault(message, f"{PERMIT}{theirs}")
         case "limit":
             message = f"{server} at {address} has reached a limit: {text}"
             return Fault(message, f"raise the limit, or end clients that are not needed{theirs}")

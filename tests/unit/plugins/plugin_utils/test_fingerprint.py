@@ -1,8 +1,7 @@
-"""Which Celery set fits which broker, what a host is judged against, and why it is stale."""
+"""What a host is judged against, and why it is stale."""
 
 from __future__ import annotations
 
-from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -10,63 +9,9 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils import fingerprint
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.apps import processes
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import deploy, questions
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.facts import host_facts
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import judge
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versions import incompatibility
 
-from tests.unit.healthy import EVERYWHERE, HEALTHY, SEEN, WANTED, app_with, system_with
+from tests.unit.healthy import EVERYWHERE, HEALTHY, SEEN, app_with, system_with
 from tests.unit.plans import planned
-
-
-@pytest.mark.parametrize(
-    ("celery_set", "queue_type", "broker", "message", "hint"),
-    [
-        ("5.6", "quorum", "4.0.5", "quorum queues on RabbitMQ 4.0.5 may never run a task", "type: classic"),
-        ("5.6", "quorum", "", "Celery 5.6 with quorum queues may never run a task", 'set: "5.7"'),
-        (
-            "5.6",
-            "classic",
-            "4.3.0",
-            "RabbitMQ 4.3.0 stall: a plain task waits behind countdown tasks",
-            'set: "5.7"',
-        ),
-        (
-            "5.7",
-            "quorum",
-            "3.8.9",
-            "RabbitMQ 3.8.9 is too old: 3.10",
-            "write `stack_rabbitmq_source: vendor`",
-        ),
-    ],
-)
-def test_a_set_that_does_not_work_is_refused(
-    celery_set: str, queue_type: str, broker: str, message: str, hint: str
-) -> None:
-    fault = incompatibility(celery_set, queue_type, broker)
-    assert fault
-    assert message in fault.message
-    assert hint in fault.hint
-
-
-@pytest.mark.parametrize(
-    ("celery_set", "queue_type", "broker"),
-    [
-        ("5.7", "quorum", "4.0.5"),
-        ("5.7", "quorum", "3.10.8"),
-        ("5.7", "classic", "3.10.8"),
-        ("5.7", "classic", "4.0.5"),
-        ("5.6", "classic", "4.0.5"),
-    ],
-)
-def test_a_set_that_was_seen_to_work_passes(celery_set: str, queue_type: str, broker: str) -> None:
-    assert incompatibility(celery_set, queue_type, broker) is None
-
-
-def test_the_broker_of_the_release_is_judged_before_it_is_installed() -> None:
-    faults, _ = judge(SEEN, replace(WANTED, celery=(("5.6", "quorum"),)))
-    assert [fault.message.partition(" may ")[0] for fault in faults] == [
-        "host web1: Celery 5.6 with quorum queues on RabbitMQ 4.0.5"
-    ]
-    assert judge(SEEN, replace(WANTED, celery=(("5.7", "classic"),))) == ([], [])
 
 
 def test_what_a_host_is_judged_against_comes_from_the_model() -> None:

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import pythons
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.requirements import lines
 
 from rabbitry.dev import folder
-from rabbitry.dev.packages import lines_to_install
+from rabbitry.dev.packages import Needed, Packages, lines_to_install
 from rabbitry.errors import StackError
 
 
@@ -65,3 +67,30 @@ def test_a_python_that_cannot_load_the_files_of_dev_is_named(tmp_path: Path) -> 
     (lib / "python3.8").rename(lib / "python3.7")
     with pytest.raises(StackError, match=r"\.venv has Python 3\.7, and `dev` needs 3\.8 or newer"):
         folder.own_venv(tmp_path, {}, tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("pin", "allowed", "downloads", "chosen"),
+    [
+        ("5.3.1", {}, True, "3.11"),
+        ("5.3.1", {}, False, "usual"),
+        ("5.3.1", {"3.13": [0, 99]}, True, "usual"),
+        ("5.7.0", {}, True, "usual"),
+    ],
+)
+def test_an_old_celery_gets_the_python_of_its_time_if_that_can_be_had(
+    monkeypatch, tmp_path: Path, pin: str, allowed: dict, downloads: bool, chosen: str
+) -> None:
+    def download(*_: object) -> None:
+        if not downloads:
+            raise StackError("no network", "")
+
+    monkeypatch.setattr(
+        pythons, "choose", lambda _, wanted, __: pythons.Python("", wanted or "usual", wanted)
+    )
+    monkeypatch.setattr(pythons, "download", download)
+    description = SimpleNamespace(directory=tmp_path, home=tmp_path, python="", python_mirror="")
+    needed = Needed("5.6", "", f"celery[redis]=={pin}\n", "", "", {}, {"versions": allowed})
+    assert (
+        Packages(None, "app", description, tmp_path, None, tmp_path)._python(needed, None).version == chosen
+    )

@@ -1,4 +1,4 @@
-"""What a worker tells `dev`: where it connects, and which Celery meets which RabbitMQ."""
+"""What a worker tells `dev`: where it connects, and whether RabbitMQ refuses its queues."""
 
 from __future__ import annotations
 
@@ -9,17 +9,12 @@ from kombu import Connection
 from rabbitry.dev import workers
 
 
-@pytest.mark.parametrize(
-    ("celery", "rabbitmq", "fits"),
-    [("5.6.3", "4.4.0", False), ("5.3.6", "4.3.0", False), ("5.6.3", "4.0.5", True), ("5.6.3", "", True)],
-)
-def test_an_old_celery_is_judged_as_up_does(celery: str, rabbitmq: str, fits: bool) -> None:
-    misfit = workers.misfit([workers.Facts(celery=celery, rabbitmq=rabbitmq)])
-    assert (
-        misfit is None
-        if fits
-        else f"Celery {celery} does not work with RabbitMQ {rabbitmq}" in misfit.message
-    )
+def test_a_broker_that_refuses_an_older_celery_gets_the_lines_for_its_configuration() -> None:
+    error = "(541) INTERNAL_ERROR - Feature `transient_nonexcl_queues` is deprecated."
+    misfit = workers.misfit([workers.Facts(celery="5.4.0", queue_error=error)])
+    assert "Celery 5.4.0" in misfit.message
+    assert "deprecated_features.permit.transient_nonexcl_queues = true" in misfit.hint
+    assert workers.misfit([workers.Facts(celery="5.4.0", queue_error="Connection refused")]) is None
 
 
 @pytest.mark.parametrize(

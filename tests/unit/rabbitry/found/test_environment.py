@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versions import NEWEST
 
 from rabbitry.detect.own_settings import OF_DEV
 from rabbitry.env import description
 from rabbitry.errors import StackError
 from rabbitry.found import environment, model, removal
-from rabbitry.found.description import CELERY_SET
 from rabbitry.installation import Link
 from rabbitry.stack import machine, project_folder
 from rabbitry.stack.project_folder import SETTINGS, Project
@@ -66,7 +66,7 @@ def test_only_a_project_with_settings_starts_ansible(found, monkeypatch) -> None
     described = description.describe(found, found.app())
     assert (described.lib / "rabbitry_call.py").exists()
     assert described.variables["RABBITRY_RECORDS"] == str(found.records)
-    assert repository.load("roles/celery_app/defaults/main.yml")["celery_app_set"] == CELERY_SET
+    assert repository.load("roles/celery_app/defaults/main.yml")["celery_app_set"] == NEWEST
     (found.folder / SETTINGS).write_text("stack_app_module: shop\n")
     with pytest.raises(StackError, match="played"):
         description.describe(found, found.app())

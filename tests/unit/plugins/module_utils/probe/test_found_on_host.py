@@ -119,10 +119,6 @@ def test_a_directory_that_cannot_be_used_is_named() -> None:
         ({"fault": "has no `bin/python` that the user `celery` can run"}, "has no `bin/python`"),
         ({"version": "3.9"}, "has Python 3.9"),
         ({"packages": {"celery": "5.7.0"}}, "has no redis and no flower"),
-        (
-            {"packages": {"celery": "5.4.0", "redis": "5.0", "kombu": "5.7.0", "flower": "2"}},
-            "Celery before 5.5 stalls",
-        ),
     ],
 )
 def test_an_environment_that_cannot_be_used_is_named(venv: dict[str, Any], says: str) -> None:

@@ -12,7 +12,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.amqp impor
 LOGIN = {"username": "shop", "password": "s3cret", "vhost": "shop"}
 
 
-def reasons(monkeypatch: pytest.MonkeyPatch, errors: dict[str, Exception | None]) -> list[str]:
+def reasons(
+    monkeypatch: pytest.MonkeyPatch, errors: dict[str, Exception | None], transient: str = ""
+) -> list[str]:
     """Why RabbitMQ cannot be used, where each node answers with an error, or as it should."""
 
     class Connection:
@@ -28,12 +30,12 @@ def reasons(monkeypatch: pytest.MonkeyPatch, errors: dict[str, Exception | None]
             pass
 
         def declare_queue(self, entry: dict[str, Any], exclusive: bool) -> None:
-            assert exclusive
+            assert exclusive == (not transient)
             if self.error:
                 raise self.error
 
     monkeypatch.setattr(managed_logins, "Connection", Connection)
-    place = {"hosts": list(errors), "port": 5672, "tls": False, "logins": [LOGIN]}
+    place = {"hosts": list(errors), "port": 5672, "tls": False, "logins": [LOGIN], "transient": transient}
     return [one["why"] for one in managed_logins.login_faults({"rabbitmq": place, "ca": ""})]
 
 
@@ -64,3 +66,8 @@ def test_one_node_of_several_may_be_down(monkeypatch: pytest.MonkeyPatch) -> Non
     assert reasons(monkeypatch, {"one": away, "two": None}) == []
     assert reasons(monkeypatch, {"one": away, "two": refused}) == ["login"]
     assert reasons(monkeypatch, {"one": away, "two": away}) == ["refused", "refused"]
+
+
+def test_the_queues_of_an_older_celery_are_tried_as_it_declares_them(monkeypatch: pytest.MonkeyPatch) -> None:
+    denied = AmqpError(541, "INTERNAL_ERROR - Feature `transient_nonexcl_queues` is deprecated.")
+    assert reasons(monkeypatch, {"mq": denied}, "needed") == ["transient"]

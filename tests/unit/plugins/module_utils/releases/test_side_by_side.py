@@ -101,7 +101,7 @@ def test_the_certificate_authority_reaches_uv_and_pip() -> None:
     ("printed", "hint"),
     [
         ("error: invalid peer certificate: UnknownIssuer", "celery_app_ca_file"),
-        ("error: No solution found when resolving dependencies", "stack_celery_set"),
+        ("error: No solution found when resolving dependencies", "allow more versions"),
         ("The virtual environment was not created: ensurepip is not available", "python3-venv"),
     ],
 )

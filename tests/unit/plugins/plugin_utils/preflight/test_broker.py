@@ -49,30 +49,17 @@ def test_a_broker_that_is_built_anew_need_not_open_its_data(changes: dict[str, A
     assert judge({**SEEN, **changes}, replace(WANTED, rebuilds=True)) == ([], [])
 
 
-def test_a_broker_that_is_built_anew_is_judged_as_the_release_that_comes() -> None:
-    classic = replace(WANTED, celery=(("5.6", "classic"),))
-    seen = {
-        **SEEN,
-        **BROKER_OF_310,
-        "packages": {"rabbitmq-server": {"installed": "3.10.8-1", "candidate": "4.3.1-1"}},
-    }
-    assert judge({**seen, "data": {"rabbitmq": False}}, classic) == ([], [])
-    (fault,) = judge(seen, replace(classic, rebuilds=True))[0]
-    assert "RabbitMQ 4.3.1-1" in fault.message
-
-
 def test_an_upgrade_that_the_data_does_not_bear_is_refused() -> None:
     (fault,) = judge({**SEEN, **BROKER_OF_310}, replace(WANTED, upgrades=True))[0]
     assert fault.hint.startswith("./inv rebuild ")
 
 
-def test_an_upgrade_is_judged_as_the_release_that_comes() -> None:
-    packages = {"rabbitmq-server": {"installed": "4.2.9-1", "candidate": "4.3.1-1"}}
-    seen = {**SEEN, "packages": packages, "recorded": {"rabbitmq-server": "4.2.9-1"}}
-    classic = replace(WANTED, celery=(("5.6", "classic"),))
-    assert judge(seen, classic) == ([], [])
-    (fault,) = judge(seen, replace(classic, upgrades=True))[0]
-    assert "RabbitMQ 4.3.1-1" in fault.message
+@pytest.mark.parametrize("run", ["upgrades", "rebuilds"])
+def test_a_run_that_moves_the_broker_is_judged_by_the_release_that_comes(run: str) -> None:
+    seen = {**SEEN, "packages": {"rabbitmq-server": {"installed": "3.8.9-1", "candidate": "4.3.1-1"}}}
+    (fault,) = judge(seen, WANTED)[0]
+    assert "RabbitMQ 3.8.9-1, which is not supported" in fault.message
+    assert judge(seen, replace(WANTED, **{run: True})) == ([], [])
 
 
 def test_what_moves_is_told_by_the_role_that_moves_it() -> None:
@@ -105,8 +92,7 @@ def test_a_hop_is_a_broker_with_data_that_gets_another_release(
     assert broker_upgrade(seen, vendor) == moves
 
 
-def test_a_release_that_is_not_supported_is_one_fault_whatever_uses_it() -> None:
+def test_a_release_that_is_not_supported_is_refused() -> None:
     packages = {"rabbitmq-server": {"installed": "", "candidate": "3.9.27-0ubuntu0.1"}}
-    for celery in ((), (("5.7", "quorum"), ("5.6", "classic"))):
-        (fault,) = judge({**SEEN, "packages": packages}, replace(WANTED, celery=celery))[0]
-        assert "RabbitMQ 3.9.27-0ubuntu0.1, which is not supported: 3.10 is the oldest" in fault.message
+    (fault,) = judge({**SEEN, "packages": packages}, WANTED)[0]
+    assert "RabbitMQ 3.9.27-0ubuntu0.1, which is not supported: 3.10 is the oldest" in fault.message

@@ -49,7 +49,7 @@ def built(monkeypatch: pytest.MonkeyPatch) -> list[tuple[str, ...]]:
 
 
 def resolve(app: Path, source: str, **more: Any) -> application.Application:
-    given: dict[str, Any] = {"module": "shop", "requirements": "", "celery_set": "5.7", **more}
+    given: dict[str, Any] = {"module": "shop", "requirements": "", **more}
     decisions = application.Decisions(source=source, sample=app, names=NAMES, **given)
     return application.resolve(decisions, Tools(app.parent / "cache"))
 
@@ -196,11 +196,9 @@ def test_nothing_is_installed_into_an_environment_of_the_host_s_own(
     assert resolve(app, str(app), venv="/srv/venv").faults == []
 
 
-def test_a_pin_that_does_not_work_is_refused_with_the_others(app: Path) -> None:
-    (app / "requirements.txt").write_text("celery==5.4.0\nkombu==5.7.0\n")
-    first, second = resolve(app, str(app), module="hop").faults
-    assert first.message.startswith("`stack_app_module` is `hop`")
-    assert second.message.startswith("`requirements.txt` pins celery 5.4.0, kombu 5.7.0")
+def test_the_source_tells_which_celery_it_requires(app: Path) -> None:
+    (app / "requirements.txt").write_text("celery[redis]==5.4.0\nkombu<5.7\nrequests==2.34.2\n")
+    assert resolve(app, str(app)).celery == {"celery": "5.4.0", "kombu": "5.6"}
 
 
 def test_a_lock_and_its_changes_are_in_the_checksums(app: Path) -> None:

@@ -142,7 +142,7 @@ def test_a_package_that_a_group_only_depends_on_is_offered_too() -> None:
 
 
 def resolved(shop: Path, tools: Tools, module: str = "shop", **more) -> application.Application:
-    given = {"source": str(shop), "module": module, "requirements": "", "celery_set": "", "sample": shop}
+    given = {"source": str(shop), "module": module, "requirements": "", "sample": shop}
     return application.resolve(application.Decisions(**given, **more), tools)
 
 

@@ -48,7 +48,7 @@ def say(app: Path, *tables: str) -> None:
 
 
 def resolve(app: Path, **more: str) -> application.Application:
-    given = {"module": "jobs", "requirements": "", "celery_set": "5.7", "source": str(app), **more}
+    given = {"module": "jobs", "requirements": "", "source": str(app), **more}
     return application.resolve(application.Decisions(sample=app, **given), Tools(app.parent / "cache"))
 
 

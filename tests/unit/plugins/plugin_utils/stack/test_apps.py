@@ -142,13 +142,11 @@ def test_two_applications_side_by_side_are_fine() -> None:
         ),
         ([{"name": "Shop"}], "`stack_apps[0].name` is `Shop` and must be lower-case letters"),
         ([{"name": "shop", "queus": []}], "key `queus` of `stack_apps[0] (shop)` is not known"),
-        ([{"name": "shop", "celery_set": "5.6"}], "Celery 5.6 with quorum queues may never run a task"),
     ],
 )
 def test_what_cannot_be_is_refused(entries: list[dict[str, Any]], said: str) -> None:
-    groups = {**EVERYWHERE, "brokers": ["queue1"]} if "5.6" in said else EVERYWHERE
     declared = {"stack_apps": entries, "stack_bindings": [], "stack_users": [], "stack_bind": "0.0.0.0"}
-    found = [fault.message for fault in faults_of(declared, groups)]
+    found = [fault.message for fault in faults_of(declared, EVERYWHERE)]
     assert [one for one in found if said in one], found
 
 

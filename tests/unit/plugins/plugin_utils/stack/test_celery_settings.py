@@ -22,8 +22,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versio
     fitting_set,
     judge,
     python_fault,
-    refusal,
-    wanted_set,
+    required_versions,
     with_pinned_versions,
 )
 
@@ -95,10 +94,9 @@ def test_queues_must_be_a_list_of_names(queues: list[str]) -> None:
         celery_settings(queues)
 
 
-def test_older_set_uses_classic_queues_and_refuses_quorum() -> None:
+def test_older_set_uses_classic_queues_unless_told() -> None:
     assert celery_settings(["default"], celery_set="5.6")["queue_type"] == "classic"
-    with pytest.raises(ValueError, match=r"Celery 5\.6 with quorum queues"):
-        celery_settings(["default"], celery_set="5.6", queue_type="quorum")
+    assert celery_settings(["default"], celery_set="5.6", queue_type="quorum")["queue_type"] == "quorum"
 
 
 def test_unknown_set_is_refused() -> None:
@@ -158,7 +156,6 @@ def test_locks_hold_the_versions_of_the_table(celery_set: str) -> None:
     assert {name: pinned[name] for name in ("celery", "kombu", "redis")} == {
         name: version for name, version in SETS[celery_set].items() if name != "queue_type"
     }
-    assert refusal(pinned) == ""
     assert {"flower", "pika", "celery-redbeat"} <= set(pinned)
 
 
@@ -192,8 +189,8 @@ def test_versions_that_ran_together_are_let_through_with_their_set(
     celery: str, kombu: str, redis: str, celery_set: str
 ) -> None:
     pins = {"celery": celery, "kombu": kombu, "redis": redis, "requests": "2.34.2"}
-    assert refusal(pins) == ""
-    assert judge(pins, celery_set, "uv.lock", "stack_celery_set") is None
+    assert fitting_set(pins, celery_set) == celery_set
+    assert judge(pins, "uv.lock", SETS[celery_set]["queue_type"], "stack_queue_type") is None
 
 
 @pytest.mark.parametrize(
@@ -211,18 +208,10 @@ def test_the_set_is_that_of_the_pinned_celery(celery: str, kombu: str, celery_se
     assert fitting_set({"celery": celery, "kombu": kombu}) == celery_set
 
 
-@pytest.mark.parametrize("celery", ["5.3.6", "5.4.0"])
-def test_a_pair_that_stalled_is_refused_with_the_reason(celery: str) -> None:
-    fault = judge({"celery": celery, "kombu": "5.7.0"}, "5.6", "uv.lock", "stack_celery_set")
-    assert fault and "with kombu 5.7, Celery before 5.5 stalls on RabbitMQ 4" in fault.message
-    assert fault.hint == "pin kombu==5.6.2 in `uv.lock`"
-
-
 @pytest.mark.parametrize("celery_set", SETS)
 @pytest.mark.parametrize("pins", [{}, {"requests": "2"}, {"redis": "5.2.1"}, {"kombu": "5.7.0"}])
 def test_pins_that_leave_celery_open_go_with_every_set(pins: dict[str, str], celery_set: str) -> None:
-    assert fitting_set(pins) == ""
-    assert judge(pins, celery_set, "uv.lock", "stack_celery_set") is None
+    assert fitting_set(pins, celery_set) == celery_set
 
 
 @pytest.mark.parametrize(
@@ -231,25 +220,26 @@ def test_pins_that_leave_celery_open_go_with_every_set(pins: dict[str, str], cel
         ("celery[redis]==5.6.*\nkombu==5.6.*\nredis==7.4.*\n", "5.6"),
         ("celery~=5.5.2 ; python_version > '3'\n", "5.6"),
         ("celery>=5.4,<5.7\n", "5.6"),
-        ("celery>=5.4,!=5.5.0\n", ""),
-        ("celery>=5.8,<6\n", ""),
-        ("celery<6\nkombu\n", ""),
+        ("celery>=5.4,!=5.5.0\n", "5.7"),
+        ("celery>=5.8,<6\n", "5.7"),
+        ("celery<6\nkombu\n", "5.7"),
         ("kombu<5.7\n", "5.6"),
+        ("celery>5.7.0\n", "5.7"),
         ("celery==5.7.0 --hash=sha256:00\n", "5.7"),
-        ("celery @ https://host/celery.whl\nredis\n", ""),
+        ("celery @ https://host/celery.whl\nredis\n", "5.7"),
     ],
 )
 def test_a_range_decides_the_set_as_a_pin_does(wanted: str, celery_set: str) -> None:
-    assert wanted_set(wanted) == celery_set
+    assert fitting_set(required_versions(wanted)) == celery_set
 
 
 @pytest.mark.parametrize("wanted", ["celery\nredis==4.6.0\n", "celery>=5.3\nredis>=4.1,<5\n"])
 def test_an_old_redis_py_gets_a_celery_that_works_with_it(wanted: str) -> None:
-    assert wanted_set(wanted) == "5.6"
+    assert fitting_set(required_versions(wanted)) == "5.6"
 
 
 def test_the_newest_celery_pinned_beside_an_old_redis_py_is_refused() -> None:
-    fault = judge({"celery": "5.7.0", "redis": "4.6.0"}, "5.7", "uv.lock", "stack_celery_set")
+    fault = judge({"celery": "5.7.0", "redis": "4.6.0"}, "uv.lock", "", "stack_queue_type")
     assert fault and "stores no result" in fault.message
     assert fault.hint == f"pin redis=={SETS['5.7']['redis']} in `uv.lock`"
 
@@ -258,10 +248,9 @@ def test_a_pinned_kombu_leaves_only_the_celery_that_goes_with_it() -> None:
     assert fitting_set({"kombu": "5.6.2"}) == "5.6"
 
 
-def test_a_set_that_the_pinned_celery_stalls_with_is_refused_with_the_lines_to_write() -> None:
-    fault = judge({"celery": "5.4.0"}, "5.7", "requirements.txt", "stack_celery_set")
-    assert fault and "`requirements.txt` pins celery 5.4.0" in fault.message
-    assert fault.hint == 'write `stack_celery_set: "5.6"` and `stack_queue_type: classic`'
+@pytest.mark.parametrize(("celery", "asked", "chosen"), [("5.4.0", "5.7", "5.6"), ("5.7.0", "5.6", "5.7")])
+def test_the_pins_overrule_a_set_that_does_not_go_with_them(celery: str, asked: str, chosen: str) -> None:
+    assert fitting_set({"celery": celery}, asked) == chosen
 
 
 @pytest.mark.parametrize(

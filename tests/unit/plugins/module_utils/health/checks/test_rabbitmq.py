@@ -158,3 +158,15 @@ def test_definitions_that_cannot_be_read_are_not_changed_ones() -> None:
 
 def test_the_unused_directory_of_a_later_name_is_no_problem() -> None:
     assert found(evidence({"data": {"rabbit@localhost": 1795460379.0, "rabbit@new": 1795460400.0}})) == {}
+
+
+@pytest.mark.parametrize(
+    ("permits", "consumers", "is_found"), [("", 0, True), ("true", 0, False), ("", 1, False)]
+)
+def test_a_worker_whose_own_queues_are_refused(permits: str, consumers: int, is_found: bool) -> None:
+    line = "Queue.declare: (541) INTERNAL_ERROR - Feature `transient_nonexcl_queues` is deprecated."
+    node = {**NODE, "settings": {"deprecated_features.permit.transient_nonexcl_queues": permits}}
+    queues = [{"name": name, "vhost": "app", "consumers": consumers} for name in stack().app.queues]
+    broker = {"node": node, **ANSWERS, "queues": queues}
+    seen = app_evidence("localhost", 0.0, {"rabbitmq": broker, "logs": {"stack-worker-math": [line]}})
+    assert ("transient_queues" in found(seen)) == is_found
