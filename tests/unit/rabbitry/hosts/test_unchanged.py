@@ -54,7 +54,7 @@ def environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Environment:
     (team / "key").symlink_to("keys/first")
     recorded = {
         "schema": run_record.SCHEMA,
-        "hosts": {host["name"]: {"asked": {}, "digest": "a"} for host in document()["hosts"]},
+        "hosts": {host["name"]: {"asked": {}, "digest": "a", "wanted": {}} for host in document()["hosts"]},
         "sources": [str(team / "projects/shop")],
         "read": {
             "opened": [str(team / name) for name in ("key", "looked-for.txt", "projects/shop/.env")],
