@@ -44,6 +44,7 @@ def versions():
     "shop/settings.py": """\
 import os
 
+DEBUG = True
 SECRET_KEY = os.environ.get("SECRET_KEY", "x")
 CELERY_BROKER_URL = os.environ.get("CELERY_BROKER_URL", "amqp://localhost")
 CELERY_RESULT_BACKEND = os.environ.get("CELERY_RESULT_BACKEND", "redis://localhost")
