@@ -45,6 +45,7 @@ def versions():
 import os
 
 DEBUG = True
+DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}}
 SECRET_KEY = os.environ.get("SECRET_KEY", "x")
 CELERY_BROKER_URL = os.environ.get("CELERY_BROKER_URL", "amqp://localhost")
 CELERY_RESULT_BACKEND = os.environ.get("CELERY_RESULT_BACKEND", "redis://localhost")
