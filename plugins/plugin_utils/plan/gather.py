@@ -300,7 +300,7 @@ class _Gatherer:
 
     def host(self) -> Host:
         given, name = self.given, str(self.given["inventory_hostname"])
-        named = [variable for variable in ("ansible_host", "ansible_connection") if variable in given]
+        named: list[str] = [one for one in ("ansible_host", "ansible_connection") if one in given]
         way, _ = self.resolver.values(named, given)
         connection = str(way.get("ansible_connection", "ssh"))
         facts = given.get("ansible_facts") or {}

@@ -49,8 +49,8 @@ def dev(
     dev_lock.refuse_running(environment, environment.app(app))
     if _lacks_servers(environment, default_logins):
         servers.refuse_beside_dev(environment, "dev", builds=False)
-        run = servers.set_up(environment, default_logins or None)
-        report.warnings(note for note in run.notes if not note.hint)
+        notes = servers.set_up(environment, default_logins or None).notes
+        report.warnings(note for note in notes if not note.hint)
     stack = description.stack_for_app(environment, app)
     if not stack.found and (endpoint := _silent_server(stack)):
         raise StackError(f"the stack does not run: nothing answers at {endpoint}", "./inv up")

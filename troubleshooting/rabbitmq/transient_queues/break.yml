@@ -18,6 +18,8 @@
         regexp: "^RABBITRY_SETTINGS=.*$"
         replace: >-
           RABBITRY_SETTINGS='{"control_queue_exclusive": false, "event_queue_exclusive": false}'
-    - name: Restart the workers
-      ansible.builtin.command: systemctl restart --no-block stack-worker-*
-      changed_when: true
+    - name: Restart a worker
+      ansible.builtin.systemd_service:
+        name: stack-worker-default
+        state: restarted
+        no_block: true
