@@ -54,7 +54,7 @@ ONLY_A_NAME = re.compile(r"\{\{ ([\w.]+) \}\}")
 # Variables whose defaults generate a secret below `stack_state_dir`.
 GENERATED = [name for name in STACK if name.endswith(("_password", "_secret_key", "_cookie"))]
 # Variables that only repeat a part of the plan, for use in others.
-URLS = ("stack_app_broker_url", "stack_app_backend_url")
+URLS = ("stack_app_broker_url", "stack_app_backend_url", "stack_app_redis_url")
 # In the place of applications that cannot be planned, so that a stack can still be stopped or removed.
 ONE_QUEUE = {"stack_apps": [], "stack_queues": ["default"], "stack_workers": []}
 EMPTY = {"str": "", "path": "", "raw": "", "bool": False, "list": [], "dict": {}}
