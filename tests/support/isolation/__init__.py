@@ -17,7 +17,7 @@ from tests.support.isolation import hidden_machine
 from tests.support.repository import ROOT
 
 # For the start of a program that Python runs with `-I` or `-S`.
-HIDE = f"import sys; sys.path.append({str(Path(__file__).parent)!r}); import sitecustomize\n"
+HIDE = f"import sys; sys.path.insert(0, {str(Path(__file__).parent)!r}); import sitecustomize\n"
 # Variables that lead to the user's files, servers or stack.
 USERS = re.compile(r"XDG_|RABBITRY_|CELERY_|DJANGO_|RABBITMQ_|REDIS|DATABASE_URL|SSH_|SUDO_|DBUS_|ZDOTDIR")
 

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.isolation import hidden_machine
+from tests.support.isolation import HIDE, hidden_machine
 from tests.support.repository import ROOT
 
 # Every Linux and every Mac has this file, and this account.
@@ -96,3 +96,4 @@ def test_only_own_processes_are_seen_and_signalled() -> None:
 def test_a_python_that_the_test_starts_sees_no_more() -> None:
     program = f"import os; print(os.path.exists('{FILE}'), os.path.exists('{ROOT}/inv'))"
     assert subprocess.check_output([sys.executable, "-c", program], text=True) == "False True\n"
+    assert subprocess.check_output([sys.executable, "-ISc", HIDE + program], text=True) == "False True\n"
