@@ -92,7 +92,9 @@ def test_no_test_depends_on_how_fast_the_machine_is() -> None:
 
 
 def test_scripts_can_be_run() -> None:
-    scripts = [path for path in files() if (ROOT / path).read_bytes()[:2] == b"#!"]
+    # A script of the user's that git does not know may have any mode.
+    known = set(subprocess.check_output(["git", "ls-files", "-z"], cwd=ROOT, text=True).split("\0"))
+    scripts = [path for path in files() if str(path) in known and (ROOT / path).read_bytes()[:2] == b"#!"]
     plain = [str(path) for path in scripts if not (ROOT / path).stat().st_mode & 0o100]
     # What a role copies gets its mode on the host, and Ansible starts a module by its first line.
     assert [name for name in plain if not name.startswith(("roles/", "plugins/modules/"))] == []
