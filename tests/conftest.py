@@ -59,7 +59,7 @@ def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "long: runs only with --whole, that is, when its suite is asked for")
     config.addinivalue_line("markers", "ci: runs in the shard `ci`, and not in a plain `./inv test`")
     config.addinivalue_line("markers", "calls(*commands): runs these on a host, and asserts what they did")
-    config.addinivalue_line("markers", "programs(*names): runs these of the machine; skipped without them")
+    config.addinivalue_line("markers", "programs(*names): needs these programs; skipped if one is missing")
     config.addinivalue_line("markers", "root(why): its subject is what only root may do; skipped for others")
     config.stash[FAILED_STEP] = {}
     WATCH.on = True

@@ -19,7 +19,9 @@ from tests.support.repository import ROOT
 # For the start of a program that Python runs with `-I` or `-S`.
 HIDE = f"import sys; sys.path.insert(0, {str(Path(__file__).parent)!r}); import sitecustomize\n"
 # Variables that lead to the user's files, servers or stack.
-USERS = re.compile(r"XDG_|RABBITRY_|CELERY_|DJANGO_|RABBITMQ_|REDIS|DATABASE_URL|SSH_|SUDO_|DBUS_|ZDOTDIR")
+USER_VARIABLES = re.compile(
+    r"XDG_|RABBITRY_|CELERY_|DJANGO_|RABBITMQ_|REDIS|DATABASE_URL|SSH_|SUDO_|DBUS_|ZDOTDIR"
+)
 
 
 @contextmanager
@@ -29,7 +31,7 @@ def isolated(*programs: str) -> Iterator[None]:
     with tempfile.TemporaryDirectory(prefix="home-") as home, pytest.MonkeyPatch.context() as patch:
         folders = (sys.prefix, temporary, os.path.realpath(temporary))
         view = hidden_machine.View(str(ROOT), folders, programs, _folder("empty").name, os.getpid())
-        for name in filter(USERS.match, list(os.environ)):
+        for name in filter(USER_VARIABLES.match, list(os.environ)):
             patch.delenv(name)
         patch.setenv("PATH", os.pathsep.join([str(Path(sys.executable).parent), _tools(programs)]))
         patch.setenv("HOME", home)

@@ -1,7 +1,7 @@
 """Makes this machine look empty to Python: no files, programs, accounts, ports or processes but a test's own.
 
-What is hidden does not exist: a file is not found, a port refuses, an account is unknown. So a test has the
-same result on every machine, and cannot change one, not even as root. Only the standard library is imported.
+What is hidden does not exist: a file is not found, a port refuses, an account is unknown. That holds for root
+too. It is no sandbox: a shell or a C library still reaches every path. Only the standard library is imported.
 """
 
 from __future__ import annotations
