@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import TextIO
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 
 from rabbitry import terminal_text
 from rabbitry.errors import Fault, StackError
@@ -51,10 +52,7 @@ class Phase:
     @property
     def title(self) -> str:
         """The phase's name, with its hosts if they come one after another."""
-        if not self.in_turn or not self.hosts:
-            return self.name
-        first, *more = self.hosts
-        return f"{self.name}: {first}" + (f" and {len(more)} more" if more else "")
+        return f"{self.name}: {some(self.hosts, 1)}" if self.in_turn and self.hosts else self.name
 
     @property
     def mark(self) -> str:

@@ -1,10 +1,11 @@
-"""The words by which one part of Rabbitry recognises a message that another part has written.
+"""Parts of messages: shortened lists, and the words by which a message is recognised."""
 
-Such a message travels as text: in evidence, or in Ansible's results. Its writer and
-its reader both take the words from here. Saved evidence has the present words, so add, and do
-not reword.
-"""
+from __future__ import annotations
 
+from collections.abc import Iterable
+
+# A message travels as text: in evidence, or in Ansible's results. Its writer and its reader both take these
+# words from here. Saved evidence has the present words, so add, and do not reword.
 REFUSES_CONNECTIONS = "refuses connections"
 NO_PYTHON = "is not there"
 NOT_RUNNING = "is not running"
@@ -12,3 +13,29 @@ UNREADABLE = "cannot be read"
 NO_PROGRAM = "is neither in the application's environment nor on host"
 # With a host and a reason.
 NOT_REACHED = "host {} cannot be reached: {}"
+# A shortened list has so many items, unless its caller says otherwise.
+FEW = 5
+
+
+def shortened(items: Iterable[str], most: int = FEW, has_all: str = "", total: int = 0) -> list[str]:
+    """The first `most` items, each whole, and then one like `and 3 more` for the others.
+
+    Pass what is wrong first. `has_all` is the command that shows all, and `total` the number of all if
+    `items` are only some of them.
+    """
+    every = list(items)
+    shown = every[:most]
+    if (more := (total or len(every)) - len(shown)) > 0:
+        shown.append(f"and {more:,} more: {has_all}" if has_all else f"and {more:,} more")
+    return shown
+
+
+def some(items: Iterable[str], most: int = FEW, has_all: str = "", total: int = 0) -> str:
+    """A `shortened` list within a sentence: `a, b and 3 more`."""
+    parts = shortened(items, most, has_all, total)
+    return " ".join([", ".join(parts[:most]), *parts[most:]])
+
+
+def some_names(names: Iterable[object], most: int = FEW, has_all: str = "", total: int = 0) -> str:
+    """Like `some`, with each name in backticks."""
+    return some((f"`{name}`" for name in names), most, has_all, total)

@@ -6,6 +6,7 @@ import contextlib
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some_names
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import objects
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.exported import whole
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import (
@@ -105,9 +106,9 @@ def load(clients: Clients, saved: Fields, wanted: Plan) -> None:
         # A queue that deletes itself may be gone again.
         lasting = [queue for queue in parts["queues"] if not queue.get("auto_delete")]
         if missing := [queue for queue in lasting if (queue["vhost"], queue["name"]) not in queues]:
-            more = f" and {len(missing) - 1} more" if len(missing) > 1 else ""
+            named = some_names((queue["name"] for queue in missing), 1)
             raise StackError(
-                f"RabbitMQ did not restore the queue `{missing[0]['name']}`{more}: it restores none while "
+                f"RabbitMQ did not restore the queue {named}: it restores none while "
                 "a node of the cluster is missing",
                 "./inv nodes   # and restore again when all are there",
             )

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -15,6 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.backup.archive impo
     KEYS,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup.folder import NOT_BACKED_UP
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some_names
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.restore import Parts, names
 
 from rabbitry.backup import beat_schedule, data_directories, definitions, making, redis_keys
@@ -123,13 +124,14 @@ class Restoring:
         broker, databases = self.broker, [(self.shares.title(db), of_db) for db, of_db in self.keys.items()]
         for title, keys in databases:
             if keys.replaced:
-                examples = _some(keys.examples, keys.replaced)
+                examples = some_names(keys.examples, total=keys.replaced)
                 yield "replaces", f"{counted(keys.replaced, 'key')} of {title}: {examples}"
         for change in self.data.changes:
             if change.replaced:
                 yield (
                     "replaces",
-                    f"{counted(len(change.replaced), 'file')} in {change.target}: {_some(change.replaced)}",
+                    f"{counted(len(change.replaced), 'file')} in {change.target}: "
+                    f"{some_names(change.replaced)}",
                 )
         yield from _of_broker("replaces", broker.replaced)
         for title, keys in databases:
@@ -137,7 +139,7 @@ class Restoring:
                 yield "adds", f"{counted(keys.added, 'key')} of {title}"
         for one in self.data.changes:
             if one.added:
-                yield "adds", f"{counted(len(one.added), 'file')} in {one.target}: {_some(one.added)}"
+                yield "adds", f"{counted(len(one.added), 'file')} in {one.target}: {some_names(one.added)}"
         yield from _of_broker("adds", broker.added)
         if self.beat or any(of_db.schedules for of_db in self.keys.values()):
             yield "adds", "when beat last sent its tasks, unless it has sent them since"
@@ -218,12 +220,6 @@ class Restoring:
 def counted(number: int, noun: str) -> str:
     """Return a number with its noun in the singular or plural: `1 key`, `2,000 keys`."""
     return f"{number:,} {noun}{'s' * (number != 1)}"
-
-
-def _some(items: Sequence[str], total: int = 0) -> str:
-    shown = ", ".join(f"`{item[:60]}`" for item in items[:EXAMPLES])
-    more = (total or len(items)) - EXAMPLES
-    return f"{shown} and {more:,} more" if more > 0 else shown
 
 
 def _of_broker(action: str, parts: Parts, ending: str = "") -> Iterator[tuple[str, str]]:

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 import yaml
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 
 from rabbitry import report
 from rabbitry.containers import docker
@@ -34,8 +35,8 @@ def restart_on_change(environment: Environment) -> None:
         for path, services in watched.items():
             now = file_states(path)
             if changed := changed_files(before[path], now):
-                more = f" and {len(changed) - 1} more" if len(changed) > 1 else ""
-                report.line(f"{changed[0].relative_to(path)}{more}: restarting {', '.join(services)}")
+                files = some((str(file.relative_to(path)) for file in changed), 1)
+                report.line(f"{files}: restarting {', '.join(services)}")
                 for service in services:
                     docker.restart(environment, service)
                 before[path] = now

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import os
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 
 from rabbitry.detect import database, left_out, stack_values
 from rabbitry.detect.decisions import LIKE, command_text
@@ -88,7 +90,7 @@ def _found(project: Project) -> Iterator[str]:
 def _notes(project: Project) -> Iterator[str]:
     for reason in dict.fromkeys(project.unreadable.values()):
         files = sorted(str(file) for file, why in project.unreadable.items() if why == reason)
-        yield f"not read, because {reason}: {_some(files)}"
+        yield f"not read, because {reason}: {some(files)}"
     web, own = project.web, project.web_command and left_out.title(project.web_command)
     if own and not web:
         yield f"the release cannot run `{own.text}` ({own.where}); name a web server in stack_programs"
@@ -128,14 +130,8 @@ def _edits(project: Project, asks_database: bool) -> Iterator[str]:
         ("stack_app_release_commands", "each release must run", project.steps.release),
     ):
         if asked := [f"`{command_text(one.words)}` ({one.where})" for one in commands if not one.is_taken]:
-            yield f"remove the `#` in {variable} if {condition} {_some(asked, 2)}"
+            yield f"remove the `#` in {variable} if {condition} {some(asked, 2)}"
 
 
 def _named(project: Project, kind: Kind) -> str:
-    return _some(entry.name for entry in project.environment if entry.kind == kind)
-
-
-def _some(texts: Iterable[str], most: int = 5) -> str:
-    """The first texts, and the number of the others."""
-    every = [*texts]
-    return ", ".join(every[:most]) + f" and {len(every) - most} more" * (len(every) > most)
+    return some(entry.name for entry in project.environment if entry.kind == kind)

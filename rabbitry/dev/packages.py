@@ -15,6 +15,7 @@ from typing import Any
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import trees
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import (
     build,
     kept,
@@ -144,7 +145,8 @@ class Packages:
         with tempfile.TemporaryDirectory() as sent:
             program, options = self._uv(needed, sent), [line for line in needed.lines if line.is_option]
             if lines:
-                self.log.say(f"installing into {venv} what the project lists: {_names(lines)}")
+                names = some(line.name or line.text for line in lines)
+                self.log.say(f"installing into {venv} what the project lists: {names}")
                 _install(program, venv, [*options, *lines], *["--no-deps"] * bool(needed.lock))
             if needed.package:
                 self._install_project(program, venv, needed)
@@ -264,11 +266,6 @@ def _install(program: uv.Uv, venv: Path, lines: Sequence[Line], *options: str) -
         listed.write(requirements.joined(lines))
         listed.flush()
         program.run("pip", "install", "--quiet", "--python", str(venv), *options, "-r", listed.name)
-
-
-def _names(lines: Sequence[Line]) -> str:
-    names = [line.name or line.text for line in lines]
-    return ", ".join(names[:5]) + (f" and {len(names) - 5} more" if names[5:] else "")
 
 
 def _with_inventory_names(error: HintedError) -> StackError:

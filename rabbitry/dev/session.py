@@ -8,6 +8,8 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+
 from rabbitry.controller import programs
 from rabbitry.dev import databases, dotenv_files, file_watcher, first_worker, workers
 from rabbitry.dev.addresses import ELSEWHERE
@@ -323,7 +325,7 @@ class Session:
             return
         if changed := list(dict.fromkeys([*saved, *listed])):
             name = changed[0].relative_to(top) if top in changed[0].parents else changed[0]
-            log.say(f"{name}{f' and {len(changed) - 1} more' if changed[1:] else ''} changed: restarting")
+            log.say(f"{some([str(name)], 1, total=len(changed))} changed: restarting")
         elif not is_same:
             log.say("the stack's settings have changed: restarting")
         else:

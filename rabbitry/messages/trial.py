@@ -8,8 +8,8 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import UNFINISHED
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some_names
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.worker_check import listed
 
 from rabbitry import report
 from rabbitry.errors import Fault, StackError
@@ -50,7 +50,7 @@ def print_judged(tasks: Mapping[str, Judged]) -> None:
     if more := len(seen[MOST_LINES:]):
         report.line(f"and {more:,} more")
     if unseen := sorted(tasks.keys() - {*seen}):
-        report.line(f"\nnot judged, because they did not run: {listed(unseen, MOST_LINES)}")
+        report.line(f"\nnot judged, because they did not run: {some_names(unseen, MOST_LINES)}")
 
 
 def once_for_each_task(notes: Iterable[Fault]) -> list[Fault]:

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils import masking, projects
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 
 from rabbitry.ansible.yaml_limits import first_excess
 from rabbitry.controller import programs
@@ -125,8 +126,7 @@ def _doubt(environment: Environment, path: Path) -> str:
 
 
 def _in_lines(lines: list[int]) -> str:
-    more = ", …" * (len(lines) > 5)
-    return f"line {', '.join(map(str, lines[:5]))}{more} may have a password in clear"
+    return f"line {some(map(str, lines))} may have a password in clear"
 
 
 def _secret_lines(node: yaml.Node | None, name: str) -> Iterator[int]:

@@ -5,24 +5,16 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.server_sections import has_queues
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import COMPOSE, Stack
-
-# More hosts or queues than these are counted and not named.
-MOST_NAMES = 5
 
 
 def counted(number: int, noun: str) -> str:
     """Return a number with its noun in the singular or plural: `1 key`, `2,000 keys`."""
     plural = f"{noun[:-1]}ies" if noun.endswith("ry") else f"{noun}es" if noun.endswith("s") else f"{noun}s"
     return f"{number:,} {noun if number == 1 else plural}"
-
-
-def some(names: Sequence[str]) -> str:
-    """Join the first few names for a message, and count the rest: `a, b, c, d, e and 3 more`."""
-    more = f" and {len(names) - MOST_NAMES} more" if len(names) > MOST_NAMES else ""
-    return ", ".join(names[:MOST_NAMES]) + more
 
 
 def whose(env: str, hosts: Sequence[str], runs_on: str) -> str:

@@ -6,10 +6,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ..phrases import some_names
 from .server_sections import VhostObjects
-
-# Queues that a message names; the others are counted.
-MOST_NAMED = 3
 
 
 @dataclass(frozen=True)
@@ -81,7 +79,4 @@ class BrokerObjects:
 
 def queue_phrase(queues: Sequence[str]) -> str:
     """Name queues for a message, such as "the queues `a`, `b`, `c` and 2 more"."""
-    more = f" and {len(queues) - MOST_NAMED} more" if len(queues) > MOST_NAMED else ""
-    return (
-        f"the queue{'s' * (len(queues) > 1)} {', '.join(f'`{queue}`' for queue in queues[:MOST_NAMED])}{more}"
-    )
+    return f"the {'queues' if queues[1:] else 'queue'} {some_names(queues, 3)}"

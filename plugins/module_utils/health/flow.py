@@ -8,6 +8,7 @@ from functools import cached_property
 
 from ..durations import age
 from ..model import Stack
+from ..phrases import some_names
 from ..services.control import TEMPORARY
 from .evidence import Evidence
 from .limits import INTERNAL_QUEUES, SHORT, START_TIME
@@ -39,8 +40,7 @@ class Wait:
             return f"{waiting}, and `{worker['name']}` gives no sign of life"
         if not self.is_busy:
             return f"{waiting}, and `{worker['name']}` has begun none for {age(worker['quiet'])}"
-        more = f" and {len(running) - 1} more" * (len(running) > 1)
-        runs = f"has run `{running[0]['task']}`{more} for {age(worker['quiet'])}"
+        runs = f"has run {some_names((run['task'] for run in running), 1)} for {age(worker['quiet'])}"
         return f"{waiting} for `{worker['name']}`, which {runs}"
 
 

@@ -13,6 +13,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from .. import ledger, seal
+from ..phrases import some
 from ..services import started_with, supervisor
 from ..services.control import TEMPORARY, Control
 from ..services.converge import Converge
@@ -45,8 +46,7 @@ class Killed:
 
     def fault(self) -> dict[str, str]:
         """The {"message", "hint"} that tells the user which worker was killed, and with which tasks."""
-        named = ", ".join(f"`{task.name}` ({task.id})" for task in self.tasks[:MOST_NAMED])
-        named += f" and {more:,} more" if (more := len(self.tasks[MOST_NAMED:])) else ""
+        named = some((f"`{task.name}` ({task.id})" for task in self.tasks), MOST_NAMED)
         held = f"the task{'s' * (len(self.tasks) > 1)} {named}" if named else "the task that it may have run"
         return {
             "message": f"the old `{self.service}` on {socket.gethostname()} was killed with {held} after "

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from .. import files
+from ..phrases import some
 from .side_by_side import NOTE
 
 NAME = "files.json"
@@ -134,7 +135,6 @@ def _names(directory: Path, above: str = "") -> Iterator[str]:
                     yield from _names(directory, f"{name}/")
 
 
-def sentence(directory: Path, differences: list[Difference], most: int = 5) -> str:
-    """One sentence that names the changed, missing and added files of a directory, at `most` so many."""
-    named = [f"`{directory / difference.name}` {difference.how}" for difference in differences[:most]]
-    return ", ".join(named) + (f", and {len(differences) - most} more" if len(differences) > most else "")
+def sentence(directory: Path, differences: list[Difference]) -> str:
+    """One sentence that names the changed, missing and added files of a directory."""
+    return some(f"`{directory / difference.name}` {difference.how}" for difference in differences)

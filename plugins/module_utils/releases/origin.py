@@ -10,6 +10,7 @@ from typing import TypedDict
 from .. import files
 from ..layout import HERE
 from ..ledger import Ledger
+from ..phrases import some_names
 from .side_by_side import ORIGINS
 
 # Digits of a commit and of a release's digest in messages and tables.
@@ -81,8 +82,7 @@ def sender(origin: Origin, prefix: str = "") -> str:
 
 def paths(names: Sequence[str]) -> str:
     """The first of these paths, for a sentence."""
-    more = f" and {len(names) - NAMED} more" if len(names) > NAMED else ""
-    return ", ".join(f"`{name}`" for name in names[:NAMED]) + more
+    return some_names(names, NAMED)
 
 
 def stored(home: Path, release: str) -> Origin:

@@ -12,6 +12,7 @@ import stat
 from collections.abc import Iterator, Sequence
 from pathlib import Path, PurePosixPath
 
+from ..phrases import some_names
 from .shapes import Account
 from .side_by_side import NOTE, VersionedDirectory
 
@@ -62,12 +63,10 @@ def shut(paths: Sequence[Path], account: Account) -> None:
         path.chmod(path.stat().st_mode & (0o750 if account else 0o700))
 
 
-def note_on(paths: Sequence[Path], most: int = 5) -> dict[str, str]:
+def note_on(paths: Sequence[Path]) -> dict[str, str]:
     """The {message, hint} that tells the user which paths other accounts can no longer read."""
-    named = ", ".join(f"`{path}`" for path in paths[:most])
-    more = f", and {len(paths) - most} more" if len(paths) > most else ""
     return {
-        "message": f"closed to other accounts, which could read them until now: {named}{more}",
+        "message": f"closed to other accounts, which could read them until now: {some_names(paths)}",
         "hint": "",
     }
 

@@ -15,10 +15,11 @@ from ..outcomes.baseline import RECENT, Baseline
 from ..outcomes.counts import Bucket, Counts, Row, by_task, rows_of
 from ..outcomes.verdict import OVERDUE, Look, Verdict, Worse, wanted_runs
 from ..outcomes.workers import Runs, Worker
+from ..phrases import some_names
 from ..services.description import Service
 from ..services.readiness import ServiceFault
 from .history import Release
-from .worker_check import Remote, Unanswered, listed
+from .worker_check import Remote, Unanswered
 
 # A task flows if a run has ended within so many seconds.
 FLOWING = 15.0
@@ -191,7 +192,7 @@ class Trial:
             hint = "./inv rollback   # if that is not meant"
             self.notes.append({"message": message, "hint": hint, "subject": f"slower {task}"})
         if verdict.outages:
-            message = f"{listed(sorted(verdict.outages))} was not judged {where}: "
+            message = f"{some_names(sorted(verdict.outages))} was not judged {where}: "
             message += "its runs fail or do not end, but so do those of the old release"
             subject = f"outages {sorted(verdict.outages)}"
             self.notes.append({"message": message, "hint": "./inv tasks --failed", "subject": subject})
@@ -246,7 +247,7 @@ class Trial:
     def _error_for(self, service: Service, worse: Sequence[Worse], verdict: Verdict, look: Look) -> TasksFail:
         task, message = worse[0].tasks[0], _sentence(worse[0], service, verdict, look)
         others = sorted({name for rise in worse for name in rise.tasks} - {*worse[0].tasks})
-        also = f"; also worse: {listed(others)}" if others else ""
+        also = f"; also worse: {some_names(others)}" if others else ""
         if worse[0].kind == OVERDUE:
             return TasksFail(message, ServiceFault(message + also, HINT_OVERDUE, (), service=service.name))
         runs = (look.own if worse[0].is_own else look.new)[task]
@@ -280,7 +281,7 @@ def _sentence(worse: Worse, service: Service, verdict: Verdict, look: Look) -> s
     reading `look`) and before (from `verdict`); `service` is the watched worker.
     """
     tasks = look.own if worse.is_own else look.new
-    where, names = _where(service) if worse.is_own else "on the new workers", listed(worse.tasks)
+    where, names = _where(service) if worse.is_own else "on the new workers", some_names(worse.tasks)
     if worse.kind == OVERDUE:
         baseline, runs = verdict.baseline(worse.tasks[0]), tasks[worse.tasks[0]]
         message = f"{names} did not end within {baseline.overdue_after(runs):.0f} s in {worse.now.bad:,} of"

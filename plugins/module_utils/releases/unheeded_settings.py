@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from ..phrases import some
+
 # How to make the application's own result backend count.
 RESULTS = "write `stack_app_results: settings` in your group_vars, of one of several `results: settings`"
-# A message lists at most this many names.
-LISTED = 3
 
 Setting = Mapping[str, str]
 
@@ -49,13 +49,8 @@ def notes(module: str, ignored: Sequence[Setting]) -> list[dict[str, str]]:
             notes.append({"message": message, "hint": RESULTS})
     prefixed = [setting for setting in ignored if setting["why"] == "namespace"]
     if prefixed:
-        listed = ", ".join(
-            f"{name_with_location(setting)} is `{setting['new']}`" for setting in prefixed[:LISTED]
-        )
-        more = f", and {len(prefixed) - LISTED} more" if len(prefixed) > LISTED else ""
-        message = (
-            f"settings of `{module}` have no effect, as it reads only names without a prefix: {listed}{more}"
-        )
+        listed = some((f"{name_with_location(setting)} is `{setting['new']}`" for setting in prefixed), 3)
+        message = f"settings of `{module}` have no effect, as it reads only names without a prefix: {listed}"
         hint = 'app.config_from_object("django.conf:settings", namespace="CELERY")'
         notes.append({"message": message, "hint": hint})
     return notes

@@ -6,7 +6,6 @@ import json
 import select
 import subprocess
 import tempfile
-from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass
 from pathlib import Path
@@ -15,6 +14,7 @@ from typing import Any, TypedDict
 from ..in_application import worker
 from ..model_settings import SmokeTask
 from ..packing import pack
+from ..phrases import some_names
 from ..services.deadlines import for_release
 from ..services.description import Service
 from .import_check import ENVIRONMENT, SHELL, account
@@ -245,13 +245,7 @@ def lack(answer: WorkerAnswer) -> Lack | None:
 def describe_task_differences(answer: WorkerAnswer) -> str:
     """Lists the tasks that only the release has, and those that only the worker has."""
     return " and ".join(
-        f"{listed(names)} {'is' if len(names) == 1 else 'are'} {word}"
+        f"{some_names(names)} {'is' if len(names) == 1 else 'are'} {word}"
         for names, word in ((answer["missing"], "missing"), (answer["strange"], "not in it"))
         if names
     )
-
-
-def listed(names: Sequence[str], shown: int = 5) -> str:
-    """Join the first `shown` names, in backticks, for a message; the rest is only counted."""
-    more = f" and {len(names) - shown} more" if len(names) > shown else ""
-    return ", ".join(f"`{name}`" for name in names[:shown]) + more

@@ -15,13 +15,12 @@ from ..host import processes, trees
 from ..ledger import ROOT, Entry, Ledger, original, restore
 from ..packages.base_manager import Manager
 from ..packages.managers import forget
+from ..phrases import some
 from ..placement import selinux
 from ..services import launchd, out_of_service, supervisor, supervisord, systemd
 from ..shell_path import managed_block
 from ..uninstall_report import BEFORE, UninstallReport
 from . import application_data
-
-MOST_NAMES = 5
 
 
 class Retirement:
@@ -223,8 +222,7 @@ class Retirement:
             return
         inside = list(self.gate.of_others(path)) or self.gate.left_in(path)
         names = [f"`{child.relative_to(path)}`" for child in inside]
-        more = f" and {len(names) - MOST_NAMES} more" if len(names) > MOST_NAMES else ""
-        why = f"holds {', '.join(names[:MOST_NAMES])}{more}" if names else "is a mount point"
+        why = f"holds {some(names)}" if names else "is a mount point"
         self.verdict.keep(entry, self.gate.staying.get(path, why), for_others=True)
 
     def _is_kept(self, entry: Entry) -> bool:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
+from ..phrases import some
 from ..version import numbers
 from . import contents, requirements
 
@@ -42,8 +43,5 @@ def changed_version_notes(before: Mapping[str, str], after: Mapping[str, str]) -
     [] when none does.
     """
     names = [name for name in sorted(before.keys() & after.keys()) if before[name] != after[name]]
-    named = ", ".join(f"{name} {before[name]} to {after[name]}" for name in names[:MOST_NAMED])
-    more = f", and {len(names) - MOST_NAMED} more" if len(names) > MOST_NAMED else ""
-    return (
-        [{"message": f"the new environment has other versions: {named}{more}", "hint": ""}] if names else []
-    )
+    named = some((f"{name} {before[name]} to {after[name]}" for name in names), MOST_NAMED)
+    return [{"message": f"the new environment has other versions: {named}", "hint": ""}] if names else []

@@ -12,6 +12,7 @@ from typing import Any
 import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
 
 from rabbitry import report
 from rabbitry.ansible import playbooks
@@ -235,8 +236,7 @@ def _show_restored(document: Mapping[str, Any], what: str) -> bool:
     for host in document["hosts"]:
         things = host["restored"]
         report.line(f"{host['name']}: {len(things) or 'nothing'} {what}")
-        for thing in things[:MOST_LINES]:
-            report.line(f"  {thing['name']}: {thing['before']} -> {thing['after']}")
-        if len(things) > MOST_LINES:
-            report.line(f"  and {len(things) - MOST_LINES} more")
+        changes = (f"{thing['name']}: {thing['before']} -> {thing['after']}" for thing in things)
+        for text in shortened(changes, MOST_LINES):
+            report.line(f"  {text}")
     return any(host["restored"] for host in document["hosts"])

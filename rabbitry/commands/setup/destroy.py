@@ -10,6 +10,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+
 from rabbitry import report
 from rabbitry.ansible import playbooks
 from rabbitry.dev import servers
@@ -241,7 +243,7 @@ def _stays(hosts: Sequence[HostPlan]) -> Iterator[str]:
     rest = [name for name, entry in kept.items() if not entry.get("for_others")]
     yield from (f"{name}: {entry['why']}" for name, entry in kept.items() if name not in rest)
     if rest:
-        yield contents.some(rest)
+        yield some(rest)
 
 
 def _files(hosts: Sequence[HostPlan]) -> Iterator[str]:

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from ...in_application.fact_types import Project, UnknownTask
 from ...model import BROKER, Stack, Worker
 from ...model_settings import POOLS_WITH
+from ...phrases import shortened
 from ...redis.databases import own_database
 from ...releases.refusals import address_fault
 from ..evidence import Evidence
@@ -61,8 +62,7 @@ def _first(sentences: Sequence[str], remedy: str) -> Finding:
     """Combine `sentences` on problems of one kind into one finding: the first is its message, the others are
     its evidence, and `remedy` is its command.
     """
-    more = [f"and {len(sentences) - 6} more"] if len(sentences) > 6 else []
-    return Finding(sentences[0], (*sentences[1:6], *more), command=remedy)
+    return Finding(sentences[0], tuple(shortened(sentences[1:])), command=remedy)
 
 
 def _importing(modules: Sequence[str]) -> str:

@@ -11,6 +11,7 @@ from ...outcomes.compare import CHANCE
 from ...outcomes.rise import rise
 from ...outcomes.sequential import Share, chance
 from ...outcomes.summary import OnWorker, TaskSummary
+from ...phrases import some_names
 from .. import work
 from ..evidence import Evidence
 from ..finding import QUEUE, TASK, Finding, subject_of
@@ -41,7 +42,7 @@ def task_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
             found.append((risen.now.failed, _failing(stack, task, runs)))
         elif broken := _broken_workers(task.workers, least):
             own, others = _sum(broken), _sum([worker for worker in task.workers if worker not in broken])
-            names = ", ".join(f"`{worker.worker}`" for worker in broken[:3]) + " and more" * (len(broken) > 3)
+            names = some_names((worker.worker for worker in broken), 3)
             runs = f"{own.bad:,} of its last {own.runs:,} runs on {names}"
             found.append(
                 (own.bad, _failing(stack, task, f"{runs} ({100 * others.part:.0f} % on other workers)"))

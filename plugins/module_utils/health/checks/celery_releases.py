@@ -5,13 +5,14 @@ from __future__ import annotations
 from functools import partial
 
 from ...model import Stack
+from ...phrases import some
 from .. import work
 from ..evidence import Evidence
 from ..finding import Finding
 from ..sections import NO_SERVICE
 
-# Characters of a release's digest, and hosts of one release, that are named.
-SHORT, NAMED = 8, 5
+# Characters of a release's digest that are named.
+SHORT = 8
 
 
 def releases_differ(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -29,9 +30,5 @@ def releases_differ(stack: Stack, evidence: Evidence) -> Finding | None:
         hosts.setdefault(release, []).append(host)
     if len(hosts) < 2 or not evidence.speaks_for(stack):
         return None
-    each = [f"{release[:SHORT]} on {_listed(names)}" for release, names in hosts.items()]
+    each = [f"{release[:SHORT]} on {some(names)}" for release, names in hosts.items()]
     return found(f"the hosts run different releases of `{stack.app.name}`: {'; '.join(each)}")
-
-
-def _listed(hosts: list[str]) -> str:
-    return ", ".join(hosts[:NAMED]) + (f" and {len(hosts) - NAMED} more" if len(hosts) > NAMED else "")

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Sequence
 
 from ...model import Stack
 from ...outcomes.unfinished import Begun, Unfinished
+from ...phrases import some
 from ..evidence import Evidence
 from ..finding import TASK, Finding, subject_of
 from ..limits import MOST_FINDINGS
@@ -58,8 +59,7 @@ def _by_task(stack: Stack, runs: Iterable[Begun]) -> list[list[Begun]]:
 
 
 def _named(runs: Sequence[Begun]) -> str:
-    more = f" and {len(runs) - NAMED:,} more" if len(runs) > NAMED else ""
-    return ", ".join(run.id for run in runs[:NAMED]) + more
+    return some((run.id for run in runs), NAMED)
 
 
 def _finding(stack: Stack, run: Begun, wrong: str) -> Finding:

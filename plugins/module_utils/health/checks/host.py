@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from ...host.ports import Listener
 from ...ledger_entry import Difference
 from ...model import Stack
-from ...phrases import NOT_RUNNING
+from ...phrases import NOT_RUNNING, shortened
 from ..changes import by_subject
 from ..evidence import Evidence
 from ..facts_section import NO_RUN
@@ -116,8 +116,7 @@ def _changes(evidence: Evidence) -> list[Difference]:
 
 
 def _first_lines(lines: list[str]) -> tuple[str, ...]:
-    more = (f"and {len(lines) - MOST_LINES} more",) if len(lines) > MOST_LINES else ()
-    return (*lines[:MOST_LINES], *more)
+    return tuple(shortened(lines, MOST_LINES))
 
 
 def _is_unfinished(evidence: Evidence) -> bool:

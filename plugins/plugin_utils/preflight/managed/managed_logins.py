@@ -7,6 +7,7 @@ from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ....module_utils.phrases import some
 from ....module_utils.probe.answer import ManagedFault
 from ....module_utils.probe.request import PASSWORD_MARK, ManagedServers, ProbeRequest
 from ....module_utils.rabbitmq.deprecated_features import PERMIT
@@ -172,10 +173,6 @@ def _fault(one: ManagedFault, host: str, url_user: str | None) -> Fault:
     return Fault(f"{server} at {address} cannot be used from host {host}: {text}", f"correct `{variable}`")
 
 
-# Objects that a message names; the others are counted.
-MOST_NAMED = 3
-
-
 def judge_objects(answer: Mapping[str, Any], address: str, path: Path) -> tuple[list[Fault], list[Fault]]:
     """Return (faults, notes) for queues, exchanges and other objects that a managed RabbitMQ lacks or has
     with other properties; `answer` is the result of the module `managed_objects`.
@@ -192,10 +189,8 @@ def judge_objects(answer: Mapping[str, Any], address: str, path: Path) -> tuple[
         for what, why in answer["differs"].items()
     ]
     if missing := answer["missing"]:
-        more = f" and {len(missing) - MOST_NAMED} more" if len(missing) > MOST_NAMED else ""
         message = (
-            f"RabbitMQ at {address} lacks {', '.join(missing[:MOST_NAMED])}{more}, and the stack's accounts "
-            "may not declare them"
+            f"RabbitMQ at {address} lacks {some(missing, 3)}, and the stack's accounts may not declare them"
         )
         faults.append(Fault(message, hint))
     notes = []

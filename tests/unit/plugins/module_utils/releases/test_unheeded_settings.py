@@ -82,7 +82,7 @@ def test_names_with_a_prefix_that_nobody_reads_are_one_note(tmp_path: Path) -> N
     (note,) = deploy(tmp_path, settings).notes
     assert "`CELERY_BEAT_SCHEDULE` (shop/conf.py:1) is `beat_schedule`" in note["message"]
     assert "`CELERY_ONCE` (shop/conf.py:5) is `ONCE`" in note["message"]
-    assert note["message"].endswith(", and 2 more")
+    assert note["message"].endswith(" and 2 more")
     assert 'namespace="CELERY"' in note["hint"]
 
 
