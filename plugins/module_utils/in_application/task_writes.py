@@ -21,7 +21,8 @@ TO_FIRST = re.compile(r"save(?:fig|txt|z)?|to_(?:csv|excel|json|parquet|pickle)|
 TO_SECOND = ("copyfile", "copy2", "urlretrieve")
 TO_OBJECT = ("write_text", "write_bytes", "touch")
 MAKES_FOLDER = ("mkdir", "makedirs")
-JOINS = ("join", "joinpath", "Path", "PurePath", "str")
+JOINS_OBJECT = ("joinpath", "resolve", "absolute")
+JOINS = (*JOINS_OBJECT, "join", "abspath", "realpath", "Path", "PurePath", "str")
 WRITING_MODE = re.compile(r"[bt]?(?:[wax]|r[bt]?\+)[bt+]*")
 
 
@@ -57,14 +58,24 @@ class Function:
             return self.text(node.left, depth) + self.text(node.right, depth)
         if isinstance(node, ast.BinOp) and isinstance(node.op, ast.Mod):
             return self.text(node.left, depth).replace("%", UNKNOWN)
+        if isinstance(node, ast.Call) and last_name(node.func) in ("getcwd", "cwd"):
+            return "."
+        if isinstance(node, ast.Call) and last_name(node.func) == "dirname" and node.args:
+            return self._parent(node.args[0], depth)
+        if isinstance(node, ast.Attribute) and node.attr == "parent":
+            return self._parent(node.value, depth)
         if isinstance(node, ast.BinOp) and isinstance(node.op, ast.Div):
             parts = [node.left, node.right]
         elif isinstance(node, ast.Call) and last_name(node.func) in JOINS:
-            parts = [*_object(node)[: last_name(node.func) == "joinpath"], *node.args]
+            parts = [*_object(node), *node.args] if last_name(node.func) in JOINS_OBJECT else node.args
         if parts:
             return os.path.join(*(self.text(part, depth) for part in parts))  # noqa: PTH118
         value = self.source.value(node)
         return str(value) if issubclass(type(value), (str, PurePath)) else UNKNOWN
+
+    def _parent(self, node: ast.expr, depth: int) -> str:
+        path = self.text(node, depth)
+        return UNKNOWN if UNKNOWN in path else str(PurePath(real_path(path)).parent)
 
     def written(self) -> Iterator[str]:
         """The paths that the function writes to; that of a folder ends with a slash."""

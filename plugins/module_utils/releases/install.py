@@ -180,6 +180,12 @@ def trial_run(
         public=public,
     )
     privacy.close(releases, ids)
+    if ids and not old and note is None:
+        # No import shows what a task will write, and a task may hide its PermissionError.
+        message = (
+            "the deployed code is read-only: list the folders that tasks write to in `stack_app_writable`"
+        )
+        build.notes.append({"message": message, "hint": ""})
     return replace(imported, notes=[*imported.notes, *build.notes]), is_built
 
 

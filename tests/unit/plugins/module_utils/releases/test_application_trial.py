@@ -161,3 +161,17 @@ def work(name, picture, storage):
 """
     written = tried(tmp_path, after=code).writes["of_tasks"]
     assert written == dict.fromkeys([".", "kept", "logs", "made", "out/pdf", "pictures"], "`work` in shop.py")
+
+
+def test_a_written_path_may_begin_at_the_working_folder_or_the_module(tmp_path: Path) -> None:
+    code = """
+import os
+from pathlib import Path
+@app.task
+def work(name):
+    os.makedirs(os.path.join(os.getcwd(), "a")), (Path.cwd() / "b").mkdir()
+    os.mkdir(os.path.dirname(os.path.abspath(__file__)) + "/c")
+    (Path(__file__).resolve().parent / "d" / name).touch()
+    (Path.cwd().parent / "outside").mkdir(), (Path(name).parent / "unknown").mkdir()
+"""
+    assert sorted(tried(tmp_path, after=code).writes["of_tasks"]) == ["a", "b", "c", "d"]

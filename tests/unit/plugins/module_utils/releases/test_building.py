@@ -323,5 +323,14 @@ def test_a_folder_that_a_task_writes_to_gets_its_line(host: Host, monkeypatch: p
     found = "{'of_tasks': {'pictures': '`small`', 'media/x': '`small`', '.': '`log`'}}"
     monkeypatch.setitem(globals(), "TRIAL", TRIAL.replace("'writes': writes()", f"'writes': {found}"))
     host.ships({"shop.py": "", "pictures/one.txt": ""})
-    hints = [note["hint"] for note in host.up(writable=["media"])["notes"]]
+    hints = [note["hint"] for note in host.up(writable=["media"])["notes"] if note["hint"]]
     assert hints == ["let the task write below $RABBITRY_DATA", "celery_app_writable: [media, pictures]"]
+
+
+@as_root
+def test_the_first_release_alone_says_that_it_is_read_only(host: Host) -> None:
+    (note,) = host.up()["notes"]
+    assert "read-only" in note["message"] and "stack_app_writable" in note["message"]
+    assert not host.up("two")["notes"]
+    host.ships({"more.py": ""})
+    assert not host.up()["notes"]
