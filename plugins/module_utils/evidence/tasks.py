@@ -53,6 +53,16 @@ def _work_record(session: Session, app: App, readers: dict[str, Reader] | None) 
     return as_json
 
 
+def last_ends(question: Question) -> dict[str, int]:
+    """{application: when its last task ended, or 0}, for those whose record can be read."""
+    found = {}
+    with suppress(NotReady, Refused), redis.master(question) as session:
+        for app in (app for app in question.stack.apps if app.task_outcomes):
+            session.call("SELECT", str(app.db))
+            found[app.name] = max((total.last for total in record.totals(session)), default=0)
+    return found
+
+
 def history(question: Question) -> dict[str, Outcomes]:
     """Read each application's task outcomes by minute and hour, for the charts of the status page; {} if
     Redis does not answer or another host queries it.

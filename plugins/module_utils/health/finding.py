@@ -52,6 +52,8 @@ class Finding:
     """Seconds that it must last before the watcher alerts."""
     stalled: bool = False
     """Whether the service is a worker that a restart gets going again."""
+    task_ids: tuple[str, ...] = ()
+    """The tasks that it is about. Each further one gets an alert, also while an earlier alert is open."""
     slug: str = ""
     """The name of the check and of its entry, as in `redis/rdb_permission`."""
     host: str = ""

@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import Any
 
 from .. import files
-from ..health.finding import Finding
-from ..health.judge import Judge
+from ..health.finding import SEVERITIES, Finding
+from ..health.judge import CRASHED, Judge
 
 SCHEMA = 1
 # Seconds after which an alert is repeated, and for which a problem must be gone to be over.
@@ -33,6 +33,10 @@ class Alert:
     told: float
     gone: float = 0.0
     stalled: str = ""
+    task_ids: Sequence[str] = ()
+    """The tasks that were in the finding when it was sent."""
+    seen_without: Sequence[str] = ()
+    """The sources of evidence that its check does not need: it was found while they gave no answer."""
 
     @property
     def key(self) -> str:
@@ -94,46 +98,37 @@ class Alerts:
         now: float,
         judge: Judge,
         busy: Collection[str] = (),
-        unjudged: Collection[str] = (),
+        silent: Collection[str] = (),
     ) -> News:
         """Update the alerts with the findings of one poll; returns the alerts that are new, due again or
         over. Of two findings with the same key the first counts.
 
         An alert is not over while something hides it, while its service is `busy`, which is starting or
-        stopping, or while its check is among the `unjudged`.
+        stopping, while its check crashes, or while a source of evidence is `silent` that its check may need.
         """
         every = {finding.key: finding for finding in reversed(findings)}
         shown = {
             cause.key: cause
             for cause in judge.causes([finding for finding in findings if every[finding.key] is finding])
         }
-        self.since = {key: self.since.get(key, now) for key in shown if key not in self.told}
+        crashed = {finding.subject for finding in findings if finding.slug == CRASHED}
+        self.since = {key: self.since.get(key, now) for key in shown if self._is_new(shown[key])}
         new = {
             key: Alert(
-                finding.slug,
-                finding.subject,
-                finding.wrong,
-                finding.command,
-                self.since[key],
-                now,
-                stalled=_stalled(finding),
+                *(finding.slug, finding.subject, finding.wrong, finding.command, self.since[key], now),
+                task_ids=finding.task_ids,
             )
-            for key, finding in shown.items()
+            for key, finding in sorted(shown.items(), key=lambda item: SEVERITIES.index(item[1].severity))
             if key in self.since and now - self.since[key] >= finding.patience
         }
         again, over = [], []
-        for key, alert in list(self.told.items()):
-            if (
-                key in every
-                or alert.subject in busy
-                or alert.slug in unjudged
-                or alert.cause(findings, judge)
-            ):
-                alert = (
-                    replace(alert, wrong=every[key].wrong, stalled=_stalled(every[key]))
-                    if key in every
-                    else alert
-                )
+        for key, alert in (self.told | new).items():
+            if finding := every.get(key):
+                stalled = finding.service if finding.stalled else ""
+                without = sorted({*alert.seen_without, *silent})
+                alert = replace(alert, wrong=finding.wrong, stalled=stalled, seen_without=without)
+            is_unknown = alert.subject in busy or alert.slug in crashed or {*silent} - {*alert.seen_without}
+            if finding or is_unknown or alert.cause(findings, judge):
                 is_due = key in shown and now - alert.told >= AGAIN
                 self.told[key] = replace(alert, gone=0.0, told=now if is_due else alert.told)
                 again += [self.told[key]] if is_due else []
@@ -141,13 +136,12 @@ class Alerts:
                 self.told[key] = replace(alert, gone=now)
             elif now - alert.gone >= CALM:
                 over.append(self.told.pop(key))
-        self.told |= new
         self.since = {key: since for key, since in self.since.items() if key not in new}
-        return News(tuple(new.values()), tuple(again), tuple(over))
+        return News(tuple(self.told[key] for key in new), tuple(again), tuple(over))
 
-
-def _stalled(finding: Finding) -> str:
-    return finding.service if finding.stalled else ""
+    def _is_new(self, finding: Finding) -> bool:
+        """Whether a finding has no alert yet, or is about a task that its alert did not have."""
+        return finding.key not in self.told or not {*finding.task_ids} <= {*self.told[finding.key].task_ids}
 
 
 def write_document(path: Path, document: Mapping[str, Any]) -> None:

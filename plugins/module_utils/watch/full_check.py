@@ -26,12 +26,12 @@ DEADLINE = 45.0
 # Seconds from one examination to the next, and to the one that has to confirm what the last one found.
 HOUR, SOON = 3600.0, 300.0
 
-Examine = Callable[[Settings], Sequence[Finding]]
+Examine = Callable[[Settings], Sequence[Finding] | None]
 
 
-def examine(settings: Settings) -> Sequence[Finding]:
+def examine(settings: Settings) -> Sequence[Finding] | None:
     """Run `doctor`'s checks on this host in a subprocess, and return the findings that the watcher's polls
-    cannot see. If that fails, it logs the error and returns ().
+    cannot see. If that fails, it logs the error and returns None.
 
     The watcher's own program runs once more: packing the collectors here would cost 6 MB for good.
     """
@@ -44,7 +44,7 @@ def examine(settings: Settings) -> Sequence[Finding]:
     except (OSError, subprocess.TimeoutExpired, ValueError) as error:
         fault = str(error)
     print(f"the examination failed: {fault}", flush=True)
-    return ()
+    return None
 
 
 def answer() -> None:
@@ -70,12 +70,12 @@ class Rounds:
     to expire.
     """
 
-    def __init__(self, settings: Settings, examine: Examine, now: float) -> None:
+    def __init__(self, settings: Settings, examine: Examine, now: float, *, at_once: bool = False) -> None:
         self._settings = settings
         self._examine = examine
-        # Not while `up` is starting everything.
-        self._due = now + SOON
-        self._found: list[Finding] = []
+        # Not while `up` is starting everything, unless open alerts would count as over until then.
+        self._due = 0.0 if at_once else now + SOON
+        self._found: dict[str, Finding] = {}
 
     def findings(self, look: Look) -> list[Finding]:
         """The findings of the last full check that stop the stack or soon will; a new check runs first if it
@@ -84,10 +84,13 @@ class Rounds:
         They are minutes old, so they restart no worker.
         """
         if look.time >= self._due and not look.verb:
-            self._found = [
-                replace(finding, patience=SOON + 1, stalled=False)
-                for finding in self._examine(self._settings)
+            found = self._examine(self._settings)
+            # A check that could not look at everything neither confirms nor ends an earlier finding.
+            earlier = self._found.values() if found is None or look.silent else ()
+            self._found = {finding.key: replace(finding, patience=NEVER) for finding in earlier} | {
+                finding.key: replace(finding, patience=SOON + 1, stalled=False)
+                for finding in found or ()
                 if (finding.severity == "stops" or finding.slug in COMING) and finding.patience != NEVER
-            ]
+            }
             self._due = look.time + (SOON if self._found else HOUR)
-        return self._found
+        return list(self._found.values())

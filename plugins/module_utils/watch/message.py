@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
+import textwrap
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from types import MappingProxyType
 
 from ..health.finding import Finding
+from ..model import Stack
 from .documents import MessageDocument
 from .findings import Alert, News
+from .quick_check import Look
 
 SCHEMA = 1
+# The characters of a problem in a subject, and the seconds after a task's end in which tasks "still run".
+SUBJECT_WIDTH, RECENT = 90, 30.0
 
 
 class NotSent(Exception):
@@ -33,17 +38,20 @@ def message(
     host: str,
     restarted: Mapping[str, str],
     causes: Mapping[str, Finding] = MappingProxyType({}),
+    summary: Iterable[str] = (),
 ) -> Message:
     """Compose one message from `news`, a poll's new, repeated and ended alerts, with their `causes` and the
     workers that were `restarted`.
 
-    `restarted` are {service: a sentence on its restart}, `causes` {an alert's key: its cause}.
+    `restarted` are {service: a sentence on its restart}, `causes` {an alert's key: its cause}. The lines
+    of `summary` end the text.
     """
     lines = [
         line for state, finding in _each(news) for line in _lines(state, finding, host, restarted, causes)
     ]
+    lines += summary
     return Message(
-        subject=_subject(news, env, host),
+        subject=f"{_subject(news, causes)} ({host}, {env})",
         text="\n".join(lines),
         document={
             "schema": SCHEMA,
@@ -80,11 +88,28 @@ def _each(news: News) -> Iterator[tuple[str, Alert]]:
             yield state, finding
 
 
-def _subject(news: News, env: str, host: str) -> str:
-    wrong, over = len(news.new) + len(news.again), len(news.over)
-    parts = [f"{wrong} problem{'s' * (wrong != 1)}"] if wrong else []
-    parts += [f"{over} over"] if over else []
-    return f"{' and '.join(parts)} on {host} ({env})"
+def _subject(news: News, causes: Mapping[str, Finding]) -> str:
+    """The first problem of a message in one short line, and how many others of its state there are."""
+    first, *others = (*news.new, *news.again) or news.over
+    state = "" if news.new else "still: " if news.again else "over: "
+    wrong = textwrap.shorten(causes.get(first.key, first).wrong, SUBJECT_WIDTH, placeholder=" ...")
+    return state + wrong.replace("`", "") + (f", and {len(others)} more" if others else "")
+
+
+def tasks_summary(last_ends: Mapping[str, int], look: Look, stack: Stack) -> Iterator[str]:
+    """Say for each application whether its tasks still run; `last_ends` has the end of its last task."""
+    for app in (app for app in stack.apps if app.workers):
+        of_app, last = f" of `{app.name}`" if len(stack.apps) > 1 else "", last_ends.get(app.name)
+        queues = look.evidence.broker.queues_of(app.vhost).values()
+        ready = sum(queue.ready for queue in queues if any(queue.name in one.queues for one in app.workers))
+        waiting = f" Waiting: {ready:,}." if queues else ""
+        if last is None:
+            why = "Redis does not answer" if app.task_outcomes else "they are not recorded"
+            yield f"It is not known whether tasks{of_app} still run: {why}.{waiting}"
+        elif (ago := max(0, look.time - last)) <= RECENT:
+            yield f"Tasks{of_app} still run: the last one ended {ago:.0f} s ago.{waiting}"
+        else:
+            yield f"No task{of_app} has ended {f'since {clock(last)}' if last else 'yet'}.{waiting}"
 
 
 def _lines(
@@ -98,7 +123,7 @@ def _lines(
     if state == "over":
         yield f"{host}: over since {clock(finding.gone)}: {finding.wrong}"
         return
-    yield f"{host}: {finding.wrong}, {'still, ' * (state == 'again')}since {since}"
+    yield f"{host}: {finding.wrong}, {'still, ' if state == 'again' else ''}since {since}"
     if finding.key in causes:
         yield f"  because {causes[finding.key].wrong}"
     command = restarted.get(finding.stalled) or causes.get(finding.key, finding).command

@@ -33,6 +33,14 @@ class Look:
     def services(self) -> Mapping[str, ServiceState]:
         return self.evidence.services
 
+    @property
+    def silent(self) -> list[str]:
+        """The sources of evidence that this poll has asked in vain."""
+        seen = self.evidence
+        lacks_record = seen.status["flow"] and not seen.status["work"]
+        faults = {"broker": seen.broker.fault, "redis": seen.redis.fault, "record": lacks_record}
+        return [source for source, fault in faults.items() if fault]
+
     def state(self, service: str) -> str:
         """The state of a service, such as `running`; "" if it is not on this host."""
         return self.evidence.service(service)["state"]

@@ -13,6 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from ..evidence import tasks
 from ..evidence.progress import was_interrupted
 from ..evidence.status import Memory
 from ..health.checks.catalog import judge_of
@@ -24,7 +25,7 @@ from .delivery import Courier
 from .documents import SentMessage
 from .findings import SCHEMA, Alerts, News, write_document
 from .full_check import Examine, Rounds, examine
-from .message import message
+from .message import message, tasks_summary
 from .quick_check import Look
 from .restarts import Restarts
 from .samples import FILE as SAMPLES
@@ -39,9 +40,6 @@ FINDINGS, TOLD = "findings.json", "told.json"
 KEPT = 50
 BUSY = ("starting", "stopping")
 DEAD_LETTERS = ("celery/dead_letters", "celery/new_dead_letters")
-# The checks that need the broker's answer, and those that also need Redis'.
-OF_BROKER = (*DEAD_LETTERS, "celery/dead_letters_full", "celery/tasks_waiting")
-OF_BOTH = ("celery/task_failing", "celery/releases_differ", "beat/entry_overdue", "beat/entry_failing")
 
 
 class Watcher:
@@ -53,9 +51,9 @@ class Watcher:
         self.settings = settings
         self.judge = judge_of(settings.model)
         self.examine = examine
-        self.rounds = Rounds(settings, examine, time.time())
         self.state = state
         self.alerts = Alerts.read(state / FINDINGS)
+        self.rounds = Rounds(settings, examine, time.time(), at_once=bool(self.alerts.told))
         self.restarts = Restarts(settings.restart)
         self.couriers = [Courier(target, self._delivered) for target in settings.notify]
         self.switch = Switch(settings.ping)
@@ -79,15 +77,15 @@ class Watcher:
         else:
             busy = [name for name in look.services if look.state(name) in BUSY]
             found = self.settings.with_own_commands(self._findings(look))
-            news = self.alerts.update(found, look.time, self.judge, busy, _checks_without_data(look))
+            news = self.alerts.update(found, look.time, self.judge, busy, look.silent)
             # Before a restart takes the cause away.
-            deep = self.settings.with_own_commands(self.examine(self.settings)) if news.new else ()
+            deep = self.settings.with_own_commands(self.examine(self.settings) or ()) if news.new else ()
             due = self.restarts.due(self.alerts.told.values(), look)
             restarted = self.restarts.carry_out(due, look)
             for service, sentence in restarted.items():
                 say(f"`{service}`: {sentence}")
         if news:
-            self._tell(news, restarted, deep)
+            self._tell(news, look, restarted, deep)
             self._keep(FINDINGS, self.alerts.document())
         told = self.alerts.told.values()
         # Dead letters may stay for days, and a switch that has failed already cannot tell of a dead host.
@@ -111,9 +109,10 @@ class Watcher:
             if finding.key in self.alerts.told or not any(self.judge.hides(finding, other) for other in quick)
         ]
 
-    def _tell(self, news: News, restarted: Mapping[str, str], deep: Sequence[Finding]) -> None:
+    def _tell(self, news: News, look: Look, restarted: Mapping[str, str], deep: Sequence[Finding]) -> None:
         causes = {alert.key: cause for alert in news.new if (cause := alert.cause(deep, self.judge))}
-        one = message(news, self.settings.model.env, self.settings.host, restarted, causes)
+        summary = tasks_summary(tasks.last_ends(self.settings.question), look, self.judge.stack)
+        one = message(news, self.settings.model.env, self.settings.host, restarted, causes, summary)
         say(one.text)
         for courier in self.couriers:
             courier.take(one)
@@ -132,13 +131,6 @@ class Watcher:
     def _delivered(self, target: str, fault: str) -> None:
         if fault:
             say(f"the alert to {without_secrets(target)} was not delivered: {fault}")
-
-
-def _checks_without_data(look: Look) -> Sequence[str]:
-    """The slugs of the checks that can find nothing in the poll `look`, because a server gave no answer."""
-    if not look.evidence.broker.answered:
-        return (*OF_BROKER, *OF_BOTH)
-    return () if look.evidence.status["work"] else OF_BOTH
 
 
 def history(state: Path = STATE) -> list[SentMessage]:

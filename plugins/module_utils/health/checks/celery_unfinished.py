@@ -27,8 +27,9 @@ def task_lost(stack: Stack, evidence: Evidence) -> list[Finding]:
     for runs in _by_task(stack, (run for run in lost if not run.starts)):
         last = runs[0]
         fate = "the broker delivers it again" if last.comes_again else "nothing sends it again"
-        wrong = f"the task `{last.task}` ({_named(runs)}) was lost on `{last.worker}`: {last.why}, and {fate}"
-        found.append(_finding(stack, last, wrong))
+        workers = " and ".join(dict.fromkeys(f"`{run.worker}`" for run in runs[:NAMED]))
+        wrong = f"the task `{last.task}` ({_named(runs)}) was lost on {workers}: {last.why}, and {fate}"
+        found.append(_finding(stack, last, wrong, tuple(run.id for run in runs)))
     return found
 
 
@@ -62,11 +63,12 @@ def _named(runs: Sequence[Begun]) -> str:
     return some((run.id for run in runs), NAMED)
 
 
-def _finding(stack: Stack, run: Begun, wrong: str) -> Finding:
+def _finding(stack: Stack, run: Begun, wrong: str, task_ids: tuple[str, ...] = ()) -> Finding:
     # No finding about a service says which tasks it has cost.
     return Finding(
         wrong,
         subject=subject_of(stack, TASK, run.task),
         command=f"./inv tasks --failed {shlex.quote(run.task)}",
         own=True,
+        task_ids=task_ids,
     )

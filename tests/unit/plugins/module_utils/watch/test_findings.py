@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.findings import Alerts, write_document
+from ansible_collections.rabbitry.stack.plugins.module_utils.watch.message import message
 
 from tests.unit.looks import JUDGE
 
@@ -104,3 +105,21 @@ def test_a_damaged_file_is_no_obstacle(tmp_path: Path, content: str | None) -> N
     if content is not None:
         path.write_text(content)
     assert Alerts.read(path).told == {}
+
+
+def test_an_alert_is_not_over_while_its_check_crashes() -> None:
+    alerts, crash = Alerts(), trouble("doctor/check_crashed", DOWN.slug)
+    seen = [[DOWN], [DOWN], [crash], [crash], [crash]]
+    assert not any(alerts.update(found, 60 * at, JUDGE).over for at, found in enumerate(seen))
+
+
+def test_the_subject_names_the_worst_problem_in_one_line() -> None:
+    mild = Finding("a task fails", slug="a/b", severity="harms", patience=0)
+    worst = Finding("`rabbit`\r\nis down: " + "x" * 200, slug="c/d", patience=0)
+    alerts = Alerts()
+    seen = [(0, [mild, worst]), (5 * HOUR, [mild]), (6 * HOUR, [mild])]
+    assert [message(alerts.update(found, at, JUDGE), "prod", "web1", {}).subject for at, found in seen] == [
+        "rabbit is down: ..., and 1 more (web1, prod)",
+        "still: a task fails (web1, prod)",
+        "over: rabbit is down: ... (web1, prod)",
+    ]

@@ -50,7 +50,7 @@ def test_an_examination_that_fails_is_named_in_the_log(
 ) -> None:
     (tmp_path / "stack-watch").write_text("raise KeyError('odd')")
     monkeypatch.setattr(sys, "argv", [str(tmp_path / "stack-watch")])
-    assert full_check.examine(settings()) == ()
+    assert full_check.examine(settings()) is None
     assert capsys.readouterr().out == "the examination failed: KeyError: 'odd'\n"
 
 
@@ -71,7 +71,7 @@ def test_the_cause_is_told_with_its_command(
     for second in (0, 60):
         watcher.step(look(second, FAILED))
     (told,) = service.history(tmp_path)
-    assert told["text"].splitlines()[1:] == lines
+    assert told["text"].splitlines()[1:-1] == lines
     assert told["findings"][0]["command"] == lines[-1].strip()
 
 
@@ -119,3 +119,22 @@ def test_a_healthy_host_is_examined_once_an_hour() -> None:
     for second in range(0, 4 * 3600, 15):
         rounds.findings(look(second))
     assert len(seen) == 4
+
+
+@pytest.mark.parametrize(("later", "answer"), [(None, None), ([], {"fault": "no answer"})])
+def test_a_round_that_could_not_look_neither_ends_nor_confirms(later, answer) -> None:
+    answers = iter([[LOST], later, []])
+    rounds = Rounds(settings(), lambda _: next(answers), NOW)
+    rounds.findings(look(300))
+    assert [one.patience for one in rounds.findings(look(600, answer=answer))] == [NEVER]
+    assert not rounds.findings(look(900))
+
+
+def test_a_restart_of_the_watcher_ends_no_alert_of_a_round(tmp_path, monkeypatch) -> None:
+    monkeypatch.setattr(metrics, "workers_seen", lambda look: {})
+    for start in (0, 900):
+        monkeypatch.setattr(service.time, "time", lambda start=start: NOW + start)
+        watcher = service.Watcher(settings(), tmp_path, lambda _: [LOST])
+        for second in range(start, start + 900, 60):
+            watcher.step(look(second))
+    assert [told["findings"][0]["state"] for told in service.history(tmp_path)] == ["new"]

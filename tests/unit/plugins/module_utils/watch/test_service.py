@@ -107,7 +107,7 @@ def test_a_stalled_worker_is_restarted_where_that_is_allowed(tmp_path: Path, sen
         one.step(look(second, answer=broker(7, 0)))
     (text,) = sent
     assert "takes nothing from the queue `default` (7 waiting)" in text
-    assert text.endswith("the watcher restarts it")
+    assert text.splitlines()[1] == "  the watcher restarts it"
 
 
 def test_messages_are_kept_for_the_command(tmp_path: Path, sent: list[str]) -> None:
@@ -211,3 +211,42 @@ def test_a_look_that_fails_is_named_and_the_next_one_comes(
         signal.signal(signal.SIGTERM, before)
     assert "this poll failed: ValueError: odd" in capsys.readouterr().out
     assert json.loads(ready.read_text())["time"] > 0
+
+
+def test_each_lost_task_is_told_once_also_while_an_alert_is_open(tmp_path: Path, sent: list[str]) -> None:
+    run = {"task": "shop.pay", "start": NOW, "time": NOW, "why": "its worker was killed"}
+    first, second = ({**run, "id": f"id{at}", "worker": f"one@web{at}"} for at in (1, 2))
+    for number, lost in enumerate([[first], [second, first], [second, first], [second]]):
+        one = watcher(tmp_path)
+        for moment in (0, 60, 120):
+            one.step(look(180 * number + moment, work={"app": {"unfinished": {"lost": lost}}}))
+    assert len(sent) == 2 and "(id2, id1) was lost on `one@web2` and `one@web1`" in sent[1]
+
+
+def test_an_alarm_is_not_over_while_the_broker_refuses_the_watcher(tmp_path: Path, sent: list[str]) -> None:
+    one = watcher(tmp_path)
+    answers = [broker(alarms=("disk",)), *[{"fault": "401", "status": 401}] * 4, broker(), broker()]
+    news = [one.step(look(30 * number, answer=answer)) for number, answer in enumerate(answers)]
+    assert [number for number, each in enumerate(news) if each.over] == [6]
+
+
+def test_an_alert_that_needs_no_broker_ends_without_one(tmp_path: Path, sent: list[str]) -> None:
+    one, refusal = watcher(tmp_path), {"fault": "401", "status": 401}
+    states = [{"stack-flower": {"state": "stopped"}}] * 7 + [None] * 2
+    news = [one.step(look(60 * number, state, refusal)) for number, state in enumerate(states)]
+    assert [alert.slug for alert in news[-1].over] == ["flower/down"]
+
+
+@pytest.mark.parametrize(
+    ("ends", "line"),
+    [
+        ({"app": NOW - 4}, "Tasks still run: the last one ended 4 s ago."),
+        ({"app": NOW - 120}, "No task has ended since 07:58 UTC"),
+        ({"app": 0}, "No task has ended yet."),
+        ({}, "It is not known whether tasks still run: Redis does not answer."),
+    ],
+)
+def test_an_alert_says_whether_tasks_still_run(tmp_path, sent, monkeypatch, ends, line) -> None:
+    monkeypatch.setattr(service.tasks, "last_ends", lambda question: ends)
+    watcher(tmp_path).step(look(answer=broker(7, alarms=("memory",))))
+    assert sent[0].splitlines()[-1].startswith(line) and sent[0].endswith(" Waiting: 7.")

@@ -174,7 +174,7 @@ def test_slack_gets_its_own_form(web: Web, news: Message) -> None:
 def test_mail_has_a_subject_and_the_text(mail: Mail, news: Message) -> None:
     targets.send(mail.target() + "&from=alerts+shop%40example.org", news)
     (text,) = mail.got
-    assert "Subject: 1 problem on web1 (local)" in text and "To: ops@example.org" in text
+    assert "Subject: w does nothing (web1, local)" in text and "To: ops@example.org" in text
     assert "From: alerts+shop@example.org" in text and "./inv fix w" in text
 
 

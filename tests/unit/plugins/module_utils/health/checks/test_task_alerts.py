@@ -146,7 +146,8 @@ def test_the_variable_changes_each(parts, alerts):
 def test_an_alert_is_not_over_while_a_server_gives_no_answer(tmp_path, monkeypatch):
     monkeypatch.setattr(service.metrics, "workers_seen", lambda look: {})
     watcher, broken = service.Watcher(settings(), tmp_path, lambda _: ()), work({TASK: BROKEN})
-    looks = [{"work": broken}] * 2 + [{"work": {}}] * 2 + [{"work": broken, "answer": {"fault": "none"}}] * 2
+    looks = [{"work": broken}] * 2 + [{"work": {}, "flow": {"app": {}}}] * 2
+    looks += [{"work": broken, "answer": {"fault": "none"}}] * 2
     news = [
         watcher.step(look(60 * number, **parts))
         for number, parts in enumerate([*looks, *[{"work": work()}] * 2])
