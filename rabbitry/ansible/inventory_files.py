@@ -70,6 +70,11 @@ def faults_in(path: Path) -> list[Fault]:
         return [_encoding(path, content, error)]
     if "\0" in text:
         return [_encoding(path, content, None)]
+    return faults_in_text(path, text)
+
+
+def faults_in_text(path: Path, text: str) -> list[Fault]:
+    """The faults of the file `path` that do not depend on how its `text` is encoded."""
     if excess := first_excess(text, LOADER):
         return [_fault(path, *excess)]
     if path.suffix not in (".yml", ".yaml"):

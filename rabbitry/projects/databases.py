@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Callable, Collection
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -105,11 +106,23 @@ def _chosen(environment: Environment, stack: Stack | None, project: Project, ser
     reasons = [f"the projects {listed(other.name for other in others)} have theirs"] * bool(others)
     reasons += [f"the databases {', '.join(map(str, with_keys))} have keys"] * bool(with_keys)
     reasons += [f"its code names {', '.join(sorted(part.name for part in named))}"] * bool(named)
-    unused = [other for other in others if not other.copy(environment.state).exists()]
-    hint = "redis-cli INFO keyspace   # at that server: which databases have keys"
-    if others:
-        hint = f"./inv destroy --app {(unused or others)[0].name} --delete-data"
-    raise StackError(f"Redis has no database left for `{project.name}`: {'; '.join(reasons)}", hint)
+    message = f"Redis has no database left for `{project.name}`: {'; '.join(reasons)}"
+    raise StackError(message, _way_to_room(environment, others))
+
+
+def _way_to_room(environment: Environment, projects: Collection[Project]) -> str:
+    """The command that frees the database of one of the `projects` with the least loss."""
+    state = environment.state
+    absent = [one for one in projects if not (one.copy(state).exists() or one.leaving(state).exists())]
+    for one in absent:
+        if not (one.vhost or owners.password(environment, owners.of_project(one)).exists()):
+            record = shlex.quote(str(one.record(state)))
+            return f"rm {record}   # `{one.name}` was never set up; `init` adds it again"
+    if absent:
+        return f"./inv destroy --app {absent[0].name} --delete-data   # that project was removed before"
+    if projects:
+        return "./inv destroy --delete-data   # in the folder of a project that you no longer need"
+    return "redis-cli INFO keyspace   # at that server: which databases have keys"
 
 
 def _asked(environment: Environment, stack: Stack | None) -> Redis:

@@ -131,11 +131,19 @@ def summary(environment: Environment, project: Project) -> list[tuple[str, str]]
         other.name for other in project_folder.installed(environment.state) if other.name != project.name
     ]
     beside = f", beside {listed(others)}" if others else ""
+    holders = {
+        str(port): f"is reserved for `{other.name}`"
+        for other in project_folder.recorded(environment.state)
+        for port in other.ports.values()
+    }
     return [
         ("project", f"`{project.name}`, with a virtual host, an account and Redis database {project.db}"),
         ("stack", f"this machine's{beside}; its inventory and passwords are in {environment.root}"),
         *(
-            ("port", f"{port} in place of {wanted}, which is taken")
+            (
+                "port",
+                f"{port} on this machine, since the settings' {wanted} {holders.get(wanted, 'was in use')}",
+            )
             for wanted, port in project.ports.items()
             if str(port) != wanted
         ),

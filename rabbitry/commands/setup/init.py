@@ -9,6 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from rabbitry import report
+from rabbitry.ansible.inventory_files import faults_in_text
 from rabbitry.commands.setup.init_servers import add_environment
 from rabbitry.commands.setup.new import files, unwritable
 from rabbitry.detect import own_settings
@@ -27,7 +28,7 @@ from rabbitry.installation import (
     version,
 )
 from rabbitry.projects import membership
-from rabbitry.stack import machine, project_folder
+from rabbitry.stack import machine, project_folder, user_files
 from rabbitry.stack.clone import DECISIONS, changed_variables, check, copy
 from rabbitry.stack.environment import DEFAULT, Environment, plain
 from rabbitry.stack.project_folder import SETTINGS
@@ -58,7 +59,7 @@ def init(
     if host or env not in ("", DEFAULT):
         _add_servers(root, env, host or [], is_alone=not (from_ or join))
         return
-    if found := None if from_ else own_settings.around(root):
+    if found := None if from_ else _project_around(root):
         folder, project = found
         try:
             report.table([*_add(folder, project, join), ("next", "./inv up")])
@@ -83,6 +84,16 @@ def init(
     )
 
 
+def _project_around(root: Path) -> tuple[Path, Project | None] | None:
+    """Return what `own_settings.around` finds; StackError if the project's settings are not valid YAML."""
+    found = own_settings.around(root)
+    if found and not user_files.is_encrypted(path := found[0] / SETTINGS):
+        text = user_files.text_to_rewrite(path, "the variables of a release")
+        if faults := faults_in_text(path, text):
+            raise StackError.of(faults)
+    return found
+
+
 def _next_step(root: Path) -> str:
     """The first command in the team's folder `root`. This machine may have its stack from another folder."""
     is_taken = machine.other_state(DEFAULT, root / ".state" / DEFAULT) and not (root / ".state").exists()
@@ -97,7 +108,7 @@ def _add_servers(root: Path, env: str, hosts: Sequence[str], *, is_alone: bool) 
         options = "".join(f" --host {shlex.quote(host)}" for host in hosts)
         message = "`--env` excludes `--from` and `--join`" if env else "`--host` needs `--env`"
         raise StackError(message, f"./inv init --env {shlex.quote(env or 'prod')}{options}")
-    found = own_settings.around(root)
+    found = _project_around(root)
     if not found:
         is_team = any((folder / MARK).is_file() for folder in (root, *root.parents))
         message = f"`--env` is for a project, and `{root}` has no Celery application"

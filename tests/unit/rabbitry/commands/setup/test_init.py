@@ -174,8 +174,37 @@ def test_the_sixteenth_project_is_refused_before_anything_is_written(here: Machi
         here.init(here.project(f"p{number}"))
     with pytest.raises(StackError, match="no database left") as refused:
         here.init(here.project("last"))
-    assert refused.value.hint == "./inv destroy --app p0 --delete-data"
     assert not (here.home / "last/.rabbitry").exists()
+    Path(re.fullmatch(r"rm (\S+) +# `p0` was never set up.*", refused.value.hint)[1]).unlink()
+    assert here.init(here.home / "last").project.db == 1
+
+
+def test_no_project_that_is_set_up_is_proposed_for_deletion(here: Machine) -> None:
+    for number in range(15):
+        environment = here.init(here.project(f"p{number}"))
+        environment.project.copy(environment.state).touch()
+    with pytest.raises(StackError, match="no database left") as refused:
+        here.init(here.project("last"))
+    assert "no longer need" in refused.value.hint and "p0" not in refused.value.hint
+
+
+def test_a_port_that_is_only_reserved_names_its_project(here: Machine, capsys) -> None:
+    for name in ("shop", "blog"):
+        here.init(here.project(name, "web: gunicorn web:app\n"))
+    assert "8100 on this machine, since the settings' 8000 is reserved for `shop`" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("options", [{}, {"env": "prod", "host": ["deploy@web1.example.org"]}])
+@pytest.mark.parametrize("text", ["stack_workers: [\n", "stack_app_source: .\n\ta: b\n", "- a\n"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
+def test_settings_that_are_not_valid_yaml_are_refused(here: Machine, options, text, encoding) -> None:
+    settings = here.project("shop") / SETTINGS
+    settings.parent.mkdir()
+    settings.write_text(text, encoding)
+    with pytest.raises(StackError, match=r"settings\.yml.*line"):
+        here.init(here.home / "shop", **options)
+    assert [*settings.parent.iterdir()] == [settings] and settings.read_text(encoding) == text
+    assert not here.own.exists()
 
 
 def test_the_stack_of_a_teams_folder_is_joined_there(here: Machine) -> None:
