@@ -20,6 +20,8 @@ from rabbitry.detect.parsing.source_files import (
 NAMES = ("celery.py", "celery_app.py", "celeryapp.py", "make_celery.py", "celery_worker.py", "worker.py")
 # Folders whose applications are only examples or tools.
 EXAMPLES = {"example", "examples", "docs", "doc", "scripts", "benchmarks", "bench", "samples"}
+# The most modules that are imported in search of the application.
+TRIED = 5
 
 
 @dataclass(frozen=True)
@@ -87,7 +89,7 @@ def seen_from(files: SourceFiles, module: Module, folder: PurePosixPath) -> Modu
 
 def find(files: SourceFiles) -> list[CeleryApp]:
     """The Celery applications of a project, the most likely one first."""
-    files_with_celery = files.python(b"celery")
+    files_with_celery = [file for file in files.python(b"celery") if not _is_test(files, file)]
     factories = {name for file in files_with_celery for name in _factories(files.tree(file))}
     trees = {file: files.tree(file) for file in files_with_celery}
     apps = [
@@ -100,7 +102,33 @@ def find(files: SourceFiles) -> list[CeleryApp]:
         for file in files_with_celery
         for imported_app in _imported_apps(files, file, {app.name for app in apps})
     ]
+    # `celery -A PACKAGE` takes this name, whatever has made its value.
+    apps = apps or [
+        CeleryApp(file, "app")
+        for file in files_with_celery
+        if file.name == "celery.py" and re.search(r"(?m)^app *[:=]", files.decoded(file))
+    ]
     return sorted(dict.fromkeys(apps), key=lambda app: _rank(files, app))
+
+
+def likely(files: SourceFiles) -> list[Module]:
+    """The modules in which an import may show an application that `find` has missed, the likeliest first.
+
+    Only usual names count, since the import of any other file might run a script.
+    """
+    names = (*NAMES, "__init__.py", "app.py", "tasks.py")
+    usual = [file for file in files.python() if file.name in names and EXAMPLES.isdisjoint(file.parts)]
+    usual = [file for file in usual if "celery" in f"{file} {files.decoded(file)}".lower()]
+    usual.sort(key=lambda file: (file.name not in NAMES, len(file.parts), names.index(file.name)))
+    return [Module(CeleryApp(file, "app").module(files), file, files.path_of(file)) for file in usual[:TRIED]]
+
+
+def _is_test(files: SourceFiles, file: PurePosixPath) -> bool:
+    """Whether a file has tests or their fixtures; a first application may well be called `test.py`."""
+    if "test" not in str(file):
+        return False
+    modules = {module for module, _ in imported(files.tree(file))}
+    return file.name == "conftest.py" or bool(modules & {"pytest", "unittest", "django.test"})
 
 
 def _rank(files: SourceFiles, app: CeleryApp) -> tuple[bool, bool, int, int, str]:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 from typing import Literal
 
-from rabbitry.detect import web, workers
+from rabbitry.detect import celery_app, web, workers
 from rabbitry.detect.deployment import services
 from rabbitry.detect.deployment.process import Command, Place, Stage, stage_of
 from rabbitry.detect.deployment.shell import Shell
@@ -52,9 +52,13 @@ class Start:
 
 @dataclass(frozen=True)
 class Development:
-    """Tells `dev` how to run a project locally, from reading the project's files without running them."""
+    """Tells `dev` how to run a project locally, from reading the project's files without running them.
+
+    `assumed` is the module with its Celery application, where the files do not show that.
+    """
 
     layout: Layout
+    assumed: celery_app.Module | None = None
     _readers: dict[frozenset[PurePosixPath], bool] = field(default_factory=dict, compare=False, repr=False)
 
     @classmethod
@@ -68,7 +72,13 @@ class Development:
         is_new_package = any(name.name == "__init__.py" and name not in self._files.names for name in names)
         if is_new_package or not (root / self.module_file).exists():
             return self.below(root)
-        return Development(layout_of(self._files.after(names))) if names else self
+        return Development(layout_of(self._files.after(names), self.assumed), self.assumed) if names else self
+
+    def candidates(self) -> Iterator[Development]:
+        """The project with each likely module as its Celery application; none if it has a worker already."""
+        if not self.module and not any(start.kind == "worker" for start in self.own_starts()):
+            for module in celery_app.likely(self._files):
+                yield Development(layout_of(self._files, module), module)
 
     @property
     def _files(self) -> SourceFiles:

@@ -36,6 +36,17 @@ def settings(
     return None
 
 
+def is_understood(files: SourceFiles, names: Iterable[PurePosixPath]) -> bool:
+    """Whether one of the files `names` sets a database or a secret key, as Django's settings must."""
+    return any(
+        isinstance(node, ast.Name)
+        and isinstance(node.ctx, ast.Store)
+        and node.id in ("DATABASES", "SECRET_KEY")
+        for name in names
+        for node in at_import(files.tree(name).body)
+    )
+
+
 def directories(files: SourceFiles, names: Iterable[PurePosixPath]) -> dict[str, PurePosixPath]:
     """{directory: file that sets it} for each fixed absolute MEDIA_ROOT or STATIC_ROOT in the files
     `names`.

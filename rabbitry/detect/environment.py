@@ -90,6 +90,7 @@ def _reads(file: PurePosixPath, tree: ast.Module, readers: Readers, called: Set[
     strict = {
         dotted(used) or used for node in parents for used in _failing_with_none(node) if is_certain(node)
     }
+    demanded = {name for node in parents for name in _demanded(node)}
     for node, parent in parents.items():
         for read in readers.reads_in(node):
             if any(is_main(outer) for _, outer in above(node)):
@@ -104,6 +105,7 @@ def _reads(file: PurePosixPath, tree: ast.Module, readers: Readers, called: Set[
             name = dotted(parent.targets[0]) if isinstance(parent, ast.Assign) else ""
             is_required = read.is_required or (not read.default and not strict.isdisjoint([node, name]))
             is_needed, line = is_required and is_certain(node), getattr(node, "lineno", 0)
+            is_required |= not _text(read.default) and name in demanded
             names = (read.name,) if isinstance(node, ast.ClassDef) else tuple(targets)
             yield Variable(
                 read.name, file, is_needed, names, _text(read.default), is_required != is_needed, line
@@ -169,6 +171,15 @@ def _failing_with_none(node: ast.AST) -> Sequence[ast.expr]:
         case ast.Call(called, arguments) if dotted(called) in STRICT:
             return arguments
     return []
+
+
+def _demanded(node: ast.AST) -> Iterator[str]:
+    """The names whose lack an `if` tests before it may raise, as in `if not KEY and not DEBUG: raise`."""
+    if isinstance(node, ast.If) and any(isinstance(inner, ast.Raise) for inner in at_import(node.body)):
+        for part in ast.walk(node.test):
+            match part:
+                case ast.UnaryOp(ast.Not(), ast.Name(name)) | ast.Compare(ast.Name(name), [ast.Is()]):
+                    yield name
 
 
 def _names(target: ast.expr) -> list[str]:

@@ -50,7 +50,7 @@ class Project:
     search path; `requirements` is the requirements file if it has to be configured. `web_command` is the
     project's own for a web server. `web_settings` are Django's settings for the web server if they are not
     the workers'. `own_command` starts Celery through a program of the project's own. `others` are further
-    variables of the inventory.
+    variables of the inventory. `unclear_settings` is the file of Django's settings if it was not understood.
     """
 
     source: Path
@@ -58,6 +58,7 @@ class Project:
     unreadable: Mapping[PurePosixPath, str]
     modules: Sequence[Stated] = ()
     django_settings: Stated | None = None
+    unclear_settings: PurePosixPath | None = None
     path: Stated | None = None
     requirements: Path | None = None
     environment: Sequence[Entry] = ()
@@ -126,15 +127,18 @@ def read_project(root: Path) -> Project:
     return project
 
 
-def layout_of(files: SourceFiles) -> Layout:
-    """Where a project has its Celery application, its requirements and its modules."""
+def layout_of(files: SourceFiles, assumed: Module | None = None) -> Layout:
+    """Where a project has its Celery application, its requirements and its modules.
+
+    The application is in the module `assumed` if the files show none.
+    """
     deployments = Deployments.of(files)
     guessed = [Module(app.module(files), app.file, files.path_of(app.file)) for app in celery_app.find(files)]
     named = (
         (celery_app.stated(files, workers.application(start.command), start.command.place.folder()), start)
         for start in deployments.starts(workers.is_worker)
     )
-    module, worker = next((pair for pair in named if pair[0]), (next(iter(guessed), None), None))
+    module, worker = next((pair for pair in named if pair[0]), (next(iter(guessed), assumed), None))
     path = module.path if module else TOP
     home = packages.home(files, path)
     is_built = packages.is_built(files, home)
@@ -162,6 +166,8 @@ def _image(layout: Layout) -> Process | None:
         process
         for process in layout.deployments.processes
         if process.image and "python" in process.image.text
+        # A folder with other requirements has another program.
+        if layout.home.is_relative_to(packages.home(layout.files, process.image.file.parent))
     )
     return min(with_python, key=rank, default=None)
 
@@ -225,6 +231,9 @@ def _add_processes(project: Project, layout: Layout, module: Module, taken: Take
     for found in project.workers:
         taken[found.command] = (*taken.get(found.command, ()), *found.options)
     own += filter(None, (site.file_of(named.text) for named in (project.web_settings, settings) if named))
+    if file := settings and site.file_of(settings.text):
+        is_understood = django.is_understood(files, files.loaded([file], layout.paths))
+        project.unclear_settings = None if is_understood else file
     _add_environment(project, layout, site, files.loaded(own, layout.paths), starts)
 
 

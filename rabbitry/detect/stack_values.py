@@ -70,6 +70,8 @@ def addresses(
             is_whole = scheme in SCHEMES or bool(WHOLE.fullmatch(name.rpartition("_")[2]))
             found[variable.name] = Template(f"{{{{ {server} }}}}"), is_whole and _is_wanted(variable, sample)
     whole = {(value, _family(name.upper())) for name, (value, is_certain) in found.items() if is_certain}
+    # Beside the whole URL, further variables of its family are options.
+    found = {name: one for name, one in found.items() if one[1] or (one[0], _family(name)) not in whole}
     for (server, family), own in parts.items():
         hosts = [variable for variable, part in own if part == PARTS["HOST"]]
         # Parts cannot stand for the whole URL without a password, and need not if the host has no value.

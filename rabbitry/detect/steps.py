@@ -18,6 +18,8 @@ DJANGO = ("python", "-m", "django")
 MIGRATE = (*DJANGO, "migrate", "--noinput")
 # Commands of Django that write files beside the code; only the first one is safe in every project.
 BUILDS = ("compilemessages", "makemigrations")
+# Commands of Django that prepare nothing, unless they are given code by `-c`.
+CHECKS = ("test", "check", "shell", "dbshell")
 # The words of a command that ends, whatever starts it.
 ENDS = re.compile(rf"migrat|upgrade|collectstatic|{BUILDS[0]}")
 # A command line without pipes, redirections, variables, patterns or `||`.
@@ -66,6 +68,8 @@ def find(
         for command in (*process.build, *process.commands):
             words = _words(site, command)
             if not words or web.is_server(command) or "celery" in command.words:
+                continue
+            if words[:3] == DJANGO and (words[3] in CHECKS or "--check" in words) and "-c" not in words:
                 continue
             # A README shows all kinds of commands; only its migrations are asked about.
             if command.file.stem.lower() == "readme" and "upgrade" not in words:

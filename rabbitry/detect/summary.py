@@ -32,7 +32,6 @@ COUNTED = {
 ASKED = {
     Kind.NEEDED: "values for {}",
     Kind.DOMAIN: "your domain, if it has one, in {}",
-    Kind.ADDRESS: "remove the `#` before {} if the application needs it to find the broker or Redis",
 }
 
 
@@ -91,6 +90,8 @@ def _notes(project: Project) -> Iterator[str]:
     for reason in dict.fromkeys(project.unreadable.values()):
         files = sorted(str(file) for file, why in project.unreadable.items() if why == reason)
         yield f"not read, because {reason}: {some(files)}"
+    if project.unclear_settings:
+        yield f"not understood: {project.unclear_settings}, which shows neither DATABASES nor SECRET_KEY"
     web, own = project.web, project.web_command and left_out.title(project.web_command)
     if own and not web:
         yield f"the release cannot run `{own.text}` ({own.where}); name a web server in stack_programs"
@@ -108,6 +109,8 @@ def _notes(project: Project) -> Iterator[str]:
     live = {entry.name: entry.value.text for entry in project.environment if entry.is_live}
     for host, lacking in stack_values.incomplete(live):
         yield f"the code reads {host}, but no {lacking}; let it read a whole URL (docs/reference/projects.md)"
+    if names := _named(project, Kind.ADDRESS):
+        yield f"left as a comment, since an address may turn a feature on: {names}"
     if names := _named(project, Kind.DOTENV):
         yield f"only your .env has {names}; for colleagues and CI use a vault (docs/tls.md)"
     if names := _named(project, Kind.PERHAPS):
@@ -117,6 +120,8 @@ def _notes(project: Project) -> Iterator[str]:
 def _edits(project: Project, asks_database: bool) -> Iterator[str]:
     if not project.modules:
         yield f"no Celery application was found, a line such as `{LIKE[0]}`; name its module"
+    if project.unclear_settings:
+        yield "the variables that Django's settings read, in stack_app_environment"
     if project.own_command:
         own = left_out.title(project.own_command)
         what = f"workers run `celery` itself, not `{own.text}` ({own.where})"

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import may_be_secret
+from ansible_collections.rabbitry.stack.plugins.module_utils.masking import is_secret, may_be_secret
 
 from rabbitry.detect import database, stack_values
 from rabbitry.detect.deployment.dotenv import EXAMPLE
@@ -85,8 +85,17 @@ def entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[Ent
             yield Entry(name, Stated("", variable.file, variable.line), Kind.DOTENV)
         elif variable and address:
             yield Entry(name, Stated(address, variable.file, variable.line), Kind.ADDRESS)
-        elif stated:
+        elif variable and address is None and _has_public_secret(variable, witnesses):
+            yield Entry(name, Stated("", variable.file, variable.line), Kind.NEEDED)
+        # What a script sets and no code reads is mostly that script's own variable.
+        elif stated and (variable or stated.file.suffix != ".sh"):
             yield Entry(name, Stated(_sample(name, stated), stated.file, stated.line), Kind.LEFT_OUT)
+
+
+def _has_public_secret(variable: Variable, witnesses: Witnesses) -> bool:
+    """Whether a secret would keep the default in the code, which the project's own deployment replaces."""
+    name = variable.name
+    return bool(variable.default) and is_secret(name) and name in witnesses.deployed.keys() - witnesses.own
 
 
 def _sample(name: str, stated: Stated | None) -> str:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from pathlib import PurePosixPath
 
 from rabbitry.detect.deployment import compose, dockerfile, mentions, services
 from rabbitry.detect.deployment.process import Command, Process, Stage
@@ -11,6 +13,8 @@ from rabbitry.detect.parsing.source_files import SourceFiles
 
 # Within a stage, the files of an earlier reader are preferred.
 READERS = (services.procfiles, compose.processes, services.services, dockerfile.processes, mentions.processes)
+# A word in the name of a file that is for tests, or the whole name of its folder.
+FOR_TESTS = re.compile(r"(?<![a-z])((unit|py|run)?test(s|ing)?|e2e)(?![a-z])", re.I)
 
 
 @dataclass(frozen=True)
@@ -29,7 +33,10 @@ class Deployments:
 
     @classmethod
     def of(cls, files: SourceFiles) -> Deployments:
-        """Read all deployment files of a project."""
+        """Read all deployment files of a project, except those for its tests."""
+        files = replace(
+            files, names=frozenset(name for name in files.names if not _is_for_tests(files, name))
+        )
         found = [process for reader in READERS for process in reader(files)]
         developing = {process.deployment for process in found if _develops(process)}
         for at, process in enumerate(found):
@@ -50,6 +57,12 @@ class Deployments:
         """These processes, and those that run together with one of them."""
         groups = {(process.deployment, process.stage) for process in processes}
         return [process for process in self.processes if (process.deployment, process.stage) in groups]
+
+
+def _is_for_tests(files: SourceFiles, file: PurePosixPath) -> bool:
+    """Whether a file's name says so; the project's own name in it, as in `speed-test.service`, does not."""
+    name = file.name.removeprefix(files.root.name)
+    return bool(FOR_TESTS.search(name) or any(map(FOR_TESTS.fullmatch, file.parts)))
 
 
 def _develops(process: Process) -> bool:

@@ -134,18 +134,22 @@ class Readers:
         elif isinstance(node, ast.Call) and dotted(node.func).endswith("environ.setdefault") and node.args:
             self.defaults[text_of(node.args[0])] = node.args[-1]
         elif isinstance(node, ast.Call) and _is_maker(node):
-            schemes = [
-                (keyword.arg, keyword.value)
-                for keyword in node.keywords
-                if isinstance(keyword.value, ast.Tuple)
-            ]
-            self.defaults |= {name: scheme.elts[-1] for name, scheme in schemes if name and scheme.elts}
+            self._learn_scheme((keyword.arg or "", keyword.value) for keyword in node.keywords)
+        elif isinstance(node, ast.Dict):
+            self._learn_scheme(zip(map(text_of, node.keys), node.values, strict=True))
         elif isinstance(node, ast.ClassDef):
             bases = [
                 base for parent in node.bases if (base := dotted(parent).rpartition(".")[2]) in self.settings
             ]
             if bases:
                 self.settings[node.name] = _option(node, "env_prefix") or self.settings[bases[0]]
+
+    def _learn_scheme(self, pairs: Iterable[tuple[str, ast.expr]]) -> None:
+        """Note the defaults in a scheme of django-environ, which has `(type, default)` for a variable."""
+        for name, value in pairs:
+            match value:
+                case ast.Tuple([kind, default]) if not isinstance(kind, ast.Constant | ast.Call):
+                    self.defaults[name] = default
 
     def _learn_helper(self, function: ast.FunctionDef) -> None:
         parameters = [node.arg for node in function.args.args]

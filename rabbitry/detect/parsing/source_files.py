@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import fnmatch
 import functools
 import os
 import platform
@@ -192,7 +193,8 @@ class SourceFiles:
         """The files of `start`, and all files of the project that they import, directly or not.
 
         With `by_name`, modules that texts in the folders of `start` name count too, as in INSTALLED_APPS,
-        and so do their submodules that Django and Celery load automatically.
+        and so do their submodules that Django and Celery load automatically. A text may also name Python
+        files by a relative path or a pattern, as for django-split-settings.
         """
         pending, loaded = list(start), dict[PurePosixPath, None]()
         start_folders = {name.parent for name in pending if by_name}
@@ -204,8 +206,13 @@ class SourceFiles:
             tree = self.tree(name)
             for module, level in imported(tree):
                 pending += self._imported(module, name.parents[level - 1 : level] if level else paths)
-            for text in set(texts(tree)) if name.parent in start_folders else ():
-                if DOTTED.fullmatch(text) and self._imported(text, paths):
+            for text in dict.fromkeys(texts(tree)) if name.parent in start_folders else ():
+                if text.endswith(".py") and not text.startswith("*"):
+                    pattern = os.path.normpath(name.parent / text.lstrip("/"))
+                    included = [self._by_name[one] for one in sorted(fnmatch.filter(self._by_name, pattern))]
+                    start_folders.update(file.parent for file in included)
+                    pending += included
+                elif DOTTED.fullmatch(text) and self._imported(text, paths):
                     parts = ("", ".apps", ".models", ".tasks")
                     pending += [path for part in parts for path in self._imported(text + part, paths)]
         return list(loaded)

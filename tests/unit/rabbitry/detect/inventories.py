@@ -55,4 +55,4 @@ def evaluated(root, given, name, **variables):
 
 
 def with_settings(lines, **more):
-    return {**SITE, "mill/settings.py": f"import os\n{lines}\n", **more}
+    return {**SITE, "mill/settings.py": f"import os\n{lines}\nDATABASES |= {{}}\n", **more}

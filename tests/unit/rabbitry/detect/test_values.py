@@ -96,10 +96,10 @@ def test_an_address_is_given_with_all_its_parts_or_whole(tmp_path, reads, values
 
 
 @pytest.mark.parametrize("reads", ["SHOP_REDIS", "SHOP_REDIS_LOCATION", "X_REDIS_HOST X_REDIS_PORT=6379"])
-def test_a_variable_that_may_be_an_address_is_asked_about(tmp_path, reads):
+def test_a_variable_that_may_be_an_address_is_named(tmp_path, reads):
     names = [word.partition("=")[0] for word in reads.split()]
     assert "stack_app_environment" not in written(tmp_path, with_settings(reading(f"{reads} USE_REDIS")))
-    assert f"before {', '.join(names)} if" in said(tmp_path, {}, "edit")[0]
+    assert f"a feature on: {', '.join(names)}" in said(tmp_path, {}, "note")[0]
     assert f'#   {names[0]}: "{{{{ stack_app_redis_url' in text_of(tmp_path, {})
 
 
