@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 from typing import Any, Literal
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import NOT_REACHED
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import NOT_REACHED, shortened
+from ansible_collections.rabbitry.stack.plugins.module_utils.tracebacks import essentials
 
 from rabbitry.errors import Fault
 
@@ -117,6 +120,13 @@ def result_of(data: Mapping[str, Any]) -> Result:
 def faults(results: Iterable[Result]) -> list[Fault]:
     """The faults of all failed results in their order, without duplicates."""
     return list(dict.fromkeys(fault for result in results if result.is_bad for fault in result.explain()))
+
+
+def beside_log(fault: Fault, log: Path) -> Fault:
+    """A fault with only its essential lines, which refers to the `log` of its run for the rest."""
+    shown, command = essentials(fault.log), f"less {shlex.quote(str(log))}"
+    lines = shortened(shown, len(shown), command, len(fault.log))
+    return replace(fault, hint=fault.hint or command, log=tuple(lines))
 
 
 def notes(results: Iterable[Result]) -> list[Fault]:

@@ -7,12 +7,13 @@ import getpass
 import io
 import json
 import os
+import shutil
 import sys
 import time
 import unicodedata
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TextIO
 
@@ -75,6 +76,8 @@ class Phase:
 
 
 MARKS = {"x": "red", "?": "yellow", "+": "green", "=": "dim", "-": "dim"}
+# The width of the output where there is no terminal, and the greatest on one.
+COLUMNS = 120
 # The keys of JSON documents whose values may have a command of ours; other values may be users' data.
 WITH_COMMANDS = ("hint", "command", "message")
 
@@ -91,6 +94,17 @@ def is_terminal(stream: TextIO) -> bool:
 def paint(text: str, colour: str, stream: TextIO | None = None) -> str:
     """`text` in a colour, for the functions of this module that print."""
     return terminal_text.coloured(text, colour) if is_terminal(stream or sys.stdout) else text
+
+
+def width() -> int:
+    """The columns that a line may have."""
+    return min(shutil.get_terminal_size().columns, COLUMNS) if sys.stdout.isatty() else COLUMNS
+
+
+def wrapped(text: str, margin: int = 0) -> str:
+    """`text` with its commands completed, and its lines broken `margin` columns before the `width`."""
+    lines = completed(text).split("\n")
+    return "\n".join(part for text in lines for part in terminal_text.wrapped(text, width() - margin))
 
 
 def plain(text: str) -> str:
@@ -174,7 +188,14 @@ def warnings(notes: Iterable[Fault]) -> None:
     """
     for each in notes:
         message, _, hint = (each.message, "", each.hint) if each.hint else each.message.partition("\nhint: ")
-        note("\n" + block(Fault(message, hint, each.log), "warning" if hint else "note"))
+        finding(Fault(message, hint, each.log), "warning" if hint else "note")
+
+
+def finding(fault: Fault, kind: str) -> None:
+    """Print a `block` with its message wrapped; in a pipe one with a hint stays one line, for `grep`."""
+    if sys.stderr.isatty() or not fault.hint:
+        fault = replace(fault, message=wrapped(fault.message, len(f"{kind}: ")))
+    note("\n" + block(fault, kind))
 
 
 def block(fault: Fault, kind: str = "error") -> str:
@@ -325,7 +346,7 @@ class Progress:
             phase.seconds = self._clock() - phase.began
             note(paint(str(phase), MARKS[phase.mark], sys.stderr))
         for text in self._remarks[self._printed :]:
-            note(f"  {terminal_text.one_line(text)}")
+            note(wrapped(f"  {terminal_text.one_line(text)}"))
         self._printed = len(self._remarks)
 
 

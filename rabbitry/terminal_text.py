@@ -20,6 +20,8 @@ CONTROLS = re.compile(
     r"|\x1b[ -/]*[0-~]"
     r"|[\x00-\x08\x0b-\x1f\x7f-\x9f]"
 )
+# A word with the blanks before it. What stands in backticks is one word, and so is a command of ours.
+WORD = re.compile(r" *(?:`[^`]*`|(?:\./inv|\brabbitry|\beval) [^;`]*|[^ ])+")
 
 
 def coloured(text: str, colour: str) -> str:
@@ -35,6 +37,22 @@ def cleaned(text: str) -> str:
 def one_line(text: str) -> str:
     """`text` cleaned, and with blanks for tabs and newlines, as for the cell of a table."""
     return re.sub(r"[\t\n]+", " ", cleaned(text))
+
+
+def wrapped(line: str, width: int) -> list[str]:
+    """A line broken at `width`, with the further parts indented; no word is cut.
+
+    It breaks after a clause if that fills half a line, so that `grep` still finds most phrases.
+    """
+    lines: list[list[str]] = [[]]
+    for word in WORD.findall(line):
+        words = lines[-1]
+        words.append(word)
+        if words[1:] and len("".join(words)) > width:
+            starts = (at for at in range(1, len(words)) if words[at - 1].endswith((",", ";", ":", ".")))
+            at = max((at for at in starts if len("".join(words[at:])) < width / 2), default=len(words) - 1)
+            lines[-1:] = [words[:at], [f"  {words[at].lstrip()}", *words[at + 1 :]]]
+    return ["".join(words) for words in lines]
 
 
 def printable(text: str) -> str:

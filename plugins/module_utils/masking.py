@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import base64
 import json
+import os
 import re
 from collections.abc import Iterable, Mapping
 from typing import Any
@@ -48,6 +49,8 @@ HTTP = re.compile(
 )
 # No text for people, and the search for secrets would take long.
 ENDLESS = re.compile(r"(?<!\S)\S{300,}")
+# The folders of an absolute path, at the end of a text.
+PATH_START = re.compile(r"(?<![\w:/.-])/(?:[\w.@+-]+/)*\Z")
 # In an application's texts, shorter values of variables are switches, numbers and ordinary words.
 SHORTEST_VALUE = 8
 # A URL whose password ends too early: Python names a part of the password as the port that it is not.
@@ -159,7 +162,7 @@ def _forms(secret: str) -> set[str]:
 
 def _walk(value: Any, known: re.Pattern[str] | None) -> Any:
     if isinstance(value, str):
-        text = known.sub(lambda found: found[0] if found.lastindex else MASK, value) if known else value
+        text = known.sub(_mask_known, value) if known else value
         text = URL.sub(lambda found: _keep(found), text)
         text = PORT.sub(lambda found: f"{found['name']}'{MASK}'", text)
         text = HTTP.sub(lambda found: found[found.lastindex or 0] + MASK, text)
@@ -170,6 +173,16 @@ def _walk(value: Any, known: re.Pattern[str] | None) -> Any:
     if isinstance(value, (list, tuple)):
         return [_walk(item, known) for item in value]
     return value
+
+
+def _mask_known(found: re.Match[str]) -> str:
+    """A mask for a matched secret, unless it is a name, or that of a folder in a path of this machine.
+
+    A default password is often the project's name. Masks in its paths would hide the files and give it away.
+    """
+    start = PATH_START.search(found.string, max(0, found.start() - 300), found.start())
+    is_folder = start and found[0].isidentifier() and os.path.isdir(start[0] + found[0])  # noqa: PTH112
+    return found[0] if found.lastindex or is_folder else MASK
 
 
 def _mask_named_value(found: re.Match[str]) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass
+from itertools import dropwhile
 
 TRACEBACK = "Traceback (most recent call last):"
 CHAINED = re.compile(r"During handling of the above exception|The above exception was the direct cause")
@@ -12,12 +13,16 @@ CHAINED = re.compile(r"During handling of the above exception|The above exceptio
 HARMLESS = re.compile(r"Exception ignored in|Error in atexit|--- Logging error ---")
 # A frame outside of the application's own code.
 FOREIGN = re.compile(r'File "(?:<|.*/(?:(?:site|dist)-packages|lib/python3[.\d]*|bin)/)')
+# uv's heading for the output of a package's build, and a line of that output that reports an error.
+BUILD = ("[stdout]", "[stderr]")
+BUILD_ERROR = re.compile(r"(?:error|exception)(?:\[\w+\])?:|not found|cannot find", re.IGNORECASE)
 # What the journal puts before each line.
 PREFIX = re.compile(r"\d{4}-\d\d-\d\dT\S+ \S+ \S+\[\d+\]: ?")
 # Workers and beats of earlier releases log each tick.
 TICK = re.compile(r"rabbitry\.probe\.tick(?:\[\S+\] (?:received|succeeded)|\)$)")
 # How many lines of an exception's message are read, and how many of its frames are shown.
 MESSAGE_LINES, FRAMES = 30, 3
+LONG_LINE = 118
 GAP = "…"
 
 
@@ -51,14 +56,32 @@ def fatal_exceptions(lines: Sequence[str]) -> list[Raised]:
     return fatal[-1] if fatal else []
 
 
+def essentials(lines: Sequence[str]) -> list[str]:
+    """The lines of a failure for the screen: a build's errors, or tracebacks without foreign frames."""
+    built = map(str.strip, dropwhile(lambda line: line.strip() not in BUILD, lines))
+    if errors := [line for line in dict.fromkeys(built) if BUILD_ERROR.search(line)]:
+        # The first error causes the others, and a long one of those only repeats the compiler's command.
+        return [errors[0], *(line for line in errors[1:FRAMES] if len(line) <= LONG_LINE)]
+    shown, is_foreign = [], False
+    has_own = any(line.startswith('  File "') and not FOREIGN.search(line) for line in lines)
+    for line in lines:
+        if not line.startswith("    "):
+            is_foreign = has_own and line.startswith('  File "') and bool(FOREIGN.search(line))
+        if not is_foreign:
+            shown.append(line)
+    return shown[-MESSAGE_LINES:]
+
+
 def with_first_cause(lines: Sequence[str], most: int) -> list[str]:
     """Select about `most` lines of a failed program's output: the last ones, and the first cause of its fatal
-    exception. Blank lines and those of Rabbitry's periodic task `tick` are left out.
+    exception. Blank lines, underlinings and the lines of Rabbitry's task `tick` are left out.
 
     If they end a chain of exceptions, its first one comes before them with its frames in the application's
     own code, unless they have these already.
     """
-    lines = [line.rstrip() for line in lines if PREFIX.sub("", line).strip() and not TICK.search(line)]
+    lines = [
+        line.rstrip() for line in lines if PREFIX.sub("", line).strip(" \t\r\n^~") and not TICK.search(line)
+    ]
     bare = [PREFIX.sub("", line, count=1) for line in lines]
     chain = fatal_exceptions(bare)
     # An exception long before the end is about something else.

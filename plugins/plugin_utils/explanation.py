@@ -54,7 +54,7 @@ def explanation(result: Mapping[str, Any]) -> dict[str, Any]:
     return {
         "msg": str(result.get("msg") or result.get("censored") or ""),
         "hint": str(result.get("hint") or ""),
-        "log": [str(line) for line in ([log] if isinstance(log, str) else log)][-30:],
+        "log": [str(line) for line in ([log] if isinstance(log, str) else log)][-200:],
         "faults": faults,
         "notes": notes,
         **({"remarks": list(result["remarks"])} if result.get("remarks") else {}),

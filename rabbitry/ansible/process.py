@@ -9,7 +9,7 @@ import shlex
 import subprocess
 import tempfile
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import IO
 
@@ -18,7 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import NOT_
 from rabbitry.ansible.inventory import cause, command_line_variables, program, sources, variables
 from rabbitry.controller import programs
 from rabbitry.errors import Fault, StackError
-from rabbitry.events import Event, Result, faults, parse
+from rabbitry.events import Event, Result, beside_log, faults, parse
 from rabbitry.installation import product
 from rabbitry.stack.environment import Environment
 
@@ -76,7 +76,7 @@ def play(
             raise
     if code:
         found = faults(results) or [_unexplained(playbook, code, log)]
-        raise StackError.of(replace(fault, hint=fault.hint or hint) for fault in found)
+        raise StackError.of(beside_log(fault, log) for fault in found)
 
 
 @dataclass(frozen=True)

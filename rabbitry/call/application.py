@@ -35,6 +35,8 @@ from rabbitry.stack.model import Stack
 COMMAND = "rabbitry_answer"
 # Seconds until a request is repeated, in which a worker takes it, and for its answer or an import.
 REPEATING, TAKING, DEADLINE = 1.0, 5.0, 60.0
+# Seconds in which the workers of `dev` may import a large application on a busy machine.
+STARTING = 600.0
 # The beginnings of the names of Celery's tasks and of the stack's.
 FOREIGN = ("celery.", "rabbitry.")
 
@@ -153,9 +155,9 @@ class Application:
             if not self.is_in_development:
                 self.has_workers = False
                 report.note(f"no worker of `{self.name}` answers, so the release is imported on its host")
-            elif time.monotonic() > began + DEADLINE:
-                message = f"the worker of `dev` for `{self.name}` gave no answer within {DEADLINE:g} s"
-                raise StackError(message, "./inv dev   # its terminal shows an error or a breakpoint")
+            elif time.monotonic() > began + (limit := STARTING if self.dev.is_starting() else DEADLINE):
+                message = f"the worker of `dev` for `{self.name}` gave no answer within {limit:g} s"
+                raise StackError(message, "./inv dev   # look at its terminal: a task may be at a breakpoint")
         return self._ask_host(text)
 
     @property

@@ -34,6 +34,11 @@ class DevWatch:
         if faults := dev_state.faults(self._environment, self._app):
             raise StackError.of(faults)
 
+    def is_starting(self) -> bool:
+        """Whether the workers of `dev` run and are not ready yet."""
+        state = dev_state.read(self._environment, self._app)
+        return bool(state and state.phase == "started" and state.queues is None)
+
     def without_worker(self, queue: str) -> DevState | None:
         """The state of `dev` if its workers are ready and none of them takes `queue`; else None."""
         state = dev_state.read(self._environment, self._app)

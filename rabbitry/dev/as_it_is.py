@@ -13,6 +13,7 @@ from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import dev_loader
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some_names
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements
 
 from rabbitry.detect.dev_commands import Development, Kind, Start
@@ -138,9 +139,10 @@ class AsItIs:
         return differences.of_variables(commands, os.environ, origins)
 
     def unconsumed(self, taken: Collection[str], sent: Sequence[str]) -> list[str]:
-        """A sentence for each queue that the code names or has `sent` to, and that no worker has `taken`."""
+        """A sentence on the queues that the code names or has `sent` to, and that no worker has `taken`."""
         named = self.broker.report.unconsumed if self.broker else ()
-        return [f"no worker takes the tasks of `{name}`" for name in (*named, *sent) if name not in taken]
+        left = dict.fromkeys(name for name in (*named, *sent) if name not in taken)
+        return [f"no worker takes the tasks of {some_names(left)}"] if left else []
 
     def notes(self) -> list[str]:
         """A sentence for each line of the Procfile or `.env` that is left out, and for a lack of workers."""
@@ -201,9 +203,9 @@ class AsItIs:
         return [start for start in self._own if start.kind in kinds and not self._why_not(start)]
 
     def _celery(self, name: str, words: list[str], origin: str) -> Start:
-        return Start(
-            name, "other", shlex.join(["celery", "-A", self.module, *words]), self.place.folder, origin
-        )
+        """Celery's command without its banner, of which `dev` has said what matters."""
+        line = shlex.join(["celery", "-q", "-A", self.module, *words])
+        return Start(name, "other", line, self.place.folder, origin)
 
     def _workers(self) -> Iterator[Command]:
         if "stack_workers" in self.stated and self.module:

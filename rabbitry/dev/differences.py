@@ -2,17 +2,26 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened, some
 
 from rabbitry.dev.commands import Command
 
-OURS = "RABBITRY_"
+# What `dev` sets for every project, and docs/reference/dev.md lists.
+ALWAYS = re.compile(
+    r"RABBITRY_.*|CELERY_(LOADER|WORKER_INCLUDE)|PYTHON(BREAKPOINT|PATH|UNBUFFERED)|PATH|PORT|VIRTUAL_ENV"
+)
+OWN = "set by `dev`"
+# The variables that a line names.
+MOST = 8
 
 
 def of_variables(
     commands: Sequence[Command], shell: Mapping[str, str], origins: Mapping[str, Mapping[str, str]]
 ) -> list[str]:
-    """Lines that name each variable in which a command differs from the `shell`; values may be secrets.
+    """Lines that name the variables in which a command differs from the `shell`; values may be secrets.
 
     `origins` are {file: its variables}; what none of them has is from `dev`.
     """
@@ -21,11 +30,11 @@ def of_variables(
         for name in sorted({*shell, *command.variables}):
             if (value := command.variables.get(name)) != shell.get(name):
                 files = (f"from {file}" for file, given in origins.items() if given.get(name) == value)
-                origin = "unset by `dev`" if value is None else next(files, "set by `dev`")
-                shown = f"{OURS}*" if name.startswith(OURS) else name
-                users.setdefault((origin, shown), {})[command.name] = None
+                origin = "unset by `dev`" if value is None else next(files, OWN)
+                if origin != OWN or not ALWAYS.fullmatch(name):
+                    users.setdefault((origin, name), {})[command.name] = None
     lines: dict[str, list[str]] = {}
     for (origin, name), names in users.items():
-        whom = "" if len(names) == len(commands) else f" for {', '.join(names)}"
+        whom = "" if len(names) == len(commands) else f" for {some(names)}"
         lines.setdefault(f"variables {origin}{whom}", []).append(name)
-    return [f"{start}: {' '.join(names)}" for start, names in sorted(lines.items())]
+    return [f"{start}: {' '.join(shortened(names, MOST))}" for start, names in sorted(lines.items())]

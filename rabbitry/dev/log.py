@@ -39,12 +39,13 @@ class Log:
             self._flush()
 
     def say(self, text: str) -> None:
-        """Print a message of `dev` itself."""
-        self.write(OWN, report.completed(text))
+        """Print a message of `dev` itself, wrapped unless it is a shell's line with a comment."""
+        margin = max(map(len, self._colours)) + len(" | ")
+        self.write(OWN, report.completed(text) if "   # " in text else report.wrapped(text, margin))
 
     def failure(self, error: StackError, kind: str = "error") -> None:
         for fault in error.faults:
-            self.say(report.block(fault, kind).replace("\n\n", "\n"))
+            self.write(OWN, report.completed(report.block(fault, kind).replace("\n\n", "\n")))
 
     def hold(self, is_held: bool) -> None:
         """With `is_held`, buffer all output from now on; without it, print the buffer and go on printing."""

@@ -16,6 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import trees
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.tracebacks import essentials
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import (
     build,
     kept,
@@ -145,14 +146,14 @@ class Packages:
         with tempfile.TemporaryDirectory() as sent:
             program, options = self._uv(needed, sent), [line for line in needed.lines if line.is_option]
             if lines:
-                names = some(line.name or line.text for line in lines)
-                self.log.say(f"installing into {venv} what the project lists: {names}")
+                named = some(line.name or line.text for line in lines)
+                self.log.say(f"installing into {venv} what the project lists: {named}")
                 _install(program, venv, [*options, *lines], *["--no-deps"] * bool(needed.lock))
             if needed.package:
                 self._install_project(program, venv, needed)
         after = requirements.installed(venv)
         if new := [f"{name} {version}" for name, version in after.items() if before.get(name) != version]:
-            self.log.say(f"installed into {venv}: {', '.join(sorted(new))}")
+            self.log.say(f"installed into {venv}: {some(sorted(new))}")
         for line in requirements.unmet(needed.lines, after):
             if line.name in after and not line.marker:
                 self.log.say(f"{venv} has {line.name} {after[line.name]}, and the project {line.version}")
@@ -272,4 +273,4 @@ def _with_inventory_names(error: HintedError) -> StackError:
     """The error for the user, who knows the roles' variables by their names in the inventory."""
     if isinstance(error, StackError):
         return error
-    return StackError(error.message, error.hint.replace("celery_app_", "stack_app_"), error.log)
+    return StackError(error.message, error.hint.replace("celery_app_", "stack_app_"), essentials(error.log))

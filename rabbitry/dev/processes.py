@@ -5,13 +5,15 @@ from __future__ import annotations
 import sys
 import threading
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.dev import keeper
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import ISOLATED
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
 
+from rabbitry import report
 from rabbitry.controller import programs
 from rabbitry.dev import workers
 from rabbitry.dev.commands import Command, allow_open_files
@@ -19,6 +21,22 @@ from rabbitry.dev.log import HELD, Log
 
 # Gets each line that a process has printed.
 Listener = Callable[[str], None]
+# The headings of the lists in a Celery worker's banner, and the commands that show them whole.
+LISTS = {" -------------- [queues]": "./inv status --json", "[tasks]": "./inv call"}
+
+
+def with_short_banner(lines: Iterator[str]) -> Iterator[str]:
+    """A process's lines, with only the first queues and tasks in the banner of a Celery worker."""
+    items: list[str] = []
+    has_all = ""
+    for line in lines:
+        if has_all and report.plain(line).lstrip().startswith((". ", ".> ")):
+            items.append(line)
+            continue
+        if items:
+            yield from shortened(items, 3, report.completed(has_all))
+        items, has_all = [], LISTS.get(report.plain(line), "")
+        yield line
 
 
 class Process:
@@ -55,10 +73,10 @@ class Process:
     def _copy(self) -> None:
         assert self._keeper.stdout is not None
         with self._keeper.stdout as output:
-            for line in output:
+            for line in with_short_banner(line.decode(errors="replace").rstrip() for line in output):
                 with self._lock:
-                    self._held.append(line.decode(errors="replace").rstrip())
-                    self.last_lines.append(self._held[-1])
+                    self._held.append(line)
+                    self.last_lines.append(line)
                     self._flush()
         self.code = self._keeper.wait()
 

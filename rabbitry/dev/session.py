@@ -218,7 +218,11 @@ class Session:
     def _say_end(self, process: Process) -> None:
         if process.code is not None:
             ending = programs.describe_exit(process.code)
-            self._say_once([f"`{process.command.name}` {ending}; the next save starts it again"])
+            line = f"`{process.command.name}` {ending}; the next save starts it again"
+            if line not in self._state.ended:
+                self._state = replace(self._state, ended=[*self._state.ended, line])
+                self._state.save(self._environment, self._app)
+            self._say_once([line])
 
     def _say_once(self, lines: Iterable[str]) -> None:
         for line in lines:

@@ -11,10 +11,11 @@ from typing import cast
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import build
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.dev_guard import FACTS
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some_names
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import deprecated_features
 
 from rabbitry.dev.commands import Command
-from rabbitry.errors import StackError, listed
+from rabbitry.errors import StackError
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -52,9 +53,10 @@ def differences(name: str, told: Sequence[Facts]) -> Iterator[str]:
     """A sentence for each thing that `dev` has changed in the worker `name`."""
     for facts in told:
         if facts.renamed:
-            yield f"`{name}` has the node name {facts.renamed}, since its line has no `-n`"
+            yield f"`{name}` has the node name {facts.renamed}, since another worker has Celery's default one"
         if facts.added:
-            yield f"`{name}` also takes the tasks of {listed(facts.added)}, which the application sends to"
+            added = some_names(facts.added, 3)
+            yield f"`{name}` also takes the tasks of {added}, which the application sends to"
 
 
 def refusal(command: Command) -> StackError | None:

@@ -12,7 +12,7 @@ import shlex
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.current_run import DEPLOY, LEASE
@@ -253,8 +253,7 @@ class _Steps:
         for host, (result, seconds) in answers.items():
             self._show_and_log(self._event(host, task, result, seconds))
         if faults := events.faults(self.results):
-            hint = f"less {shlex.quote(str(self.log))}"
-            raise StackError.of(replace(fault, hint=fault.hint or hint) for fault in faults)
+            raise StackError.of(events.beside_log(fault, self.log) for fault in faults)
         return {host: result for host, (result, _) in answers.items()}
 
     def _event(self, host: str, task: str, result: StepResult, seconds: float) -> Result:

@@ -24,7 +24,7 @@ class DevState:
 
     `queues` are those that the running workers take; None until all of them are ready. With
     `takes_new_queues` one of them may also take a queue that appears later. The project's processes
-    have `sent` its tasks to these queues.
+    have `sent` its tasks to these queues. `ended` has a sentence for each process that has ended by itself.
     """
 
     phase: Phase
@@ -32,6 +32,7 @@ class DevState:
     queues: list[str] | None = None
     takes_new_queues: bool = False
     sent: Sequence[str] = ()
+    ended: Sequence[str] = ()
 
     def save(self, environment: Environment, app: str) -> None:
         files.write(_path(environment, app), json.dumps(asdict(self)).encode(), 0o600)

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from html import escape
 
-from rabbitry.status.table import Row, Table
+from rabbitry.table import Row, Table
 
 
 class Html(str):

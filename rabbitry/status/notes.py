@@ -1,4 +1,4 @@
-"""The sentences of `status` about projects that have only the servers, and about the default logins."""
+"""The sentences of `status` about `dev`, projects that have only the servers, and the default logins."""
 
 from __future__ import annotations
 
@@ -9,6 +9,8 @@ from rabbitry.stack.model import Stack
 
 def of(environment: Environment, stack: Stack) -> list[str]:
     lines = [_servers_only(environment, stack, app.name) for app in stack.apps if app.servers_only]
+    states = filter(None, (dev_state.read(environment, app.name) for app in stack.apps))
+    lines += [f"In `dev`, {line}." for state in states for line in state.ended]
     return [*lines, *[f"The default logins are {default_logins.ON}."] * stack.default_logins]
 
 

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import sys
 from dataclasses import replace
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import rough
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import NO_SERVICE
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.server_sections import NO_NODE
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.servers import RedisState
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import (
     Origin,
     paths,
@@ -19,14 +21,19 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services import res
 from rabbitry.hosts.releases import SHORT, ReleaseHistory
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import BACKEND, BROKER
-from rabbitry.status.table import Row, Table
+from rabbitry.table import Row, Table
 
 
-def tables(overview: Overview, now: float) -> list[Table]:
+def tables(overview: Overview, now: float, queues: int = sys.maxsize) -> list[Table]:
     """Return the tables of releases, workers, services and servers for `status`, except empty ones; `now` is
-    in seconds since 1970.
+    in seconds since 1970. A worker's row names so many `queues`.
     """
-    every = (_releases(overview, now), _workers(overview), _services(overview, now), _servers(overview))
+    every = (
+        _releases(overview, now),
+        _workers(overview, queues),
+        _services(overview, now),
+        _servers(overview),
+    )
     return [table for table in every if table.rows]
 
 
@@ -76,15 +83,15 @@ def _came(origin: Origin) -> tuple[str, str, str]:
     return version(origin), sender(origin), paths(origin["ignored"]).replace("`", "")
 
 
-def _workers(overview: Overview) -> Table:
-    rows = [
-        Row(
-            (each.service, each.host, " ".join(of.consumes(each)) or "nothing", " ".join(each.queues)),
-            _is_wrong(overview, each.host, each.service) or each.host not in overview.states,
-        )
-        for of in map(overview.for_app, overview.stack.apps)
-        for each in of.stack.app.workers
-    ]
+def _workers(overview: Overview, most: int) -> Table:
+    rows = []
+    for of in map(overview.for_app, overview.stack.apps):
+        for each in of.stack.app.workers:
+            taken = of.consumes(each)
+            left_first = sorted(each.queues, key=taken.__contains__)
+            cells = each.service, each.host, some(taken, most) or "nothing", some(left_first, most)
+            is_wrong = _is_wrong(overview, each.host, each.service) or each.host not in overview.states
+            rows.append(Row(cells, is_wrong))
     return Table("Workers", ("worker", "host", "consumes from", "declared"), rows, optional=("declared",))
 
 

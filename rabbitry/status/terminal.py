@@ -2,50 +2,51 @@
 
 from __future__ import annotations
 
-import shutil
-import sys
-import textwrap
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
 
 from rabbitry import report, terminal_text
 from rabbitry.errors import Fault
 from rabbitry.stack.health import Overview
 from rabbitry.status import services
-from rabbitry.status.table import MARK, Table
 from rabbitry.status.work import AppWork
+from rabbitry.table import Table
 
-WIDTH = 80
-# Rows of a table about tasks or the schedule that are printed beside those with a finding.
-ROWS = 15
+# The lines of a screen without its findings.
+LINES = 39
+# The most rows of a table, and its rows where no number of them fits into LINES.
+ROWS, FEW_ROWS = 15, 3
+# The tables of what runs the tasks have so many more, so that a usual host is shown whole.
+SERVICES = 6
+# The queues that a worker's row names.
+QUEUES = 3
+PAGE = "./inv status --html page.html"
 
 
 def show(overview: Overview, faults: Sequence[Fault], now: float, notes: Sequence[str] = ()) -> None:
-    """Print the stack's status for a terminal, with the findings on standard error. All lines are wrapped
-    except the findings' hints, which are for pasting.
-    """
-    width = shutil.get_terminal_size().columns if sys.stdout.isatty() else WIDTH
+    """Print the stack's status for a terminal, with the findings on standard error."""
     colour = "red" if faults else "yellow" if overview.unseen else "green"
-    report.foreign(f"{overview.stack.env}: {report.paint(verdict(overview, faults), colour)}")
-    for note in notes:
-        report.line("\n".join(_wrapped(report.completed(note), width)))
-    for sentence in (*overview.not_checked, *overview.long_tasks):
-        report.foreign("\n".join(_wrapped(f"note: {sentence}", width, "  ")))
+    sentences = [f"{overview.stack.env}: {report.paint(verdict(overview, faults), colour)}", *notes]
+    sentences += [
+        f"note: {text}" for text in shortened((*overview.not_checked, *overview.long_tasks), ROWS, PAGE)
+    ]
+    top = report.wrapped("\n".join(map(terminal_text.one_line, sentences)))
+    report.foreign(top)
     for fault in faults:
-        detail = tuple(line for text in fault.log for line in _wrapped(text, width - 2, "  "))
-        message = "\n".join(_wrapped(f"error: {fault.message}", width, "  ")).removeprefix("error: ")
-        report.note("\n" + report.block(replace(fault, message=message, log=detail)))
-    for work in (AppWork(overview, app, now) for app in overview.stack.apps):
-        name = f"{work.app.name}: " if len(overview.stack.apps) > 1 else ""
-        if faults or name:
-            report.line()
-        report.line("\n".join(_wrapped(name + work.sentence(), width)))
-        _table(work.task_table(), width, "./inv status --html page.html")
-        _table(work.failure_table(), width, "./inv tasks --failed")
-        _table(work.queue_table(), width)
-        _table(work.schedule_table(), width, "./inv schedule")
-    for table in services.tables(overview, now):
-        _table(table, width)
+        message, *log = map(terminal_text.one_line, (fault.message, *fault.log))
+        report.finding(replace(fault, message=message, log=tuple(log)), "error")
+    works, running = (
+        [AppWork(overview, app, now) for app in overview.stack.apps],
+        services.tables(overview, now, QUEUES),
+    )
+    screens = (list(_lines(works, running, most)) for most in range(ROWS, 0, -1))
+    fitting = (lines for lines in screens if len(lines) + len(top.splitlines()) <= LINES)
+    if faults and not works[1:]:
+        report.line()
+    for line in next(fitting, _lines(works, running, FEW_ROWS)):
+        report.foreign(line)
 
 
 def verdict(overview: Overview, faults: Sequence[Fault]) -> str:
@@ -57,20 +58,29 @@ def verdict(overview: Overview, faults: Sequence[Fault]) -> str:
     return f"{count}; not checked: {unseen[0]}" + f", and {len(unseen) - 1} more" * (len(unseen) > 1)
 
 
-def _wrapped(text: str, width: int, indent: str = "") -> list[str]:
-    return textwrap.wrap(
-        terminal_text.one_line(text), width, subsequent_indent=indent, break_on_hyphens=False
-    )
+def _lines(works: Sequence[AppWork], running: Sequence[Table], most: int) -> Iterator[str]:
+    """The lines below the findings, with about `most` rows in a table."""
+    for work in works:
+        if works[1:]:
+            yield from ("", f"{work.app.name}: {work.sentence()}")
+        elif work.app.task_outcomes:
+            # Otherwise a note has said that there are none.
+            yield work.sentence()
+        yield from _table(work.task_table(), most)
+        yield from _table(work.failure_table(), most, "./inv tasks --failed")
+        yield from _table(work.queue_table(), most)
+        yield from _table(work.schedule_table(), most, "./inv schedule")
+    for table in running:
+        yield from _table(table, most + SERVICES)
 
 
-def _table(table: Table, width: int, has_all: str = "") -> None:
-    """Print a table that has rows; only the first ones if `has_all` is a command that shows them all."""
-    rows = [row for number, row in enumerate(table.rows) if number < ROWS or row.is_wrong or not has_all]
-    if not rows:
-        return
-    report.line()
-    for number, line in enumerate(replace(table, rows=rows).lines(width)):
-        colour = "red" if line.startswith(MARK) else "" if number else "bold"
-        report.foreign(report.paint(line, colour) if colour else line)
-    if len(rows) < len(table.rows):
-        report.line(f"and {len(table.rows) - len(rows)} more: {has_all}")
+def _table(table: Table, most: int, has_all: str = PAGE) -> Iterator[str]:
+    """The lines of a table that has rows. A long one has its first `most`, and the wrong ones before all."""
+    rows = table.rows
+    # To leave one row out would save no line.
+    if len(rows) > most + 1:
+        wrong = min(sum(row.is_wrong for row in rows), ROWS)
+        rows = sorted(rows, key=lambda row: not row.is_wrong)[: max(most, wrong)]
+    if rows:
+        yield from ("", *replace(table, rows=rows).painted(report.width()))
+        yield from shortened((), has_all=report.completed(has_all), total=len(table.rows) - len(rows))

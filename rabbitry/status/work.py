@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
@@ -22,8 +23,10 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.summary im
 
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import App
-from rabbitry.status.table import Row, Table
+from rabbitry.table import Row, Table
 
+# The queues by which Celery controls workers, and those of the readers of its events.
+CELERYS_QUEUE = re.compile(r"^celeryev\.|\.pidbox$")
 OUTCOMES = {"SUCCESS": "succeeded", "FAILURE": "failed", "RETRY": "retried", "REVOKED": "expired"}
 
 
@@ -90,13 +93,13 @@ class AppWork:
 
     @cached_property
     def _queues(self) -> list[QueueFigures]:
-        """The figures of the application's queues, with the dead letters last and without Rabbitry's own."""
+        """The figures of the application's queues, the fullest first, without Celery's and Rabbitry's own."""
         queues = [
             queue
             for queue in self._own.broker_figures["queues"]
-            if not queue["name"].startswith(INTERNAL_QUEUES)
+            if not queue["name"].startswith(INTERNAL_QUEUES) and not CELERYS_QUEUE.search(queue["name"])
         ]
-        return sorted(queues, key=lambda queue: queue["name"] == self.app.dead_letters)
+        return sorted(queues, key=lambda queue: (-queue["ready"], queue["name"] == self.app.dead_letters))
 
     def _is_wrong(self, kind: str, name: str) -> bool:
         subjects = (subject_of(self._own.stack, kind, name), f"{kind}{name} of {self.app.vhost}")
@@ -175,7 +178,7 @@ class AppWork:
             for queue in self._queues
         ]
         if delayed := self._own.broker_figures["delayed"].get(self.app.vhost):
-            rows.append(Row(("(countdown)", "-", f"{delayed:,}", "-", "-", "-")))
+            rows.insert(0, Row(("(countdown)", "-", f"{delayed:,}", "-", "-", "-")))
         head = ("queue", "type", "waiting", "taken", "consumers", "oldest")
         return Table("Queues", head, rows, head[2:], ("type",))
 

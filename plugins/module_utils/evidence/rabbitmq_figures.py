@@ -253,7 +253,7 @@ def managed_broker(question: Question, end: Endpoint) -> BrokerAnswer:
     management = question.stack.endpoints.management
     reason = "`stack_broker_api_url` is empty"
     if question.stack.found:
-        reason = "only the management API shows them, and the project's address does not name it"
+        reason = "AMQP does not show them; `rabbitmqctl status` and `rabbitmqctl list_queues` do"
     if management:
         try:
             answer = broker_at(management, question)
@@ -289,7 +289,7 @@ def queues_by_amqp(question: Question, end: Endpoint) -> list[QueueFigures]:
                 except AmqpError as error:
                     raise AmqpError(error.code, f"the queue `{name}` cannot be counted: {error}") from error
                 if counted:
-                    kind = "" if name in app.of_another_type else app.queue_type
+                    kind = "" if question.stack.found or name in app.of_another_type else app.queue_type
                     found.append(
                         {
                             "vhost": app.vhost,

@@ -24,6 +24,7 @@ from rabbitry.messages import redis_session
 from rabbitry.messages.access import open_clients
 from rabbitry.servers.clients import Clients
 from rabbitry.stack.environment import Environment
+from rabbitry.table import Row, Table
 
 HEAD = ("entry", "task", "schedule", "last run", "outcome", "next run")
 # A run is shown by the time until then, by its weekday, or by its date.
@@ -189,7 +190,7 @@ def _show_one(one: Found, now: float) -> None:
         )
         for entry in own.entries
     ]
-    report.table(rows, HEAD)
+    report.foreign("\n".join(Table("", HEAD, [*map(Row, rows)]).painted(report.width())))
 
 
 def _last(entry: Entry, outcome: EntryOutcome | None, now: float) -> tuple[str, str]:

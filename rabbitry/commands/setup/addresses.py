@@ -123,7 +123,7 @@ def show(environment: Environment, stack: Stack, log: Path | None = None) -> Non
         report.line(f"  {command}\n")
     released = [app for app in stack.apps if not app.servers_only]
     alerts = "./inv watch" if stack.watched else "off until `stack_watch_notify` has an address"
-    report.table(
+    lines = report.aligned(
         [
             *(("vhost", f"`{app.vhost}`") for app in stack.apps if stack.has_amqp),
             *((app.name, f"`{app.module}` in {app.home}") for app in released),
@@ -133,3 +133,4 @@ def show(environment: Environment, stack: Stack, log: Path | None = None) -> Non
             ("next", "./inv smoke, ./inv status" if released else "./inv dev, or your own `celery worker`"),
         ]
     )
+    report.line(report.wrapped("\n".join(lines)))

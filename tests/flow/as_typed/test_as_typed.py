@@ -23,6 +23,7 @@ from pathlib import Path
 import pytest
 from uv import find_uv_bin
 
+from rabbitry.installation import PRODUCT
 from tests.support import wait
 from tests.support.hosts import Host
 from tests.support.lived_in import neighbours
@@ -73,7 +74,10 @@ def run(host: Host, name: str, *endings: str) -> dict:
 
 def compare(typed: dict, dev: dict) -> None:
     screen = dev["screens"][0]
-    named = " ".join(re.findall(r"(?m)^dev +\| variables [^:]*: (.*)", screen)).split()
+    named = " ".join(re.findall(r"(?m)^dev +\| variables [^:]*:(.*(?:\ndev +\|   .*)*)", screen)).split()
+    # What `dev` always sets is named by the manual.
+    manual = (PRODUCT / "docs/reference/dev.md").read_text(encoding="utf-8")
+    named += re.findall(r"`([A-Z_*]+)`", re.findall(r"(?m)^\| environment variables .*", manual)[0])
     for process, alone in typed["views"].items():
         ours = dev["views"][process]
         differing = {key for key, _ in alone.pop("variables").items() ^ ours.pop("variables").items()}

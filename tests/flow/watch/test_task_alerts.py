@@ -103,7 +103,7 @@ def site() -> Iterator[Watched]:
 def test_a_healthy_stack_sends_none(site: Watched) -> None:
     pause(HEALTHY, "tasks run, and two in a hundred mails fail")
     status = site.checkout.inv("status").out
-    assert site.told() == [] and max(map(len, status.splitlines())) <= 80
+    assert site.told() == [] and max(map(len, status.splitlines())) <= 120
     assert re.search(r"nothing wrong.*shop.send_mail.*sync-stock.*stack-beat", status, re.S)
     metrics = application.python(site.checkout.host, METRICS)
     assert re.search(

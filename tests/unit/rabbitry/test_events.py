@@ -383,8 +383,8 @@ def test_failed_items_of_a_loop_become_faults() -> None:
 
 
 def test_only_the_end_of_a_long_log_is_told() -> None:
-    told = explanation({"stderr_lines": [str(number) for number in range(100)]})
-    assert told["log"] == [str(number) for number in range(70, 100)]
+    told = explanation({"stderr_lines": [str(number) for number in range(270)]})
+    assert told["log"] == [str(number) for number in range(70, 270)]
 
 
 def test_a_warning_that_differs_only_in_its_host_comes_once() -> None:

@@ -36,3 +36,10 @@ def test_code_from_before_a_save_is_named_once(
         watch.wait()
         watch.wait()
     assert capsys.readouterr().err.count("before your last save: a syntax error") == 1
+
+
+@pytest.mark.parametrize("queues", [None, ["celery"]])
+def test_workers_are_starting_until_they_take_queues(environment: Environment, queues) -> None:
+    DevState("started", queues=queues).save(environment, "shop")
+    with dev_lock.held(environment, "shop"):
+        assert DevWatch(environment, "shop").is_starting() == (queues is None)

@@ -54,7 +54,7 @@ def shown(own: AsItIs) -> dict[str, str]:
 def test_without_commands_of_its_own_the_found_module_is_run(tmp_path: Path) -> None:
     files = {**TASKS, "Dockerfile": "CMD celery -A other worker -Q live\n"}
     assert shown(project(tmp_path, files)) == {
-        "worker": "celery -A tasks worker -l INFO --without-mingle   # for tasks.py"
+        "worker": "celery -q -A tasks worker -l INFO --without-mingle   # for tasks.py"
     }
 
 
@@ -82,7 +82,7 @@ def test_a_procfile_for_development_comes_first(tmp_path: Path) -> None:
 
 def test_the_settings_overrule_the_module(tmp_path: Path) -> None:
     found = shown(project(tmp_path, TASKS, frozenset({"stack_app_module"})))
-    assert found["worker"].startswith("celery -A sample ") and found["worker"].endswith("settings.yml")
+    assert found["worker"].startswith("celery -q -A sample ") and found["worker"].endswith("settings.yml")
 
 
 SCHEDULE, TABLE = {"has_schedule": True}, {"has_unused_table": True}

@@ -27,19 +27,25 @@ def test_up_prints_it_when_it_is_new_or_different(tmp_path, capsys):
         "a task may run twice (stack_acknowledge)",
         ["task_acks_late", "False", "True"],
     )
-    assert printed[1] == "" and "setting_0" in printed[2]
+    assert printed[1] == "" and "setting_0" in printed[2] and LATE.setting not in printed[2]
 
 
 def test_only_describe_prints_every_row_of_one_reason(tmp_path, capsys):
     changes.show_new(SimpleNamespace(stack=tmp_path / "stack.json"), having(LATE, *KEPT))
     short = capsys.readouterr().out
     changes.show(having(LATE, *KEPT).app)
-    assert "and 5 more" in short and "setting_8" not in short and short.count("as before") == 1
-    assert "setting_8" in capsys.readouterr().out
+    assert (
+        short.endswith("setting_8: ./inv describe\n")
+        and "  setting_8" not in short
+        and short.count("as before") == 1
+    )
+    assert "  setting_8" in capsys.readouterr().out
 
 
-def test_it_fits_80_columns_with_times_in_words(capsys):
+def test_it_fits_120_columns_with_whole_values_and_times_in_words(capsys):
     long = Change("a" * 60, "b" * 60, ["c"] * 60, "because " * 20, "stack_tls")
     changes.show(having(long, Change("consumer_timeout", 1800, 31622400, "", "")).app)
     lines = capsys.readouterr().out.splitlines()
-    assert max(map(len, lines)) <= 80 and lines[-1].split()[1:] == ["30", "min", "366", "d"]
+    text = "\n".join(lines)
+    assert max(map(len, lines)) <= 120
+    assert all(part in text for part in ("a" * 60, "b" * 60, "c, c and 58 more", "30 min", "366 d"))

@@ -1,4 +1,4 @@
-"""`status` says first whether the tasks are all right, and fits 80 columns whatever their names."""
+"""`status` says first whether the tasks are all right, and fits a screen whatever their number."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 
 from rabbitry.commands.diagnosis.status import faults_of
 from rabbitry.status import terminal
-from rabbitry.status.table import Row, Table
+from rabbitry.table import Row, Table
 from tests.unit.looks import NOW, WORKER, with_queue
 from tests.unit.rabbitry.status.overviews import overview
 from tests.unit.work import BROKEN, TASK, USUAL, entry, failed, work
@@ -50,21 +50,40 @@ def test_a_healthy_stack_has_no_mark(printed):
     assert not any(line.startswith("!") for line in lines)
 
 
-def test_it_fits_80_columns_and_obeys_no_name(printed):
+def test_it_fits_120_columns_and_obeys_no_name(printed):
     tasks = {LONG: BROKEN, "\x1b[2Jcleared\nline": USUAL, **{f"task{n}": [(10**7, 0)] for n in range(40)}}
     lines = printed(
         work=work(tasks, [entry(LONG, every=900)], [failed(LONG)], message="word " * 60),
         answer=with_queue(LONG, ready=10**6),
         services={WORKER: {"state": "stopped"}},
     )
-    pasted = ("hint:", "stack_")
-    assert [line for line in lines if len(line) > 80 and not line.startswith(pasted)] == []
-    assert "\x1b" not in "".join(lines) and "and 27 more: ./inv status --html page.html" in lines
+    pasted = ("hint:", "stack_", "error:", "  OSError")
+    assert [line for line in lines if len(line) > 120 and not line.startswith(pasted)] == []
+    assert "\x1b" not in "".join(lines) and f"! {LONG}" in lines
     assert any(line.split()[:4] == ["!", "localhost", WORKER, "stopped"] for line in lines)
 
 
-def test_a_table_breaks_at_blanks_and_drops_a_column_before_it_breaks_a_word():
-    table = Table("", ("name", "pid", "ports"), [Row(("rabbitmq", "123", "5672 15672"))], ("pid",), ("pid",))
-    assert table.lines(25) == ["name      pid  ports", "rabbitmq  123  5672 15672"]
-    assert table.lines(20) == ["name      pid  ports", "rabbitmq  123  5672", "               15672"]
-    assert table.lines(15) == ["name      ports", "rabbitmq  5672", "          15672"]
+@pytest.mark.parametrize("count", [30, 300])
+def test_the_screen_does_not_grow_with_the_project(printed, count):
+    tasks = {f"documents.indexing.rebuild_{number}": USUAL for number in range(count)}
+    lines = printed(work=work(tasks, [entry(name, every=900) for name in tasks]))
+    assert lines[0] == "local: nothing wrong" and len(lines) <= 40
+    assert any(line.endswith(" more: ./inv schedule") for line in lines)
+
+
+def test_a_shortened_table_has_its_wrong_rows():
+    table = Table("", ("queue",), [Row((f"q{number}",), number > 37) for number in range(40)])
+    assert [*terminal._table(table, 1)] == ["", "  queue", "! q38", "! q39", f"and 38 more: {terminal.PAGE}"]
+
+
+@pytest.mark.parametrize("name", ["celeryev.4f1c", "default@web1.celery.pidbox", "4f1c.reply.shop.pidbox"])
+def test_celerys_own_queues_are_not_listed(printed, name):
+    assert name not in "".join(printed(answer=with_queue(name)))
+    assert "pidbox_mails" in "".join(printed(answer=with_queue("pidbox_mails")))
+
+
+def test_a_narrow_table_drops_and_moves_columns_and_cuts_no_cell():
+    table = Table("", ("name", "pid", "runs"), [Row(("rabbitmq", "123", "cron 0 4 * * *"))], (), ("pid",))
+    assert table.lines(30) == [["name      pid  runs"], ["rabbitmq  123  cron 0 4 * * *"]]
+    assert table.lines(26) == [["name      runs"], ["rabbitmq  cron 0 4 * * *"]]
+    assert table.lines(23) == [["name"], ["rabbitmq", "  runs: cron 0 4 * * *"]]

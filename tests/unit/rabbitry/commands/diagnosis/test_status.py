@@ -176,7 +176,7 @@ def test_an_application_has_the_queues_of_its_own_vhost_only() -> None:
     overview = Overview(Stack.from_data(data), {"localhost": pulse})
     assert "the vhost `shop` has no queue `default`" in [one.wrong for one in overview.findings]
     shop, blog = (AppWork(overview, app, 1000.0).queue_table().rows for app in overview.stack.apps)
-    assert not shop and [row.cells[0] for row in blog] == ["default", "math", "(countdown)"]
+    assert not shop and [row.cells[0] for row in blog] == ["(countdown)", "default", "math"]
     assert overview.version(overview.stack.hosts[0], "stack-beat-blog") == "5.6.2"
 
 
@@ -204,10 +204,10 @@ def test_the_tables_name_state_ports_depths_and_memory() -> None:
         "4.0.5",
         "5672",
     )
-    assert workers.rows[0].cells == ("stack-worker-default", "localhost", "default math", "default math")
+    assert workers.rows[0].cells == ("stack-worker-default", "localhost", "default, math", "default, math")
     queues = AppWork(overview, STACK.app, 1000.0).queue_table()
-    assert queues.rows[0].cells == ("default", "quorum", "1", "0", "1", "-")
-    assert queues.rows[-1].cells[:3] == ("(countdown)", "-", "3")
+    assert queues.rows[1].cells == ("default", "quorum", "1", "0", "1", "-")
+    assert queues.rows[0].cells[:3] == ("(countdown)", "-", "3")
     assert servers.rows[1].cells == ("redis", "-", "1.0 MiB noeviction", "4 changes to save")
 
 

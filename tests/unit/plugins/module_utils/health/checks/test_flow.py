@@ -111,7 +111,7 @@ def test_a_queue_that_cannot_be_judged_is_in_the_first_line(workers, capsys):
 def test_without_the_record_of_tasks_the_first_line_says_so(capsys):
     text = shown(seen(app={"task_outcomes": False}, answer={**broker(), "left_out": "no API"}), capsys)
     assert text.startswith("local: no findings; not checked: RabbitMQ's memory, ")
-    assert text.partition("\n")[0].endswith(", and 1 more")
+    assert text.partition("\nnote:")[0].endswith(" and 1 more")
 
 
 def test_a_known_cause_and_the_watchers_count_add_no_second_finding():
