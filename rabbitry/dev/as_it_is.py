@@ -145,7 +145,7 @@ class AsItIs:
         return [f"no worker takes the tasks of {some_names(left)}"] if left else []
 
     def notes(self) -> list[str]:
-        """A sentence for each line of the Procfile or `.env` that is left out, and for a lack of workers."""
+        """A sentence for each line of the Procfile or `.env` that is left out, and for idle settings."""
         lines = [
             f"left to you: {start.line}   # `{start.name}` in {start.origin}"
             if start.kind == "release"
@@ -156,8 +156,6 @@ class AsItIs:
         lines += self.project.unread_lines()
         if any(map(self._gets_dotenv, (None, *self._own, self._web))):
             lines += dotenv_files.unread(self.place.dotenv)
-        if not any(self._workers()):
-            lines.append("no Celery application was found; the servers run for your own programs")
         if self.broker and self.broker.report.is_eager:
             lines.append("`task_always_eager` is on: tasks run in their sender, and reach no worker")
         if (report := self._report_for_beat) and not self._scheduler:

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 from collections.abc import Iterable
 from dataclasses import replace
+from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.dev_loader import (
     ADDRESSES,
@@ -56,3 +58,11 @@ def with_missing_variables(own: AsItIs, output: Iterable[str]) -> AsItIs | None:
 def cause(output: Iterable[str]) -> str:
     """The last line that a failed worker has printed."""
     return next((line.strip() for line in reversed(list(output)) if line.strip()), "it has printed nothing")
+
+
+def edit_command(output: Iterable[str], top: Path) -> str:
+    """The command that opens the last line of a traceback in the project's folder `top`; "" without one."""
+    for file, line in reversed(re.findall(r'File "(.+)", line (\d+)', "\n".join(output))):
+        if Path(file).is_relative_to(top) and file.endswith(".py") and "site-packages" not in file:
+            return f"$EDITOR +{line} {shlex.quote(file)}   # a save starts the worker again"
+    return ""

@@ -102,8 +102,8 @@ class Session:
             return self._workplaces.stamp()
         return self._stamp
 
-    def _tell(self, phase: Phase, reason: str = "") -> None:
-        self._state = DevState(phase, reason)
+    def _tell(self, phase: Phase, reason: str = "", hint: str = "") -> None:
+        self._state = DevState(phase, reason, hint=hint)
         self._state.save(self._environment, self._app)
 
     def _hear(self, line: str) -> None:
@@ -134,7 +134,9 @@ class Session:
         self._tell("preparing" if self._own and not self._own.broker else "started")
         if not self._has_worker:
             self._show_output()
-            self._tell("failed", f"it has found no Celery application in {self._workplaces.top}")
+            fault = self._workplaces.no_application()
+            self._log.failure(StackError.of([fault]), "warning")
+            self._tell("failed", fault.message, fault.hint)
 
     @property
     def _has_worker(self) -> bool:
@@ -254,7 +256,7 @@ class Session:
         if stopped:
             self._log.failure(stopped)
             self._log.say("waiting for the next save")
-            self._tell("failed", stopped.message)
+            self._tell("failed", stopped.message, stopped.hint)
             return
         self._say_end(first)
         self._own = self._own and replace(self._own, needs_dotenv=False)
@@ -263,9 +265,8 @@ class Session:
             self._prepare()
             self._start()
             return
-        self._tell(
-            "failed", f"its worker {programs.describe_exit(first.code or 0)}: {first_worker.cause(output)}"
-        )
+        reason = f"its worker {programs.describe_exit(first.code or 0)}: {first_worker.cause(output)}"
+        self._tell("failed", reason, first_worker.edit_command(output, self._workplaces.top))
 
     def _choose(self, report: Report) -> None:
         """Choose the project's broker and result backend from its worker's `report`, and offer to turn the
@@ -325,7 +326,7 @@ class Session:
             log.failure(error)
             is_running = before.phase != "failed"
             log.say(f"{'the code from before runs on; ' * is_running}waiting for the next save")
-            self._tell("outdated" if is_running else "failed", error.message)
+            self._tell("outdated" if is_running else "failed", error.message, error.hint)
             return
         if changed := list(dict.fromkeys([*saved, *listed])):
             name = changed[0].relative_to(top) if top in changed[0].parents else changed[0]
@@ -333,6 +334,6 @@ class Session:
         elif not is_same:
             log.say("the stack's settings have changed: restarting")
         else:
-            self._tell(before.phase, before.reason)
+            self._tell(before.phase, before.reason, before.hint)
             return
         self._start()

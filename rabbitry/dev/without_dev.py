@@ -71,7 +71,7 @@ def answer(environment: Environment, stack: Stack, request: str, mark: str) -> d
     with _workplaces(environment, stack) as workplaces:
         _, own = workplaces.prepare(own_broker.read(environment, name))
     if not (own and own.module):
-        raise StackError(f"no Celery application was found in the project `{name}`", "./inv dev")
+        raise StackError.of([workplaces.no_application()])
     while True:
         argv = [own.place.python, "-m", "rabbitry_send", own.module]
         process = programs.start(argv, folder=own.place.folder, environment=own.variables(), keep=[])

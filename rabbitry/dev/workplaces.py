@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -10,7 +11,7 @@ from pathlib import Path
 
 from rabbitry.detect import own_settings
 from rabbitry.detect.dev_commands import Development
-from rabbitry.dev import dotenv_files
+from rabbitry.dev import app_search, dotenv_files
 from rabbitry.dev.addresses import Addresses, Choice
 from rabbitry.dev.as_it_is import AsItIs
 from rabbitry.dev.commands import Workplace
@@ -18,11 +19,13 @@ from rabbitry.dev.folder import own_venv, up_to, working_folder
 from rabbitry.dev.log import Log
 from rabbitry.dev.packages import Packages
 from rabbitry.env import description as descriptions
+from rabbitry.errors import Fault
 from rabbitry.found.environment import FoundEnvironment, others_in_dev
 from rabbitry.projects import membership
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 from rabbitry.stack.own_broker import OwnBroker, Report
+from rabbitry.stack.project_folder import SETTINGS
 
 WEB_PORT = 8000
 
@@ -85,15 +88,32 @@ class Workplaces:
             place = self._workplace(stack, self.top, builds=True)
             reads_itself = place.dotenv and self._development().reads_dotenv()
             return replace(place, dotenv=None) if reads_itself else place, None
-        project, stated = (
-            self._development(),
-            own_settings.stated(self._project.settings_file, as_it_is=True),
-        )
+        stated = own_settings.stated(self._project.settings_file, as_it_is=True)
+        for candidate in () if "stack_app_module" in stated else self._development().candidates():
+            own = self._as_it_is(stack, candidate, stated, broker, builds=builds)
+            if not Path(own.place.python).exists():
+                break
+            if not (failure := app_search.failure(own)):
+                self._code = candidate
+                return own.place, own
+            self._log.say(f"tried `celery -A {own.module}`: {failure}")
+        own = self._as_it_is(stack, self._development(), stated, broker, builds=builds)
+        return own.place, own
+
+    def no_application(self) -> Fault:
+        """The fault of a project in which neither reading nor Celery's search has found an application."""
+        settings = shlex.quote(str(self._project.settings_file if self._project else SETTINGS))
+        hint = f"$EDITOR {settings}   # at its top write `stack_app_module: NAME`, as in `celery -A NAME`"
+        return Fault(f"no Celery application was found in {self.top}", hint)
+
+    def _as_it_is(
+        self, stack: Stack, project: Development, stated: set[str], broker: OwnBroker | None, *, builds: bool
+    ) -> AsItIs:
         folder = self._source_folder(stack) if "stack_app_source" in stated else project.folder
         has_code = bool(project.module or project.procfile or "stack_app_module" in stated)
         place = self._workplace(stack, folder, builds=builds and has_code)
         own = AsItIs(place=place, project=project, stated=stated, broker=broker, port=self._port)
-        return place, replace(own, has_neighbours=self._has_neighbours)
+        return replace(own, has_neighbours=self._has_neighbours)
 
     def _workplace(self, stack: Stack, folder: Path, *, builds: bool) -> Workplace:
         description = descriptions.describe(self._environment, self._app)

@@ -20,7 +20,7 @@ Phase = Literal["preparing", "started", "outdated", "failed"]
 @dataclass(frozen=True)
 class DevState:
     """The state of the workers of a running `dev`, which commands read. In the phase `outdated` they have the
-    code from before a save, in `failed` they have ended; `reason` says why.
+    code from before a save, in `failed` they have ended; `reason` says why, `hint` what mends that.
 
     `queues` are those that the running workers take; None until all of them are ready. With
     `takes_new_queues` one of them may also take a queue that appears later. The project's processes
@@ -33,6 +33,7 @@ class DevState:
     takes_new_queues: bool = False
     sent: Sequence[str] = ()
     ended: Sequence[str] = ()
+    hint: str = ""
 
     def save(self, environment: Environment, app: str) -> None:
         files.write(_path(environment, app), json.dumps(asdict(self)).encode(), 0o600)
@@ -51,7 +52,7 @@ def faults(environment: Environment, app: str) -> list[Fault]:
     state = read(environment, app)
     if not state or state.phase != "failed":
         return []
-    hint = "$EDITOR .   # the terminal of `dev` shows more; a save starts it again"
+    hint = state.hint or "./inv dev   # after Ctrl-C in its terminal, which shows more"
     return [Fault(f"`dev` runs no worker of `{app}`, because {state.reason}", hint)]
 
 

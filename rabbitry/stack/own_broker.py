@@ -50,7 +50,7 @@ class Address:
         login, place = GUEST if kind == AMQP else "", unquote(parts.path[1:])
         return cls(
             kind=kind,
-            host=parts.hostname or "localhost",
+            host=unquote(parts.hostname or "localhost"),
             port=port or PORTS.get(kind, 0),
             user=unquote(parts.username or login),
             password=unquote(parts.password or login),

@@ -120,12 +120,30 @@ def take_queue(consumer: Any, name: str) -> None:
         dev_guard.tell(queues=[name], added=[name])
 
 
-def addresses(app: Any) -> dict[str, object]:
-    """The URLs of the application's `broker` (the first, if it has several) and result `backend`."""
-    broker = app.conf.broker_read_url or ""
-    first = broker.partition(";")[0] if isinstance(broker, str) else broker[0]
-    backend = app.backend_cls or app.conf.result_backend or ""
-    return {"broker": str(first), "backend": backend if isinstance(backend, str) else ""}
+def broker_url(app: Any) -> str:
+    """The URL of the application's first broker, with what settings such as `broker_password` add to it."""
+    from kombu import Connection
+
+    urls = app.conf.broker_read_url or ""
+    url = str(urls.partition(";")[0] if isinstance(urls, str) else urls[0])
+    used = str(app.connection_for_read(url).as_uri(include_password=True))
+    return url if used == Connection(url).as_uri(include_password=True) else used
+
+
+def backend_url(app: Any) -> str:
+    """The URL of the application's result backend, with what settings such as `redis_password` add to it."""
+    from celery.backends.redis import RedisBackend
+    from kombu.utils.url import as_url, url_to_parts
+
+    url = app.backend_cls or app.conf.result_backend
+    if not isinstance(url, str) or url.partition("://")[0] != "redis":
+        return url if isinstance(url, str) else ""
+    # `app.backend` would keep these settings, which a later signal handler may still change.
+    given = RedisBackend(app=app, url=None if url == "redis" else url).connparams
+    used = (given["host"], int(given["port"]), given.get("username"), given.get("password"), str(given["db"]))
+    own = url_to_parts(url)
+    is_whole = used == (own.hostname, own.port or 6379, own.username, own.password, own.path or "0")
+    return url if is_whole else str(as_url("redis", *used))
 
 
 def report(app: Any, queues: list[str]) -> dict[str, object]:
@@ -136,7 +154,8 @@ def report(app: Any, queues: list[str]) -> dict[str, object]:
     options = conf.broker_transport_options or {}
     is_unnamed = conf.beat_scheduler == CELERYS_SCHEDULER
     return {
-        **addresses(app),
+        "broker": broker_url(app),
+        "backend": backend_url(app),
         "queues": queues,
         "unconsumed": [name for name in queues if name not in app.amqp.queues.consume_from],
         "has_schedule": bool(conf.beat_schedule) or not is_unnamed,
