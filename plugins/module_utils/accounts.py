@@ -80,12 +80,18 @@ def usermod_options(user: User) -> list[str]:
     return options
 
 
-def missing_groups(user: User) -> list[str]:
-    """The names in `user["groups"]` of the supplementary groups that the user is not yet a member of."""
-    return [name for name in user["groups"] if not _is_member(user["name"], name)]
+def join(user: str, groups: Sequence[str]) -> None:
+    """Add a user to supplementary groups; AccountError if one of them does not exist."""
+    if absent := [name for name in groups if gid(name) is None]:
+        raise AccountError(
+            f"the account `{user}` cannot join `{'`, `'.join(absent)}`: there is no such group",
+            " && ".join(f"sudo groupadd --system {name}" for name in absent) + "   # or correct the name",
+        )
+    change_user(user, ["--append", "--groups", ",".join(groups)])
 
 
-def _is_member(user: str, group: str) -> bool:
+def is_member(user: str, group: str) -> bool:
+    """Whether `group` is one of the user's supplementary groups."""
     try:
         return user in grp.getgrnam(group).gr_mem
     except KeyError:

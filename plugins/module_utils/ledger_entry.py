@@ -67,6 +67,8 @@ class Facts(TreeOptions, total=False):
     names: dict[str, list[list[str]]]
     # A block in a shell's startup file: the line ends that were put before it.
     glue: str
+    # The further groups to which Rabbitry has added a user.
+    joined: list[str]
     # Labels of SELinux.
     type: str
     # Services. `definition` are the role's variables, which `Service.from_vars` checks.

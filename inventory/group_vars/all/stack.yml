@@ -181,6 +181,8 @@ stack_app_redis_url: "{{ '<stack_app_redis_url>' if stack_apps else rabbitry_pla
 stack_app_database_url: ""
 # Operating system packages that the application needs. Example: `[libmagic1]`.
 stack_app_packages: []
+# Further Unix groups of the application's account. They must exist. Not used on macOS or in containers.
+stack_app_user_groups: []
 # Directories outside of the release that the application writes to. They are made for its account: `[/srv/shop/media]`.
 stack_app_directories: []
 # Folders inside the project that the application writes to. `up` finds some by itself. They outlive releases: `[upload]`.

@@ -72,7 +72,7 @@ class Placement:
     def user(self, item: User) -> None:
         """Create the system user, or correct one that Rabbitry created; any other is only added to groups.
 
-        Raises AccountError.
+        It leaves a group that is no longer listed only if Rabbitry has added it there. Raises AccountError.
         """
         name = str(item["name"])
         label, change = f"user {name}", partial(accounts.change_user, name)
@@ -82,11 +82,22 @@ class Placement:
             self.changes.make(label, "absent\n", "present\n", partial(accounts.add_user, item))
         elif entry and entry["created"] and (options := accounts.usermod_options(item)):
             self.changes.make(label, "other\n", " ".join(options) + "\n", partial(change, options))
-        if joins := accounts.missing_groups(item):
-            options = ["--append", "--groups", ",".join(joins)]
+        joined = [
+            group for group in (entry.get("joined", []) if entry else []) if accounts.is_member(name, group)
+        ]
+        if missing:
+            # Joining may fail.
+            self.ledger.record("user", name, created=True)
+        if joins := [group for group in item["groups"] if not accounts.is_member(name, group)]:
             after = f"in {', '.join(joins)}\n"
-            self.changes.make(label, "not in these groups\n", after, partial(change, options))
-        self.ledger.record("user", name, created=missing)
+            self.changes.make(label, "not in these groups\n", after, partial(accounts.join, name, joins))
+        for group in (group for group in joined if group not in item["groups"]):
+            leave = partial(accounts.run, ["gpasswd", "--delete", name, group])
+            self.changes.make(label, f"in {group}\n", "not in that group\n", leave)
+        joined = sorted({*joined, *joins}.intersection(item["groups"]))
+        self.ledger.record(
+            "user", name, **Facts(created=missing, joined=joined) if joined else Facts(created=missing)
+        )
 
     def directory(self, item: Directory) -> None:
         """Create the directory and set its mode and owner; missing parents belong to root, with mode 0755."""

@@ -138,6 +138,14 @@ APPLICATION = {
         in_role="public",
         more="Example: `[libmagic1]`.",
     ),
+    "stack_app_user_groups": Setting(
+        "further Unix groups of the application's account",
+        [],
+        elements=Option("the name of a group", form="unix group", example="mail"),
+        scope="app",
+        in_role="public",
+        more="They must exist. Not used on macOS or in containers.",
+    ),
     "stack_app_directories": Setting(
         "directories outside of the release that the application writes to",
         [],

@@ -86,6 +86,7 @@ class AppKeys(TypedDict, total=False):
     environment: Environment
     database_url: str
     packages: list[str]
+    user_groups: list[str]
     directories: list[str | Directory]
     writable: list[str]
     public: list[str]
@@ -188,6 +189,7 @@ class StackVariables(TypedDict):
     stack_app_redis_url: str | None
     stack_app_database_url: str | None
     stack_app_packages: list[str] | None
+    stack_app_user_groups: list[str] | None
     stack_app_directories: list[str | Directory] | None
     stack_app_writable: list[str] | None
     stack_app_public: list[str] | None

@@ -47,6 +47,7 @@ celery_app_groups: []
 celery_app_extras: []
 celery_app_python_mirror: ""
 celery_app_packages: []
+celery_app_user_groups: []
 celery_app_public: []
 celery_app_exclude: []
 celery_app_keep_releases: 3

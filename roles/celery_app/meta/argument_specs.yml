@@ -231,6 +231,11 @@ argument_specs:
         type: list
         elements: str
         default: []
+      celery_app_user_groups:
+        description: Further Unix groups of the application's account. They must exist. Not used on macOS or in containers.
+        type: list
+        elements: str
+        default: []
       celery_app_public:
         description: >-
           Files and folders of a release that other accounts, such as a web server's, can read. Django's STATIC_ROOT is readable anyway. Examples: `[public]`,

@@ -21,6 +21,7 @@ __celery_app_groups: "{{ [] if __celery_app_layout.user else [{'name': celery_ap
 __celery_app_account:
   name: "{{ celery_app_user }}"
   group: "{{ celery_app_group }}"
+  groups: "{{ celery_app_user_groups }}"
   home: "{{ celery_app_home }}"
   shell: /usr/sbin/nologin
   comment: "Celery application{{ ' ' ~ celery_app_name if celery_app_name else '' }}"
@@ -87,8 +88,11 @@ __celery_app_database: "{{ {'DATABASE_URL': celery_app_database_url} if celery_a
 # For clients that read neither Celery's settings nor the query of a URL.
 __celery_app_tls: "{{ {'RABBITRY_CA_FILE': celery_app_trusted_ca_file} if celery_app_trusted_ca_file else {} }}"
 
+# A process gets its groups at its start, and a change of its environment restarts it.
+__celery_app_joined: "{{ {'RABBITRY_GROUPS': celery_app_user_groups | sort | join(',')} if celery_app_user_groups else {} }}"
+
 __celery_app_variables: "{{ __celery_app_loader | combine(__celery_app_environment, __celery_app_results, __celery_app_tls,
-  __celery_app_django, __celery_app_secret_key,
+  __celery_app_django, __celery_app_secret_key, __celery_app_joined,
   __celery_app_database, __celery_app_mac_environment, celery_app_environment, {'PYTHONPATH': __celery_app_path}) }}"
 
 __celery_app_environment_text: "{{ __celery_app_variables

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils import accounts
 from ansible_collections.rabbitry.stack.plugins.module_utils.accounts import AccountError, run
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 
@@ -57,3 +58,18 @@ def test_the_words_of_an_account_tool_are_passed_on(tmp_path: Path, monkeypatch:
         run(["groupadd", "--system", "a b"])
     with pytest.raises(AccountError, match="`no-such-tool` is needed"):
         run(["no-such-tool", "x"])
+
+
+def test_a_user_leaves_only_the_groups_that_it_was_added_to(place: Place, monkeypatch) -> None:
+    groups = {"by-hand"}
+    monkeypatch.setattr(accounts, "is_member", lambda user, group: group in groups)
+    place(users=[user(USER, groups=["by-hand", GROUP])])
+    groups.add(GROUP)
+    assert place(users=[user(USER, groups=["by-hand", GROUP])]).changes.names == []
+    place(users=[user(USER)])
+    assert [tool for tool in place.tools if tool[0] == "gpasswd"] == [["gpasswd", "--delete", USER, GROUP]]
+
+
+def test_a_group_that_does_not_exist_is_named(place: Place) -> None:
+    with pytest.raises(AccountError, match="cannot join `mial`"):
+        place(users=[user(USER, groups=["mial"])])
