@@ -47,6 +47,8 @@ class Overview:
     stack: Stack
     states: Mapping[str, Status]
     others: tuple[App, ...] = ()
+    full: tuple[Finding, ...] = ()
+    """The findings of `doctor`, which explain those of the `states`."""
 
     @cached_property
     def _filled(self) -> Mapping[str, Status]:
@@ -164,7 +166,7 @@ class Overview:
         found = [finding for finding in self._judged if not finding.blind]
         return [
             *(unreachable_finding(name, f"host {name} gave no answer", "./inv doctor") for name in gone),
-            *found,
+            *judge_of(self.stack, self.others).explained(found, self.full),
         ]
 
     @property
@@ -256,6 +258,7 @@ class Overview:
             "faults": [
                 {
                     "slug": finding.slug,
+                    "cause": finding.cause or finding.slug,
                     "host": finding.host,
                     "message": self.sentence(finding),
                     "hint": finding.command,

@@ -16,6 +16,7 @@ class FaultEntry(TypedDict):
     """A finding, and the command that fixes it."""
 
     slug: str
+    cause: str
     host: str
     message: str
     hint: str

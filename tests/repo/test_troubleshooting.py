@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import SEVERITIES
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import DECISIONS
 
-from rabbitry.commands.diagnosis import explain
+from rabbitry.commands.diagnosis import explain, fix
 from rabbitry.contributing.render import PAGE, index
 from rabbitry.doctor import pages
 from rabbitry.doctor.entries import entries
@@ -125,6 +125,21 @@ def test_what_follows_from_an_entry_is_known(entry: Entry) -> None:
 @every_entry
 def test_a_problem_of_the_user_s_own_is_fixed_by_a_command_that_is_given(entry: Entry) -> None:
     assert entry.command or entry.fix != "by hand"
+
+
+@pytest.mark.parametrize("slug", [slug for slug, entry in ENTRIES.items() if entry.fix != "by hand"])
+def test_a_fix_has_a_check_and_says_what_it_does_without_markdown(slug: str) -> None:
+    said = fix.explanation(ENTRIES[slug])
+    assert ENTRIES[slug].check and re.fullmatch(r"This .*\.", said)
+    assert not re.search(r"```|\]\(|\*\*|\| -", said)
+
+
+@every_entry
+def test_a_hint_that_only_looks_at_a_stopped_stack_says_what_to_do(entry: Entry) -> None:
+    looks = re.match(
+        r"(sudo )?(df|ss|ps|last|grep|ausearch|\./inv (logs|nodes|status|tasks))\b", entry.command
+    )
+    assert "   # " in entry.command or not (looks and entry.check and entry.severity == "stops")
 
 
 def test_each_check_has_an_entry_and_the_reverse() -> None:

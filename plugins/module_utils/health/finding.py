@@ -54,10 +54,13 @@ class Finding:
     """Whether the service is a worker that a restart gets going again."""
     task_ids: tuple[str, ...] = ()
     """The tasks that it is about. Each further one gets an alert, also while an earlier alert is open."""
+    why: str = ""
+    """The reason; a check sets it if the entry's reason is not that of what was found."""
     slug: str = ""
     """The name of the check and of its entry, as in `redis/rdb_permission`."""
+    cause: str = ""
+    """The slug of the finding that explains this one, and whose command it has."""
     host: str = ""
-    why: str = ""
     page: str = ""
     severity: str = "stops"
     blind: bool = False

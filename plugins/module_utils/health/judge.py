@@ -40,6 +40,7 @@ BESIDE_DEV = (*SERVERS, "host", "backup", "watch", "flower", "macos")
 OF_FLOW = (
     *("celery/queue_not_consumed", "celery/queue_stalled", "celery/outside_worker"),
     *("celery/task_lost", "celery/task_repeats", "beat/entry_overdue"),
+    *("celery/tasks_waiting", "celery/cannot_send", "celery/page_failing"),
 )
 # The role `watch` alone may be given a stack that has only servers.
 NO_APP = App("", "", "", "", "", Account("", ""), 0, "", "", (), 0, (), None, None)
@@ -113,6 +114,20 @@ class Judge:
         ]
         return [finding for finding in left if not any(self.hides(cause, finding) for cause in left)]
 
+    def cause_of(self, symptom: Finding, full: Sequence[Finding]) -> Finding | None:
+        """What `doctor`, whose findings are `full`, reports in place of a finding in quick evidence: the same
+        problem, or else its cause.
+        """
+        same = [found for found in full if (found.host, found.key) == (symptom.host, symptom.key)]
+        causes = [found for found in full if self.hides(found, symptom) or self._says_more(found, symptom)]
+        return next(iter(same + causes), None)
+
+    def explained(self, symptoms: Sequence[Finding], full: Sequence[Finding]) -> list[Finding]:
+        """The findings in quick evidence, with the causes, the commands and the order that `doctor` has."""
+        pairs = [(symptom, self.cause_of(symptom, full) or symptom) for symptom in symptoms]
+        pairs.sort(key=lambda pair: [*full, *symptoms].index(pair[1]))
+        return [_with_cause(*pair) for pair in pairs]
+
     def hides(self, cause: Finding, other: Finding) -> bool:
         """Whether the finding `other` is a consequence of `cause`, and so is not reported. A failed server
         affects all services, and a failed Flower only itself.
@@ -164,7 +179,7 @@ class Judge:
             found,
             slug=slug,
             host=host,
-            why=problem.why,
+            why=found.why or problem.why,
             page=problem.page,
             severity=problem.severity,
             command=lines or found.command or self._remedy(problem, host),
@@ -186,6 +201,14 @@ class Judge:
             subject=slug, why="the evidence has a form that it does not know", patience=LONG,
             command="./inv doctor --save evidence.json", page=self._problem(slug).page, blind=True,
         )  # fmt: skip
+
+
+def _with_cause(symptom: Finding, cause: Finding) -> Finding:
+    if (cause.host, cause.key) == (symptom.host, symptom.key):
+        return cause
+    where = "" if cause.host == symptom.host else f"on {cause.host} "
+    evidence = (f"because {where}{cause.wrong}", *cause.evidence)
+    return replace(symptom, cause=cause.slug, evidence=evidence, command=cause.command)
 
 
 def with_all_releases(evidence: Sequence[Evidence]) -> list[Evidence]:

@@ -113,6 +113,14 @@ def family(pid: int, known: Mapping[int, Process]) -> list[int]:
     return [process for process in known if pid in ancestors(process, known)] if pid else []
 
 
+def thaw(pid: int) -> None:
+    """Let a process that a signal has stopped go on, and its descendants; any other is left alone."""
+    process = find(pid)
+    for member in family(pid, table()) if process and process.state == "T" else ():
+        with suppress(OSError):
+            os.kill(member, signal.SIGCONT)
+
+
 def running(proc: Path = PROC) -> Iterator[Process]:
     """The processes of this host, except this process, its ancestors, and those inside of containers."""
     known = table(proc)

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any, TypedDict
 
 from .. import ledger
+from ..host import processes
 from ..layout import HERE
 from ..ledger import Ledger
 from ..ledger_entry import TreeOptions
@@ -189,6 +190,8 @@ class Converge:
         """
         texts = {service.name: self.control.files(service) for service in services}
         before = self.describe(services, shared, prune)
+        for state in () if self.check else before.values():
+            processes.thaw(state.pid)
         due = [s for s in services if restart or self._needs_start(s, texts[s.name], before[s.name])]
         due = _awake(due)
         self.outcome.started += [s.name for s in due if not before[s.name].pid]

@@ -126,7 +126,9 @@ class Alerts:
             if finding := every.get(key):
                 stalled = finding.service if finding.stalled else ""
                 without = sorted({*alert.seen_without, *silent})
-                alert = replace(alert, wrong=finding.wrong, stalled=stalled, seen_without=without)
+                alert = replace(
+                    alert, wrong=finding.wrong, command=finding.command, stalled=stalled, seen_without=without
+                )
             is_unknown = alert.subject in busy or alert.slug in crashed or {*silent} - {*alert.seen_without}
             if finding or is_unknown or alert.cause(findings, judge):
                 is_due = key in shown and now - alert.told >= AGAIN

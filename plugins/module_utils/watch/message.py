@@ -66,7 +66,7 @@ def message(
                     "wrong": finding.wrong,
                     "since": finding.since,
                     "command": causes.get(finding.key, finding).command,
-                    "cause": causes[finding.key].wrong if finding.key in causes else "",
+                    "cause": _because(finding, causes),
                     "restarted": finding.stalled in restarted,
                 }
                 for state, finding in _each(news)
@@ -124,10 +124,15 @@ def _lines(
         yield f"{host}: over since {clock(finding.gone)}: {finding.wrong}"
         return
     yield f"{host}: {finding.wrong}, {'still, ' if state == 'again' else ''}since {since}"
-    if finding.key in causes:
-        yield f"  because {causes[finding.key].wrong}"
+    if because := _because(finding, causes):
+        yield f"  because {because}"
     command = restarted.get(finding.stalled) or causes.get(finding.key, finding).command
     yield from (f"  {line}" for line in command.splitlines())
+
+
+def _because(alert: Alert, causes: Mapping[str, Finding]) -> str:
+    cause = causes.get(alert.key, alert)
+    return "" if cause.key == alert.key else cause.wrong
 
 
 def clock(seconds: float) -> str:

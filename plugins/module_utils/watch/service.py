@@ -67,7 +67,7 @@ class Watcher:
         """
         news = News()
         restarted: Mapping[str, str] = {}
-        deep: Sequence[Finding] = ()
+        causes: Mapping[str, Finding] = {}
         if was_interrupted(self._looked, look.time):
             # What was seen before a sleep and right after it has not lasted for the time in between.
             self.alerts.pause()
@@ -79,13 +79,13 @@ class Watcher:
             found = self.settings.with_own_commands(self._findings(look))
             news = self.alerts.update(found, look.time, self.judge, busy, look.silent)
             # Before a restart takes the cause away.
-            deep = self.settings.with_own_commands(self.examine(self.settings) or ()) if news.new else ()
+            causes = self._causes(found) if news.new or news.again else {}
             due = self.restarts.due(self.alerts.told.values(), look)
             restarted = self.restarts.carry_out(due, look)
             for service, sentence in restarted.items():
                 say(f"`{service}`: {sentence}")
         if news:
-            self._tell(news, look, restarted, deep)
+            self._tell(news, look, restarted, causes)
             self._keep(FINDINGS, self.alerts.document())
         told = self.alerts.told.values()
         # Dead letters may stay for days, and a switch that has failed already cannot tell of a dead host.
@@ -106,11 +106,18 @@ class Watcher:
         return quick + [
             replace(finding, harmless=True)
             for finding in self.rounds.findings(look)
-            if finding.key in self.alerts.told or not any(self.judge.hides(finding, other) for other in quick)
+            if finding.key in self.alerts.told
+            or not any(self.judge.cause_of(other, [finding]) for other in quick)
         ]
 
-    def _tell(self, news: News, look: Look, restarted: Mapping[str, str], deep: Sequence[Finding]) -> None:
-        causes = {alert.key: cause for alert in news.new if (cause := alert.cause(deep, self.judge))}
+    def _causes(self, found: Sequence[Finding]) -> dict[str, Finding]:
+        """What `doctor` reports in place of a poll's findings, by their keys."""
+        full = self.settings.with_own_commands(self.examine(self.settings) or ())
+        return {symptom.key: cause for symptom in found if (cause := self.judge.cause_of(symptom, full))}
+
+    def _tell(
+        self, news: News, look: Look, restarted: Mapping[str, str], causes: Mapping[str, Finding]
+    ) -> None:
         summary = tasks_summary(tasks.last_ends(self.settings.question), look, self.judge.stack)
         one = message(news, self.settings.model.env, self.settings.host, restarted, causes, summary)
         say(one.text)

@@ -18,6 +18,7 @@ from rabbitry import report
 from rabbitry.ansible import playbooks
 from rabbitry.ansible.inventory import abilities
 from rabbitry.commands.diagnosis import doctor
+from rabbitry.connections import connect
 from rabbitry.doctor import collect, pages
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import Fault, StackError
@@ -30,7 +31,8 @@ from rabbitry.stack.model import Stack
 
 # How often `fix --all` looks for problems at most; those that come back are left to the user.
 ROUNDS = 4
-FIX_HEADING = re.compile(r"^## Fix\n(?P<text>.*?)(?=^## |\Z)", re.M | re.S)
+# The paragraph of a page that follows the command `fix`, up to its last whole sentence.
+EFFECT = re.compile(r"^## Fix\n.*?^\./inv fix .*?^```\s+(?P<text>(?:(?!\n\n).)*\.)(?!\S)", re.M | re.S)
 
 
 def fix_one(
@@ -44,8 +46,8 @@ def fix_one(
     entry = entries()[slug]
     if entry.fix == "by hand":
         raise StackError(f"`{slug}` has to be fixed by hand: `./inv help {slug}` says how", entry.command)
-    found = _findings_of(slug, collect.from_hosts(environment), host) if entry.check else []
-    if entry.check and not found:
+    found = _findings_of(slug, collect.from_hosts(environment), host)
+    if not found:
         report.line(f"{slug} is not found{f' on {host}' if host else ''}: nothing to fix")
         return
     if by_hand := [
@@ -57,9 +59,9 @@ def fix_one(
         return
     _ask_consent(f"./inv fix {slug} --yes", yes)
     with report.progress() as progress:
-        _carry_out(environment, entry, [finding.host for finding in found] or [host], progress)
+        _carry_out(environment, entry, found, progress)
         with progress.step("Doctor"):
-            if left := _findings_of(slug, collect.after_fix(environment), host) if entry.check else []:
+            if left := _findings_of(slug, collect.after_fix(environment), host):
                 raise StackError(
                     f"`{slug}` is still there on {left[0].host}: {left[0].wrong}",
                     f"./inv help {slug}",
@@ -80,10 +82,12 @@ def fix_all(environment: Environment, *, host: str = "", check: bool = False, ye
             collected = collect.after_fix(environment) if done else collect.from_hosts(environment)
             findings = doctor.examine(collected, doctor.choose(()), host)
             fixed = {entry.slug for entry in done}
-            slugs = dict.fromkeys(finding.slug for finding in findings)
-            safe = _causes_first([slug for slug in slugs if _is_safe(slug) and slug not in fixed])
+            fixable: dict[str, list[Finding]] = {}
+            for finding in filter(_is_safe, findings):
+                fixable.setdefault(finding.slug, []).append(finding)
+            safe = _causes_first([slug for slug in fixable if slug not in fixed])
             for slug in safe:
-                _show_remedy(entries()[slug], [finding for finding in findings if finding.slug == slug])
+                _show_remedy(entries()[slug], fixable[slug])
             if check or not safe:
                 break
             _ask_consent("./inv fix --all --yes", yes)
@@ -92,12 +96,11 @@ def fix_all(environment: Environment, *, host: str = "", check: bool = False, ye
                 (entries()[slug] for slug in safe), lambda entry: entry.playbook
             ):
                 together = list(group)
-                names = [finding.host for finding in findings if finding.slug == together[0].slug]
-                _carry_out(environment, together[0], names, progress)
+                _carry_out(environment, together[0], fixable[together[0].slug], progress)
                 done += together
         if done and not findings:
             prove(environment, Stack.load(environment.stack), progress)
-    left = findings if not check else [finding for finding in findings if finding.slug not in safe]
+    left = findings if not check else [finding for finding in findings if not _is_safe(finding)]
     for finding in left:
         report.line(f"left to you: {finding.slug} on {finding.host}: {finding.wrong}")
         report.line(f"  hint: {finding.command}")
@@ -111,7 +114,7 @@ def fix_all(environment: Environment, *, host: str = "", check: bool = False, ye
 def _show_remedy(entry: Entry, found: Sequence[Finding]) -> None:
     for finding in found:
         report.line(f"{finding.host}: {finding.wrong}")
-    report.line(f"\n{explanation(entry)}\n")
+    report.line(f"\n{explanation(entry)}\nread: ./inv help {entry.slug}\n")
 
 
 def _ask_consent(command: str, yes: bool) -> None:
@@ -119,16 +122,25 @@ def _ask_consent(command: str, yes: bool) -> None:
         raise StackError("nothing was changed", command)
 
 
-def _carry_out(environment: Environment, entry: Entry, hosts: Sequence[str], progress: Progress) -> None:
-    with alerts_silenced(environment, Stack.load(environment.stack), "fix"):
-        for name in [""] if _is_for_all(entry) else dict.fromkeys(hosts):
+def _carry_out(environment: Environment, entry: Entry, found: Sequence[Finding], progress: Progress) -> None:
+    stack = Stack.load(environment.stack)
+    # `up` restarts only the services that have changed.
+    stalled = [finding for finding in found if finding.stalled and entry.fixed_by]
+    hosts = dict.fromkeys("" if _is_for_all(entry) else one.host for one in found if one not in stalled)
+    with alerts_silenced(environment, stack, "fix"):
+        for name in hosts:
             playbooks.run(entry.playbook, environment, listen=progress.hear, only=name)
+        for finding in stalled:
+            with progress.step(f"Restart {finding.service}") as phase:
+                host = connect.to(environment, stack, stack.host(finding.host))
+                report.warnings(host.restart_worker(finding.service))
+                phase.changed = 1
 
 
 def explanation(entry: Entry) -> str:
-    """Return the text that describes a problem's fix: the section `Fix` of its page, or else its title."""
-    match = FIX_HEADING.search(pages.text(entry))
-    return match["text"].strip() if match else entry.title
+    """Return what a problem's page says that its fix does."""
+    match = EFFECT.search(pages.text(entry))
+    return " ".join(match["text"].split()) if match else entry.title
 
 
 def _is_for_all(entry: Entry) -> bool:
@@ -145,8 +157,8 @@ def _causes_first(slugs: Sequence[str]) -> list[str]:
     return sorted(slugs, key=lambda slug: sum(slug in known[other].explains for other in slugs))
 
 
-def _is_safe(slug: str) -> bool:
-    return slug in entries() and entries()[slug].fix == "automatic"
+def _is_safe(finding: Finding) -> bool:
+    return finding.slug in entries() and entries()[finding.slug].fix == "automatic" and not finding.by_hand
 
 
 def _findings_of(slug: str, collected: collect.StackEvidence, host: str) -> Sequence[Finding]:

@@ -4,10 +4,16 @@ from __future__ import annotations
 
 import shlex
 import time
+from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.known import KNOWN
 
 from rabbitry import report
 from rabbitry.ansible.current_model import current
+from rabbitry.commands.diagnosis import doctor
+from rabbitry.doctor import collect
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.hosts.ask import host_states
 from rabbitry.projects import scope
@@ -32,6 +38,7 @@ def status(environment: Environment, as_json: bool = False, html: str = "") -> i
     others = scope.other_apps(environment, stack)
     overview = Overview(stack, host_states(environment, stack)).without(others)
     changing = _changing(environment, overview)
+    overview = overview if changing else _with_causes(environment, overview)
     of_dev = [fault for app in overview.stack.apps for fault in dev_state.faults(environment, app.name)]
     faults, now = [*of_dev, *faults_of(overview)], time.time()
     if html:
@@ -53,6 +60,17 @@ def status(environment: Environment, as_json: bool = False, html: str = "") -> i
     return 1 if faults else 0
 
 
+def _with_causes(environment: Environment, overview: Overview) -> Overview:
+    """Add the findings of `doctor` if they may explain one of `status`; only then are they collected."""
+    effects = {slug for problem in KNOWN for slug in problem.explains}
+    found = [finding for finding in overview.findings if not finding.blind]
+    if any(finding.severity == "stops" or finding.slug in effects for finding in found):
+        with suppress(StackError):  # the symptoms are shown all the same
+            full = doctor.examine(collect.from_hosts(environment), doctor.choose(()))
+            return replace(overview, full=tuple(full))
+    return overview
+
+
 def _changing(environment: Environment, overview: Overview) -> list[str]:
     """Return the commands that are changing the stack right now. Those that run from another machine or
     checkout are known only to the hosts; a note about them is printed too.
@@ -68,6 +86,10 @@ def _changing(environment: Environment, overview: Overview) -> list[str]:
 def faults_of(overview: Overview) -> list[Fault]:
     """Convert the findings of `status` to faults for printing, each with the name of its `doctor` check."""
     return [
-        Fault(f"{overview.sentence(finding)} [{finding.slug}]", finding.command, finding.evidence)
+        Fault(
+            f"{overview.sentence(finding)} [{finding.cause or finding.slug}]",
+            finding.command,
+            finding.evidence,
+        )
         for finding in overview.findings
     ]

@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import metrics, service
+from ansible_collections.rabbitry.stack.plugins.module_utils.watch.full_check import findings_beyond_polls
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.quick_check import Look
 
 from rabbitry.commands.diagnosis import doctor, status
@@ -18,7 +19,7 @@ from rabbitry.doctor.collect import StackEvidence
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
 from rabbitry.status.page import Page
-from tests.unit.looks import BEAT, NOW, WORKER, broker, quick, settings, with_queue
+from tests.unit.looks import BEAT, JUDGE, NOW, WORKER, broker, quick, settings, with_queue
 from tests.unit.stack_document import document
 from tests.unit.typed_evidence import host_evidence
 from tests.unit.work import BROKEN, TASK, USUAL, entry, failed, work
@@ -171,3 +172,51 @@ def test_all_views_agree(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPa
     assert {view: sorted(found) for view, found in views.items()} == dict.fromkeys(views, slugs)
     assert printed["healthy"] is ("nothing wrong" in page) is (not slugs)
     assert {one["hint"] for one in printed["faults"]} == {one["command"] for one in sent}
+
+
+ENDED = {"host": "localhost", "port": 1, "code": 10, "error": "certificate has expired"}
+SILENT = {"answer": {"fault": "no answer"}}
+CLOSED = {"username": "app", "vhost": "app", "code": -1, "text": "[Errno 111] Connection refused"}
+# {trouble: (what a poll sees, the further sections of `doctor`, the beginning of the only command)}
+CAUSES: dict[str, tuple[dict[str, Any], dict[str, Any], str]] = {
+    "certificates have ended": (
+        {**SILENT, "backend": {"fault": "no answer"}},
+        {"certificates": {"served": {"amqp": ENDED, "redis": ENDED}, "files": {}}},
+        "./inv certificates --renew",
+    ),
+    "only the API is silent": (SILENT, {}, "./inv logs rabbitmq-server   # the cause is not known"),
+    "all ports are closed": (
+        SILENT,
+        {"rabbitmq": {"login": {"app": CLOSED}}},
+        "./inv restart rabbitmq-server",
+    ),
+    "redis is frozen": ({"services": {"redis-server": {"frozen": True}}}, {}, "./inv fix redis/server_down"),
+    "a disk is full": (
+        {"services": {"redis-server": {"state": "failed"}}},
+        {"system": {"disks": [{"path": "/var/lib/redis", "free": 0, "total": 2**30}]}},
+        "df -h",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", CAUSES)
+def test_all_views_have_the_command_of_the_cause(
+    name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    given, sections, wanted = CAUSES[name]
+    seen = quick(**given)
+    evidence = Evidence("localhost", NOW, {**Evidence.from_status(seen).sections, **sections})
+    collected = StackEvidence(JUDGE.stack, [evidence], (), {})
+    (command,) = [one.command for one in doctor.examine(collected, doctor.choose(()))]
+    assert command.startswith(wanted)
+
+    monkeypatch.setattr(status.collect, "from_hosts", lambda _: collected)
+    overview = status._with_causes(None, Overview(JUDGE.stack, {"localhost": seen}))
+    assert {one.hint for one in status.faults_of(overview)} == {command}
+
+    monkeypatch.setattr(metrics, "workers_seen", lambda look: {})
+    watcher = service.Watcher(settings(), tmp_path, lambda _: findings_beyond_polls(JUDGE, evidence))
+    for second in (0, 100, 200, 5 * 3600):
+        watcher.step(Look(Evidence.from_status(quick(second, **given))))
+    sent = {(one["state"], one["command"]) for told in service.history(tmp_path) for one in told["findings"]}
+    assert sent == {("new", command), ("again", command)}

@@ -11,7 +11,16 @@ from ...model import COMPOSE, Stack, Worker
 from ..evidence import Evidence
 from ..finding import Finding
 from ..limits import AT_ONCE, STALLED, START_TIME, TASK_MARGIN
-from .service import STOPPED, down, failure_finding, hang_finding, last_lines, service_of
+from .service import (
+    STOPPED,
+    UNKNOWN,
+    down,
+    failure_finding,
+    hang_finding,
+    last_lines,
+    seconds_since_start,
+    service_of,
+)
 
 LOG_LINES = 3
 
@@ -143,7 +152,27 @@ def _unanswered_ping(stack: Stack, worker: Worker, evidence: Evidence) -> Findin
         f"`{worker.service}` runs, and its node `{node}` does not answer",
         (f"answered: {others}", f"worker_enable_remote_control: {control}"),
         service=worker.service,
+        why="its remote control was turned off on the host" if control is False else UNKNOWN,
+        stalled=evidence.has_deployed_settings,
     )
+
+
+def redis_reconnect_stall(stack: Stack, evidence: Evidence) -> list[Finding]:
+    """A worker has lost its connection to Redis, its broker, and does not answer although Redis is back."""
+    if stack.has_amqp or seconds_since_start(evidence) <= START_TIME:
+        return []
+    return [
+        Finding(
+            f"`{worker.service}` has lost its connection to Redis, and has not recovered",
+            (lost,),
+            service=worker.service,
+            command=f"./inv restart {worker.service}   # then upgrade Celery and kombu",
+        )
+        for worker in workers(stack, evidence)
+        if (lost := evidence.last_line(worker.service, "Connection to broker lost"))
+        and (silence := _unanswered_ping(stack, worker, evidence))
+        and silence.stalled
+    ]
 
 
 def _answers_by_another_name(stack: Stack, worker: Worker, nodes: Iterable[str]) -> bool:

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from datetime import UTC, datetime
 
 from ...model import Stack
 from ..evidence import Evidence
 from ..finding import Finding
-from ..sections import ServedCertificate
 
 HOUR = 3600
 DAY = 24 * HOUR
@@ -24,26 +22,17 @@ SERVICES = {"amqp": "rabbitmq-server", "management": "rabbitmq-server", "redis":
 
 def ended(stack: Stack, evidence: Evidence) -> Finding | None:
     """A server's TLS certificate has expired."""
-    for name, where, seen in _refused_certificates(evidence, ENDED):
-        return Finding(f"the certificate of {name} at {where} has ended", (seen["error"],), service=name)
-    return None
+    return _refused(evidence, ENDED, "has ended")
 
 
 def other_name(stack: Stack, evidence: Evidence) -> Finding | None:
     """A server shows a certificate that is not for the name by which clients call it."""
-    for name, where, seen in _refused_certificates(evidence, OTHER_NAME):
-        names = ", ".join(f"`{host_name}`" for host_name in seen["names"]) or "nobody"
-        wrong = f"the certificate of {name} at {where} is for {names}, and clients call it `{seen['host']}`"
-        return Finding(wrong, (seen["error"],), service=name)
-    return None
+    return _refused(evidence, OTHER_NAME, "is for {names}, and clients call it `{host}`")
 
 
 def unknown_ca(stack: Stack, evidence: Evidence) -> Finding | None:
     """A server's certificate is from a CA that clients do not trust, or lacks its intermediate ones."""
-    for name, where, seen in _refused_certificates(evidence, UNKNOWN_CA):
-        wrong = f"the certificate of {name} at {where} does not lead to a CA that clients trust"
-        return Finding(wrong, (seen["error"],), service=name)
-    return None
+    return _refused(evidence, UNKNOWN_CA, "does not lead to a CA that clients trust")
 
 
 def other_key(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -73,15 +62,19 @@ def time_left(seconds: float) -> str:
     return f"{seconds / DAY:.0f} days" if abs(seconds) >= 2 * DAY else f"{seconds / HOUR:.1f} hours"
 
 
-def _refused_certificates(
-    evidence: Evidence, codes: tuple[int, ...]
-) -> Iterator[tuple[str, str, ServedCertificate]]:
-    """Yield (service, address, certificate) for each server whose certificate OpenSSL refuses with one of the
-    error `codes`.
+def _refused(evidence: Evidence, codes: tuple[int, ...], fault: str) -> Finding | None:
+    """One finding for all servers whose certificate OpenSSL refuses with one of the error `codes`; it names
+    the first. `fault` may have the fields `names` and `host`.
     """
-    for name, seen in evidence.certificates["served"].items():
-        if seen["code"] in codes:
-            yield _service(name), f"{seen['host']}:{seen['port']}", seen
+    refused = {name: seen for name, seen in evidence.certificates["served"].items() if seen["code"] in codes}
+    if not refused:
+        return None
+    seen, (first, *others) = next(iter(refused.values())), dict.fromkeys(map(_service, refused))
+    fault = fault.format(
+        names=", ".join(f"`{name}`" for name in seen["names"]) or "nobody", host=seen["host"]
+    )
+    wrong = f"the certificate of {first} at {seen['host']}:{seen['port']} {fault}"
+    return Finding(wrong, (seen["error"],), service="" if others else first, subject=first)
 
 
 def _service(name: str) -> str:

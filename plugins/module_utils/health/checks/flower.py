@@ -8,7 +8,7 @@ from urllib.parse import unquote
 from ...model import Stack
 from ..evidence import Evidence
 from ..finding import Finding
-from .service import failure_finding, service_of, silence_finding, waits_for_server
+from .service import failure_finding, server_finding, service_of, waits_for_server
 
 # Celery's options behind the word `flower`, where Flower ignores them.
 MISPLACED = re.compile(r" flower .*?(?P<option>-A|--app|-b|--broker|--result-backend)(?=[ =])")
@@ -66,8 +66,8 @@ def down(stack: Stack, evidence: Evidence) -> Finding | None:
     service = _service(stack)
     if waits_for_server(evidence, service):
         return None
-    return failure_finding(evidence, service) or silence_finding(
-        evidence, service, evidence.flower_fault(service)
+    return failure_finding(evidence, service) or server_finding(
+        evidence, service, evidence.flower_fault(service), is_closed=True
     )
 
 

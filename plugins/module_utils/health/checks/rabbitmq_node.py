@@ -64,7 +64,7 @@ def resource_alarm(stack: Stack, evidence: Evidence) -> list[Finding]:
             subject=f"{node.name} disk",
             harmless=True,
             patience=LONG,
-            command="df -h" + f"   # on {_host_of(stack, node)}" * (len(nodes) > 1),
+            command=_free_disk(_host_of(stack, node)),
         )
         for node in nodes
         if node.disk_free_limit <= node.disk_free < LITTLE_DISK * node.disk_free_limit
@@ -81,8 +81,13 @@ def _alarm(stack: Stack, alarm: str, nodes: Sequence[Node]) -> Finding:
     return Finding(
         f"RabbitMQ{where} has its {alarm} alarm and blocks publishers{_at_limit(alarm, raising or nodes)}",
         subject=alarm,
+        command=_free_disk(hosts) if kind == "disk" and stack.brokers else "",
         patience=AT_ONCE,
     )
+
+
+def _free_disk(hosts: str) -> str:
+    return f"df -h   # free space on {hosts or 'the host of RabbitMQ'}"
 
 
 def _host_of(stack: Stack, node: Node) -> str:

@@ -8,7 +8,7 @@ from ...model import BROKER, Stack
 from ..evidence import Evidence
 from ..finding import Finding
 from ..limits import LONG, NEVER, STALLED
-from .service import down, hang_finding, silence_finding
+from .service import down, server_finding
 
 UNAUTHORIZED = 401
 UP = re.compile(r"Server startup complete|completed with \d+ plugins")
@@ -75,11 +75,9 @@ def node_down(stack: Stack, evidence: Evidence) -> Finding | None:
     fault = "" if evidence.broker.status == UNAUTHORIZED else evidence.broker.fault
     if BROKER not in evidence.services:
         return _out_of_reach(stack, evidence, fault) if fault else None
-    return (
-        down(evidence, BROKER, *cut_lines(_reason(evidence)))
-        or hang_finding(evidence, BROKER)
-        or silence_finding(evidence, BROKER, fault)
-    )
+    is_closed = evidence.login is not None and "Connection refused" in evidence.login["text"]
+    found = down(evidence, BROKER, *cut_lines(_reason(evidence)))
+    return found or server_finding(evidence, BROKER, fault, is_closed=is_closed)
 
 
 def _reason(evidence: Evidence) -> str:

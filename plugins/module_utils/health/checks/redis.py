@@ -11,7 +11,7 @@ from ..finding import Finding
 from ..limits import LONG, NEARLY_FULL, NEVER, STALLED
 from ..server_sections import NO_UNACKNOWLEDGED
 from ..servers import REFUSED, WRITES
-from .service import down, hang_finding, reason_line, service_of, silence_finding
+from .service import down, reason_line, server_finding, service_of
 
 REDIS = "redis-server"
 # Lines that end an attempt to start, successful or not.
@@ -122,11 +122,8 @@ def server_down(stack: Stack, evidence: Evidence) -> Finding | None:
         return Finding(fault, service=REDIS, command="./inv status", by_hand=True, patience=LONG)
     if fault and REDIS in stack.managed:
         return Finding(fault, service=REDIS, unless=(REDIS,), by_hand=True, patience=STALLED)
-    return (
-        down(evidence, REDIS, start_error(evidence) or reason_line(evidence, REDIS))
-        or hang_finding(evidence, REDIS)
-        or silence_finding(evidence, REDIS, fault)
-    )
+    found = down(evidence, REDIS, start_error(evidence) or reason_line(evidence, REDIS))
+    return found or server_finding(evidence, REDIS, fault, is_closed=False)
 
 
 def rdb_permission(stack: Stack, evidence: Evidence) -> Finding | None:

@@ -20,6 +20,7 @@ OF_SYSTEMD = re.compile(r" systemd\[1\]: |^[\w@.-]+\.service: |^[A-Z][a-z ]+ [\w
 # A line that says why a program ends, and the number of last lines among which it is looked for.
 SAYS_WHY = re.compile(r"(?i)(?:error|exception|fatal|critical)\b.*\w|denied|refused|cannot|can't|not found")
 LAST_WORDS = 30
+UNKNOWN = "the cause is not known"
 
 
 def without_own_check(stack: Stack, evidence: Evidence) -> list[str]:
@@ -41,7 +42,7 @@ def down(evidence: Evidence, service: str, *log_lines: str) -> Finding | None:
         return Finding(wrong, log_lines, service=service)
     found = Finding(f"{service} is {state['state']}{reason}", log_lines, service=service)
     if state["state"] == "missing":
-        return replace(found, command="./inv up")
+        return replace(found, command="./inv up", by_hand=True)
     if state["state"] == "starting":
         # After a boot, a server may need minutes for its data.
         return replace(found, patience=LONG)
@@ -63,12 +64,28 @@ def hang_finding(evidence: Evidence, service: str) -> Finding | None:
     return Finding(wrong, service=service, command=f"./inv restart {service}", patience=STALLED)
 
 
-def silence_finding(evidence: Evidence, service: str, fault: str) -> Finding | None:
-    """The finding for a server that runs on this host and gives no answer; `fault` is "" if it answers."""
-    if not fault or not evidence.runs(service):
+def server_finding(evidence: Evidence, service: str, fault: str, *, is_closed: bool) -> Finding | None:
+    """The finding for a server that runs on this host, and hangs or gives no answer; `fault` is "" if it
+    answers. A restart comes first only if the server `is_closed`, since it cuts the clients that work.
+    """
+    state = evidence.service(service)
+    if found := hang_finding(evidence, service):
+        # The fix lets it go on. A restart would first wait for the workers, which wait for the server.
+        is_fixed = state["frozen"] and not state["container"]
+        return replace(
+            found,
+            why="its process does nothing",
+            command="" if is_fixed else found.command,
+            by_hand=not is_fixed,
+        )
+    if not fault or not state["running"]:
         return None
-    command = f"./inv restart {service}   # if `./inv doctor` names no other cause"
-    return Finding(fault, service=service, unless=(service,), command=command, patience=STALLED)
+    restart = f"./inv restart {service}"
+    return Finding(
+        fault, tuple(last_lines(evidence, service, 3)), service=service, unless=(service,), why=UNKNOWN,
+        command=restart if is_closed else f"./inv logs {service}   # {UNKNOWN}; if no task runs: {restart}",
+        by_hand=True, patience=STALLED,
+    )  # fmt: skip
 
 
 def failure_finding(evidence: Evidence, service: str, lines: int = 1) -> Finding | None:

@@ -300,3 +300,24 @@ def test_in_containers_up_fixes(site: Any, monkeypatch: pytest.MonkeyPatch) -> N
     monkeypatch.setattr("rabbitry.ansible.inventory.runs_on", lambda environment: "compose")
     with pytest.raises(StackError, match="in containers `up` fixes problems"):
         fix.fix(Environment("local", Path("local.yml")), "redis/asked")
+
+
+def test_all_leaves_what_its_fix_does_not_fix(site: Site) -> None:
+    site.has("redis/save")
+    site.found = [replace(one, by_hand=True) for one in site.found]
+    assert (fix.fix(ENVIRONMENT, all=True, yes=True), site.did) == (1, [])
+
+
+def test_a_stalled_worker_is_restarted_where_up_would_change_nothing(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def restart_worker(name: str) -> list[object]:
+        site.did, site.found = [f"restart {name}"], []
+        return []
+
+    monkeypatch.setitem(KNOWN, "celery/silent", entry("celery/silent", fix="asked", fixed_by="site"))
+    monkeypatch.setattr(Stack, "load", lambda path: SimpleNamespace(runs_on="hosts", watched=(), host=str))
+    monkeypatch.setattr(fix.connect, "to", lambda *_: SimpleNamespace(restart_worker=restart_worker))
+    site.found = [Finding("silent", slug="celery/silent", host="web1", service="worker", stalled=True)]
+    fix.fix(ENVIRONMENT, "celery/silent", yes=True)
+    assert site.did == ["restart worker", "proof"]
