@@ -116,6 +116,9 @@ def product(root: Path) -> Path:
 
 def for_this_installation(text: str) -> str:
     """`text` with commands and paths for this installation, such as `rabbitry up` instead of `./inv up`."""
+    if "$EDITOR " in text and not os.environ.get("EDITOR"):
+        # The shell would run the file.
+        text = text.replace("$EDITOR ", "nano " if shutil.which("nano") else "vi ")
     if not IS_INSTALLED:
         return text
     text = ANSIBLE.sub(lambda program: shlex.quote(str(Path(sys.executable).with_name(program[1]))), text)

@@ -106,6 +106,7 @@ def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> Any:
 def no_inherited_options() -> None:
     """A pytest that a test starts does not know the options of this run."""
     os.environ.pop("PYTEST_ADDOPTS", None)
+    os.environ["EDITOR"] = "vi"  # without it, hints name an editor of the machine
 
 
 @pytest.fixture(autouse=True)

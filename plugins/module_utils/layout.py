@@ -126,6 +126,8 @@ def of(system: str) -> Layout:
 
 
 HERE = of(platform.system())
+# Begins a hint that needs the rights of the stack's owner, who on a Mac is the user.
+SUDO = "" if HERE.user else "sudo "
 
 
 def is_darwin() -> bool:

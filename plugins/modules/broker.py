@@ -10,6 +10,7 @@ from typing import Any
 
 from ..module_utils.arguments.broker import ARGUMENTS
 from ..module_utils.errors import HintedError
+from ..module_utils.layout import SUDO
 from ..module_utils.ledger import Ledger
 from ..module_utils.module import ansible_module
 from ..module_utils.rabbitmq import definitions, feature_flags, restore, safe_to_stop
@@ -154,7 +155,7 @@ def enable_features(broker: Broker, params: Params, check: bool) -> Result:
         enabled = feature_flags.enable(broker, check)
     except ApiError as error:
         message = f"cannot enable the feature flags of RabbitMQ on {socket.gethostname()}: {error}"
-        raise HintedError(message, "rabbitmqctl list_feature_flags") from error
+        raise HintedError(message, f"{SUDO}rabbitmqctl list_feature_flags") from error
     after = "".join(f"feature flag {flag}: enabled\n" for flag in enabled)
     diff = {"before": after.replace(": enabled", ": disabled"), "after": after}
     return {"changed": bool(enabled), "enabled": enabled, "notes": [], "diff": diff}

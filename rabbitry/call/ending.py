@@ -8,6 +8,7 @@ import re
 import time
 from collections.abc import Callable
 from dataclasses import asdict, dataclass
+from pathlib import Path
 
 from rabbitry import report
 from rabbitry.call.application import Application, Sent
@@ -17,6 +18,7 @@ from rabbitry.messages.access import progress_line
 from rabbitry.messages.called import Outcome
 from rabbitry.servers import redis_queues
 from rabbitry.servers.clients import Clients
+from rabbitry.stack.user_files import edit_command
 
 # The exit code for a task that was sent and has not ended.
 NOT_ENDED = 3
@@ -141,8 +143,12 @@ def wait(
             look = now + (CONSUMERS if is_slow else CONSUMERS_OF_DEV)
         if unconsumed > 1:
             message = f"`{sent.task}` stays in queue {sent.queue} as {sent.id}: no worker takes tasks from it"
-            hint = f"$EDITOR .   # add `{sent.queue}` to a worker's `-Q`, or correct the task's route"
-            return last, Fault(message, hint if application.is_in_development else "./inv doctor")
+            if not application.is_in_development:
+                return last, Fault(message, "./inv doctor")
+            edit = edit_command(Path.cwd(), sent.queue)
+            return last, Fault(
+                message, f"{edit}   # correct the task's route, or add `{sent.queue}` to a worker's `-Q`"
+            )
         if now >= deadline and (wish.timeout or not application.is_in_development):
             message = f"`{sent.task}` has not ended within {now - began:.0f} s; it is not revoked"
             return last, Fault(message, f"./inv tasks {sent.id}")

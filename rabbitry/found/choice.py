@@ -13,10 +13,11 @@ from rabbitry.controller import programs
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.found import model, probe
 from rabbitry.found.environment import FoundEnvironment, machine_stack, others_in_dev
-from rabbitry.found.start_commands import start_command
+from rabbitry.found.start_commands import login_command, start_command
 from rabbitry.stack import own_broker
 from rabbitry.stack.model import Stack
 from rabbitry.stack.own_broker import AMQP, NAMES, REDIS, Address, OwnBroker, Report, without_password
+from rabbitry.stack.user_files import edit_command
 
 BROKER, BACKEND = ADDRESSES["broker"], ADDRESSES["backend"]
 ROLES = {BROKER: "broker", BACKEND: "result backend"}
@@ -141,7 +142,10 @@ def _fault(environment: FoundEnvironment, name: str, place: Place, is_new: bool)
     server = f"{NAMES[address.kind]} at {address.host}:{address.port}"
     if place.answer:
         message = f"{server} refuses the project's {ROLES[name]} {url}: {place.answer.refusal}"
-        return Fault(message, f"$EDITOR .   # correct that address, or set {name}")
+        if address.kind == AMQP and (command := login_command(address, place.answer.refusal)):
+            return Fault(message, command)
+        edit = edit_command(environment.folder, place.url.rpartition("@")[2].partition("?")[0] or "amqp://")
+        return Fault(message, f"{edit}   # correct that address, or set {name}")
     other = "./inv destroy   # or start that server; after `destroy`, `dev` offers to install one"
     return Fault(f"{server} does not answer", start_command(address, environment.folder) or other)
 

@@ -1,4 +1,4 @@
-"""Finds the command that starts a server which the user has, and which does not run."""
+"""Finds the command that starts a server which the user has, or that makes the project's login there."""
 
 from __future__ import annotations
 
@@ -7,7 +7,8 @@ import shlex
 from collections.abc import Iterator
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE, SUDO
 
 from rabbitry.controller import programs
 from rabbitry.stack.own_broker import AMQP, PORTS, REDIS, Address
@@ -23,6 +24,20 @@ def start_command(address: Address, folder: Path, root: Path = Path("/")) -> str
     `folder`, or else the machine's own. "" if there is none.
     """
     return next(_in_compose(address.kind, folder), "") or next(_installed(address, root), "")
+
+
+def login_command(address: Address, refusal: str) -> str:
+    """Return the command that makes the user, virtual host and permissions of `address`, as far as RabbitMQ's
+    `refusal` shows that they are missing; "" for another refusal.
+    """
+    is_native = any(process.name.startswith("beam") for process in processes.running())
+    where = SUDO if is_native else f'docker exec -it "$(docker ps -qf publish={address.port})" '
+    control, user, vhost = f"{where}rabbitmqctl", shlex.quote(address.user), shlex.quote(address.place)
+    rest = f"{control} add_vhost {vhost} && {control} set_permissions -p {vhost} {user} '.*' '.*' '.*'"
+    if "ACCESS_REFUSED" in refusal:
+        remark = "type the address's password; if the user exists, that password is wrong"
+        return f"{control} add_user {user} && {rest}   # {remark}"
+    return rest if "NOT_ALLOWED" in refusal and "limit" not in refusal else ""
 
 
 def _in_compose(kind: str, folder: Path) -> Iterator[str]:

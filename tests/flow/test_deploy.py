@@ -196,7 +196,7 @@ def test_a_release_that_does_not_work_is_taken_back(live: Live, kind: str) -> No
     assert re.search(
         rf"release `(\w+)` was taken back and release `{before}` runs again: .*{reason}", done.text
     )
-    assert "hint: journalctl -u stack-worker-default" in done.text
+    assert "hint: sudo journalctl -u stack-worker-default" in done.text
     # The end of its log.
     assert re.search(r"\n\n  .*\n\nhint:", done.text, re.S)
     assert live.release() == before

@@ -78,8 +78,8 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/contributing/ports.py": ("rabbitry", *PURE),
     # It notes the deleted passwords as the playbooks do.
     "rabbitry/projects/leftovers.py": ("rabbitry", *PURE),
-    # It asks the schema which variables are an application's.
-    "rabbitry/stack/variable_files.py": ("rabbitry", *PURE),
+    # It asks the schema which variables are an application's, and reads the user's lists.
+    "rabbitry/stack/variable_files.py": ("rabbitry", *PURE, "yaml"),
     "rabbitry/stack/pins.py": ("rabbitry", *PURE),
     # It decodes a user's file as `up` decodes those of a project.
     "rabbitry/stack/user_files.py": ("rabbitry", *PURE),

@@ -64,7 +64,7 @@ def of_environments(entries: Sequence[Entry], damaged: set[str]) -> Iterator[Add
                 remove = f"uv pip uninstall --python {path}/bin/python {added.name.partition('-')[0]}"
             yield {
                 "message": f"`{added}` was installed by hand, and the next environment will not have it",
-                "hint": f"./inv deploy   # once the application's packages have it; or as root: {remove}",
+                "hint": f"./inv deploy   # once the application's packages have it; or: sudo {remove}",
             }
 
 

@@ -60,10 +60,10 @@ HINTS = (
     (re.compile(r"No space left on device|enough free space"), "df -h / /var /usr"),
     (
         re.compile(r"Temporary failure resolving|Could not (?:resolve|connect)|404 +Not Found"),
-        "apt-get update",
+        "sudo apt-get update",
     ),
-    (re.compile(r"following held packages will be changed:\s+(\S+)"), r"apt-mark unhold \1"),
-    (re.compile(r"held broken packages|unmet dependencies"), "apt-get --fix-broken install"),
+    (re.compile(r"following held packages will be changed:\s+(\S+)"), r"sudo apt-mark unhold \1"),
+    (re.compile(r"held broken packages|unmet dependencies"), "sudo apt-get --fix-broken install"),
     (re.compile(r"Errors were encountered while processing"), "dpkg --audit"),
     (re.compile(r"are you root"), "sudo -v"),
 )

@@ -43,7 +43,7 @@ HINTS = (
     ),
     (
         re.compile(r"(?:Unable to find a match|No match for argument): (\S+)"),
-        r"dnf --showduplicates list \1   # EPEL has it on RHEL: dnf install epel-release",
+        r"dnf --showduplicates list \1   # EPEL has it on RHEL: sudo dnf install epel-release",
     ),
     (re.compile(r"No space left on device|needs? [\d.]+\s*[KMG]?B more space"), "df -h / /var /usr"),
     (

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from .. import accounts, files, layout
 from ..changes import Changes
+from ..layout import SUDO
 from ..ledger import Ledger
 from ..ledger_entry import Facts, Original
 from . import selinux
@@ -243,7 +244,7 @@ def _refuse_other_owner(item: OwnedPath, status: os.stat_result, uid: int | None
         owner = describe(status.st_uid, status.st_gid, stat.S_IMODE(status.st_mode))
         raise files.Refused(
             f"`{item['path']}` exists and belongs to others ({owner}): `{item['user']}` must own it",
-            f"chown -R {item['user']}:{item['group']} {shlex.quote(str(item['path']))}",
+            f"{SUDO}chown -R {item['user']}:{item['group']} {shlex.quote(str(item['path']))}",
         )
 
 

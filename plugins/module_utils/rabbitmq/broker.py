@@ -10,6 +10,7 @@ from typing import Any
 from urllib.parse import quote
 
 from ..errors import HintedError
+from ..layout import SUDO
 from .definitions import Change, conflict, conflicts, selection
 from .management_api import ApiError, Management, ManagementError, Unreachable, Untrusted
 from .objects import LIMITS, Fields, Identity
@@ -61,11 +62,11 @@ class Broker:
                 return self.api.wait(seconds)
         except Unreachable as error:
             message = f"RabbitMQ's management API does not answer: {error}"
-            raise BrokerError(message, "rabbitmq-diagnostics status") from error
+            raise BrokerError(message, f"{SUDO}rabbitmq-diagnostics status") from error
         except ManagementError as error:
             if error.status != 401:
                 raise self._refused(error) from error
-            command = f"rabbitmqctl authenticate_user {shlex.quote(self.username)}"
+            command = f"{SUDO}rabbitmqctl authenticate_user {shlex.quote(self.username)}"
             message = f"user `{self.username}` cannot log in to {self.api.url}: {error}"
             raise LoginRefused(message, command) from error
 
@@ -184,7 +185,7 @@ class Broker:
         if status:
             log = [line for line in (output + errors).splitlines() if line.strip()][-LOG_LINES:]
             message = f"`{name} {next(word for word in words if word[0] != '-')}` ended with status {status}"
-            raise BrokerError(message, "rabbitmq-diagnostics status", log)
+            raise BrokerError(message, f"{SUDO}rabbitmq-diagnostics status", log)
         return output
 
     def _ctl(self, *words: str) -> None:
@@ -193,7 +194,7 @@ class Broker:
     def _refused(self, error: Exception) -> BrokerError:
         message = f"RabbitMQ at {self.api.url} refused a request of user `{self.username}`: {error}"
         is_about_rights = isinstance(error, ManagementError) and error.status in (401, 403)
-        hint = "rabbitmqctl list_users" if is_about_rights else "rabbitmq-diagnostics log_tail"
+        hint = f"{SUDO}rabbitmqctl list_users" if is_about_rights else f"{SUDO}rabbitmq-diagnostics log_tail"
         return BrokerError(" ".join(message.split()), hint)
 
 

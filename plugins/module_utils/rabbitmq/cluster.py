@@ -8,6 +8,7 @@ from contextlib import suppress
 from typing import Any
 from urllib.parse import quote
 
+from ..layout import SUDO
 from ..version import numbers
 from ..waiting import wait_while
 from . import drained, management_api
@@ -115,7 +116,7 @@ class Members:
 
         failures = self._until(lacking, seconds)
         if failures:
-            raise BrokerError(f"cannot add the {failures[0]}", "rabbitmqctl cluster_status")
+            raise BrokerError(f"cannot add the {failures[0]}", f"{SUDO}rabbitmqctl cluster_status")
         if removed:
             self._until(lambda: [node for _, node in self.dead()], seconds)
             self._reconnect_clients(removed)
@@ -197,7 +198,7 @@ class Members:
         unknown = sorted({str(member["name"]) for member in self.broker.get(NODES)} - set(self.nodes))
         if unknown:
             message = f"the node `{node}` is in another cluster, with `{unknown[0]}`, and is not stopped"
-            raise BrokerError(message, "rabbitmqctl cluster_status")
+            raise BrokerError(message, f"{SUDO}rabbitmqctl cluster_status")
         self.drain(seconds)
         self.broker.tool("rabbitmqctl", "stop_app")
 

@@ -11,6 +11,7 @@ from typing import Any
 from urllib.parse import quote
 
 from .. import masking
+from ..layout import SUDO
 from ..version import numbers
 from . import countdown_keys
 from .objects import (
@@ -219,7 +220,10 @@ def conflict(change: Change, url: str, user: str, version: str = "", stays: str 
     choices = "declare it as it is, choose another name or vhost, or drain and delete it"
     if change.kind == "vhosts":
         message = f"{change} has {parts}, which RabbitMQ {version} sets only when it creates it: {choices}"
-        return message, f"rabbitmqctl -p {shlex.quote(change.identity[0])} list_queues name type messages"
+        return (
+            message,
+            f"{SUDO}rabbitmqctl -p {shlex.quote(change.identity[0])} list_queues name type messages",
+        )
     if stays:
         message = f"{change} exists with {parts}, and {stays}: without these Rabbitry would replace it"
         return message, _counts(change)
@@ -228,7 +232,7 @@ def conflict(change: Change, url: str, user: str, version: str = "", stays: str 
 
 
 def _counts(change: Change) -> str:
-    return f"rabbitmqctl -p {shlex.quote(change.identity[0])} list_queues name messages consumers"
+    return f"{SUDO}rabbitmqctl -p {shlex.quote(change.identity[0])} list_queues name messages consumers"
 
 
 def _deletion(change: Change, url: str, user: str) -> str:
@@ -237,7 +241,7 @@ def _deletion(change: Change, url: str, user: str) -> str:
         if (change.before or {})["arguments"]["x-queue-type"] != "classic":
             # RabbitMQ supports --if-empty for classic queues only.
             return _counts(change)
-        return f"rabbitmqctl -p {shlex.quote(vhost)} delete_queue {shlex.quote(name)} --if-empty"
+        return f"{SUDO}rabbitmqctl -p {shlex.quote(vhost)} delete_queue {shlex.quote(name)} --if-empty"
     path = f"{url}/api/exchanges/{quote(vhost, safe='')}/{quote(name, safe='')}?if-unused=true"
     return f"curl -u {shlex.quote(user)} -X DELETE {shlex.quote(path)}"
 

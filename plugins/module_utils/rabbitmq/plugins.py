@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from .. import files
+from ..layout import SUDO
 from ..ledger import Entry
 from .broker import Broker, BrokerError
 
@@ -108,7 +109,7 @@ class Plugins:
             if not missing:
                 raise
             message = f"plugin `{missing[1].strip()}` is declared, but RabbitMQ has no plugin of that name"
-            raise BrokerError(message, "rabbitmq-plugins list --minimal") from error
+            raise BrokerError(message, f"{SUDO}rabbitmq-plugins list --minimal") from error
         if content is not None and status is not None:
             # The tool changes the file's line breaks and its owner: restore both.
             files.write(self.file, content, status.st_mode & 0o7777, status.st_uid, status.st_gid)

@@ -8,6 +8,7 @@ import time
 from collections.abc import Collection, Iterable
 from urllib.parse import quote
 
+from ..layout import SUDO
 from ..ledger import Entry
 from .broker import Broker, BrokerError, binding_paths
 from .definitions import Change, conflicts
@@ -113,7 +114,7 @@ class Renewal:
             raise BrokerError(
                 f"queue `{name}` on vhost `{vhost}` must be replaced, but its workers did not empty it"
                 f" within {EMPTY_LIMIT:g} s",
-                f"rabbitmqctl -p {shlex.quote(vhost)} list_queues name messages consumers",
+                f"{SUDO}rabbitmqctl -p {shlex.quote(vhost)} list_queues name messages consumers",
             )
         for vhost, name in names:
             self._broker.delete(f"/api/queues/{quote(vhost, safe='')}/{quote(name, safe='')}")

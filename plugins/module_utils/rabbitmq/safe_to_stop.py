@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable
 
+from ..layout import SUDO
 from ..waiting import wait_while
 from .broker import Broker, BrokerError
 from .management_api import ManagementError
@@ -16,7 +17,7 @@ CRITICAL = "/api/health/checks/node-is-quorum-critical"
 # Seconds for which queues must be empty: long enough for their counts of messages to be renewed twice.
 QUIET = 2 * COUNT_AGE
 PAUSE = 1.0
-STATUS = "rabbitmq-diagnostics cluster_status"
+STATUS = f"{SUDO}rabbitmq-diagnostics cluster_status"
 
 
 def obstacles(broker: Broker, *, stops: bool = True) -> list[dict[str, str]]:
@@ -29,7 +30,9 @@ def obstacles(broker: Broker, *, stops: bool = True) -> list[dict[str, str]]:
     reasons = [fault for node in broker.get("/api/nodes") for fault in _of_node(node)]
     if stops and (why := _critical(broker)):
         message = f"queues would lose their quorum if this node stopped: {why}"
-        reasons.append({"message": message, "hint": "rabbitmq-queues check_if_node_is_quorum_critical"})
+        reasons.append(
+            {"message": message, "hint": f"{SUDO}rabbitmq-queues check_if_node_is_quorum_critical"}
+        )
     return reasons
 
 

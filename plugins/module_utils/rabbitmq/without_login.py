@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
 
+from ..layout import SUDO
 from ..services import epmd
 from .broker import Broker, BrokerError, Run
 from .exported import whole
@@ -61,7 +62,7 @@ class BrokerWithoutLogin(Broker):
         """Return the exported definitions. Raises BrokerError if the node does not run after `seconds`."""
         # Without an epmd, rabbitmqctl would start one that listens on every address.
         if not (shutil.which(self._rabbitmqctl) and epmd.has_node(EPMD)):
-            raise BrokerError("RabbitMQ does not run", "rabbitmq-diagnostics status")
+            raise BrokerError("RabbitMQ does not run", f"{SUDO}rabbitmq-diagnostics status")
         try:
             exported: Fields = self._json("export_definitions", "-")
         except BrokerError:
@@ -86,7 +87,7 @@ class BrokerWithoutLogin(Broker):
         members = self._json("cluster_status", "--formatter=json")["disk_nodes"]
         if missing := [node for node in nodes if node not in members]:
             message = f"the node `{missing[0]}` of `rabbitmq_cluster_nodes` is not in this node's cluster"
-            raise BrokerError(message, "rabbitmqctl cluster_status")
+            raise BrokerError(message, f"{SUDO}rabbitmqctl cluster_status")
 
     def load(self, parts: Fields) -> None:
         """Import a part of a definitions document, which adds to what the broker has. Raises BrokerError."""
@@ -129,4 +130,4 @@ class BrokerWithoutLogin(Broker):
             return json.JSONDecoder().raw_decode(output, start.start() if start else 0)[0]
         except ValueError:
             message = f"`rabbitmqctl {words[0]}` did not print JSON"
-            raise BrokerError(message, "rabbitmq-diagnostics status") from None
+            raise BrokerError(message, f"{SUDO}rabbitmq-diagnostics status") from None

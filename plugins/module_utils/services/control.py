@@ -11,6 +11,7 @@ from pathlib import Path
 from .. import programs
 from ..errors import HintedError
 from ..host import processes
+from ..layout import SUDO
 from .description import LAUNCH, LOGS, Service
 from .public_state import PublicState
 
@@ -122,7 +123,7 @@ class Control:
 
     def log_command(self, service: Service) -> str:
         """A command that shows the service's log."""
-        return f"tail -n 100 {' '.join([log_path(service), *service.log_files])}"
+        return f"{SUDO}tail -n 100 {' '.join([log_path(service), *service.log_files])}"
 
     def log_position(self, service: Service) -> float:
         """The present end of the service's log, as a position for `log`."""

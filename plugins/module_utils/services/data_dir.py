@@ -9,6 +9,7 @@ from fnmatch import fnmatch
 from pathlib import Path
 
 from ..errors import HintedError
+from ..layout import SUDO
 from ..ledger import Ledger
 from . import supervisord
 
@@ -16,8 +17,8 @@ from . import supervisord
 NOT_DATA = ("*-plugins-expand",)
 # By supervisor, the command that stops a service.
 STOP = {
-    "systemd": "systemctl stop {}",
-    "supervisord": f"supervisorctl -c {supervisord.CONF} stop {{}}",
+    "systemd": "sudo systemctl stop {}",
+    "supervisord": f"sudo supervisorctl -c {supervisord.CONF} stop {{}}",
     "launchd": "brew services stop {}",
 }
 
@@ -78,7 +79,9 @@ def check(path: Path, earlier: Sequence[Path], data: Data) -> None:
             message = (
                 f"`{data.service}` would start empty in `{path}`: `{directory}` has its data (`{names[0]}`)"
             )
-            raise DataElsewhere(message, f"{data.stop} && mkdir -p {new} && {move}")
+            raise DataElsewhere(
+                message, f"{data.stop} && {SUDO}mkdir -p {new} && {SUDO}sh -c {shlex.quote(move)}"
+            )
 
 
 def move_command(directory: Path, names: Sequence[str], target: str) -> str:

@@ -64,7 +64,7 @@ def render(service: Service, autostart: bool = True) -> str:
     """
     if service.group and service.group != service.user:
         problem = f"supervisord cannot run user `{service.user}` with group `{service.group}`"
-        raise InvalidService(service.name, problem, f"usermod --gid {service.group} {service.user}")
+        raise InvalidService(service.name, problem, f"sudo usermod --gid {service.group} {service.user}")
     if not service.command:
         raise InvalidService(service.name, "supervisord needs a `command`")
     options = {
@@ -324,7 +324,7 @@ class Supervisord(Control):
             added, changed, _removed = call("reloadConfig")[0]
         except xmlrpc.client.Fault as fault:
             said = fault.faultString
-            raise SupervisorError(f"supervisord refuses its files: {said}", f"tail {LOG}") from None
+            raise SupervisorError(f"supervisord refuses its files: {said}", f"sudo tail {LOG}") from None
         for name in names:
             if name in changed:
                 call("removeProcessGroup", name)
@@ -347,7 +347,7 @@ def _change(method: str, name: str, done: str, *harmless: str) -> None:
 def _do(command: Sequence[str], problem: str) -> None:
     done = run(command, seconds=None)
     if done.returncode:
-        raise SupervisorError(done.stderr.strip() or problem, f"tail {LOG}")
+        raise SupervisorError(done.stderr.strip() or problem, f"sudo tail {LOG}")
 
 
 def _state(service: Service, info: ProcessInfo | None, crashed: int, how: str) -> State:

@@ -248,8 +248,8 @@ class Systemd(Control):
 
     def log_command(self, service: Service) -> str:
         if service.log_files:
-            return f"tail -n 100 {' '.join(service.log_files)}"
-        return f"journalctl -u {unit_name(service)} -n 100 --no-pager"
+            return f"sudo tail -n 100 {' '.join(service.log_files)}"
+        return f"sudo journalctl -u {unit_name(service)} -n 100 --no-pager"
 
     def log(self, service: Service, lines: int, position: float | None = None) -> list[str]:
         options = ["--output=cat", "--no-pager", f"--lines={lines}"]

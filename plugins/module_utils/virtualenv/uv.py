@@ -32,7 +32,7 @@ print(*[wheel for folder in folders if folder for wheel in sorted(glob.glob(fold
 
 # (pattern in the output of a failed command, hint); the first pattern that matches counts.
 HINTS = (
-    (r"ensurepip|No module named venv", "apt-get install --yes python3-venv"),
+    (r"ensurepip|No module named venv", "sudo apt-get install --yes python3-venv"),
     (
         r"certificate|UnknownIssuer|SSLError",
         "set celery_app_ca_file to the file of your certificate authority",

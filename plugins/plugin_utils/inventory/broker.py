@@ -38,7 +38,7 @@ def check_broker(stack: StackVariables, apps: Sequence[App]) -> Iterator[Fault]:
             if (vhost := one.get("vhost")) is not None and vhost not in vhosts:
                 yield Fault(
                     f"`{label}` names the virtual host `{vhost}`, which is not declared",
-                    f"write `stack_vhosts: [{{name: {vhost}}}]` in {MODEL}",
+                    f"add `{{name: {vhost}}}` to the list `stack_vhosts` in {MODEL}",
                 )
     yield from _check_objects(stack, apps, app_vhosts[0])
 
@@ -107,7 +107,7 @@ def _check_declared(
         variable = "stack_exchanges" if kind == "exchange" else "stack_extra_queues"
         yield Fault(
             f"`{label}` names the {kind} `{name}`, which is not declared on the virtual host `{vhost}`",
-            f"write `{variable}: [{{vhost: {vhost}, name: {name}}}]` in {MODEL}",
+            f"add `{{vhost: {vhost}, name: {name}}}` to the list `{variable}` in {MODEL}",
         )
 
 

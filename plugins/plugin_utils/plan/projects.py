@@ -90,10 +90,9 @@ def entry(
     project, own = one.project, dict(one.variables or {})
     names = [str(name) for name in own if str(name).startswith(PREFIX)]
     values, unresolved = resolver.values(names, {**around, "project_folder": project.folder, **own})
-    edit = f"$EDITOR {shlex.quote(str(one.path))}"
-    faults = [replace(fault, hint=edit) for fault in unresolved]
+    faults = [replace(fault, hint=f"$EDITOR {shlex.quote(str(one.path))}") for fault in unresolved]
     # What another project's last `up` has accepted stops nobody.
-    faults += _ignored_keys(one.text, edit) if one.path == project.settings_file else []
+    faults += _ignored_keys(one.text, str(one.path)) if one.path == project.settings_file else []
     found: Vars = {"name": project.name, "db": project.db, "project": True}
     for name, value in values.items():
         if name not in STACK:
@@ -131,20 +130,20 @@ def settings_faults(given: Mapping[str, object]) -> list[Fault]:
     """Return the faults of keys without effect in the settings, for a project's servers."""
     if not (path := str(given.get("rabbitry_settings") or "")):
         return []
-    faults = _ignored_keys(Path(path).read_text(encoding="utf-8-sig"), f"$EDITOR {shlex.quote(path)}")
+    faults = _ignored_keys(Path(path).read_text(encoding="utf-8-sig"), path)
     return [replace(fault, message=f"`{path}`: {fault.message}") for fault in faults]
 
 
-def _ignored_keys(text: str, edit: str) -> Iterator[Fault]:
+def _ignored_keys(text: str, path: str) -> Iterator[Fault]:
     """Yield a fault for each key in the `text` of a project's settings that has no effect, because nothing
-    uses it or it is repeated later. `edit` is the command that opens the file, for the hint.
+    uses it or it is repeated later. `path` is that of the file, for the hint.
     """
     used = set(re.findall(r"\w+", " ".join(TEMPLATE.findall(re.sub(r"(?m)^\s*#.*", "", text)))))
     lines: dict[str, int] = {}
     for number, line in enumerate(text.splitlines(), 1):
         if not (key := KEY.match(line)):
             continue
-        name = key[1]
+        name, edit = key[1], f"$EDITOR +{number} {shlex.quote(path)}"
         if name in lines:
             message = f"`{name}` in line {lines[name]} has no effect, because line {number} has it again"
             yield Fault(message, f"{edit}   # make one of the two")

@@ -128,7 +128,7 @@ def _fault(one: ManagedFault, host: str, url_user: str | None) -> Fault:
     name, _, port = address.rpartition(":")
     theirs = FOR_THEM.format(f"{server} at {address}")
     vhost, account = shlex.quote(one["vhost"]), shlex.quote(user)
-    rights = f"rabbitmqctl set_permissions -p {vhost} {account} '.*' '.*' '.*'"
+    rights = f"sudo rabbitmqctl set_permissions -p {vhost} {account} '.*' '.*' '.*'"
     match one["why"]:
         case "name":
             message = f"host {host} cannot resolve `{name}`, which `{variable}` names: {text}"
@@ -154,14 +154,14 @@ def _fault(one: ManagedFault, host: str, url_user: str | None) -> Fault:
         case "login" if one["server"] == RABBITMQ and url_user not in (None, user):
             message = f"{server} at {address} refuses user `{user}`, who is not the one in `{variable}`"
             hint = "write a login that it knows as the application's `stack_user` and `stack_app_password`"
-            add = f"rabbitmqctl add_user {account} && {rights}{theirs}; `./inv secrets` has the password"
+            add = f"sudo rabbitmqctl add_user {account} && {rights}{theirs}; `./inv secrets` has the password"
             return Fault(message, f"{hint}; or: {add}")
         case "login":
             message = f"{server} at {address} refuses the password of user `{user or 'default'}`"
-            change = f", or: rabbitmqctl change_password {account}{theirs}" * (one["server"] == RABBITMQ)
+            change = f", or: sudo rabbitmqctl change_password {account}{theirs}" * (one["server"] == RABBITMQ)
             return Fault(message, f"correct `{variable}`{change}")
         case "vhost":
-            missing = f"rabbitmqctl add_vhost {vhost} && " if "not found" in text else ""
+            missing = f"sudo rabbitmqctl add_vhost {vhost} && " if "not found" in text else ""
             message = f"{server} at {address} denies user `{user}` the virtual host `{one['vhost']}`: {text}"
             return Fault(message, f"{missing}{rights}{theirs}")
         case "right":
@@ -180,7 +180,7 @@ def judge_objects(answer: Mapping[str, Any], address: str, path: Path) -> tuple[
     `path` is the file with the definitions of all that the accounts may not declare.
     """
     theirs = FOR_THEM.format(f"RabbitMQ at {address}")
-    hint = f"rabbitmqctl import_definitions {path.name}{theirs}: give them {path}"
+    hint = f"sudo rabbitmqctl import_definitions {path.name}{theirs}: give them {path}"
     faults = [
         Fault(
             f"{what} at {address} is another one than the stack declares: {why}",

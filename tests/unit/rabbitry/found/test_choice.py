@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from contextlib import nullcontext
 from dataclasses import replace
 
@@ -90,6 +91,23 @@ def test_a_refused_login_is_an_error_and_no_reason_to_install(found, servers) ->
     servers[6379] = "right"
     with pytest.raises(NotUsed, match=r"Redis at localhost:6379 refuses .* redis://localhost/0: WRONGPASS"):
         choice.choose(found, report("redis://:wrong@localhost/0"), ())
+    (found.folder / "shop.py").write_text('import os\nURL = "redis://:wrong@localhost/0"\n')
+    with pytest.raises(NotUsed) as raised:
+        choice.choose(found, report("redis://:wrong@localhost/0"), ())
+    assert re.match(r"\$EDITOR \+2 .*shop.py", raised.value.hint)
+
+
+@pytest.mark.parametrize(
+    ("refusal", "steps"),
+    [
+        ("ACCESS_REFUSED - Login was refused", ["add_user", "add_vhost", "set_permissions"]),
+        ("NOT_ALLOWED - vhost a b not found", ["add_vhost", "set_permissions"]),
+        ("NOT_ALLOWED - access to vhost 'a b' refused for user 'me': connection limit (1) is reached", []),
+    ],
+)
+def test_a_missing_login_has_the_commands_that_make_it(refusal, steps) -> None:
+    command = choice.login_command(choice.Address.of("amqp://me:secret@localhost/a%20b"), refusal)
+    assert re.findall(r"rabbitmqctl (\w+)", command) == steps and "secret" not in command
 
 
 def test_a_missing_server_leads_to_the_stack_with_what_is_there(found, servers) -> None:

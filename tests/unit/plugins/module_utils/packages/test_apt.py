@@ -98,7 +98,7 @@ def test_lists_that_cannot_be_fetched_are_named(fake: FakeApt, apt: Apt) -> None
     fake.answer("E: Failed to fetch http://mirror  Temporary failure resolving 'mirror'\n")
     with pytest.raises(PackageError, match="the package lists cannot be updated") as failed:
         apt.install(["redis"])
-    assert failed.value.hint == "apt-get update"
+    assert failed.value.hint == "sudo apt-get update"
 
 
 def test_the_lock_is_waited_for_and_configuration_stays() -> None:
@@ -225,4 +225,4 @@ def test_a_package_that_is_on_hold_names_the_way(fake: FakeApt, apt: Apt) -> Non
     )
     with pytest.raises(PackageError, match="`redis` cannot be installed: Held packages") as failed:
         apt.install(["redis"])
-    assert failed.value.hint == "apt-mark unhold redis"
+    assert failed.value.hint == "sudo apt-mark unhold redis"

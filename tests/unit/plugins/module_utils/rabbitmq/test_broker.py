@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import SUDO
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import (
     Broker,
     BrokerError,
@@ -141,7 +142,7 @@ def test_a_login_that_stays_refused_is_named(api: Api) -> None:
         LoginRefused, match=r"user `admin` cannot log in to http://.*: HTTP 401: Login failed"
     ) as caught:
         broker(api.url).read_after_start(5)
-    assert caught.value.hint == "rabbitmqctl authenticate_user admin"
+    assert caught.value.hint == f"{SUDO}rabbitmqctl authenticate_user admin"
 
 
 def test_another_error_is_the_brokers_own_sentence(api: Api) -> None:

@@ -7,6 +7,7 @@ import json
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import SUDO
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import definitions, objects
 
 QUEUE = {"vhost": "app", "name": "jobs", "durable": True, "auto_delete": False}
@@ -160,7 +161,7 @@ def test_what_the_broker_would_refuse_with_406_is_named(
     message, hint = definitions.conflict(change, "http://127.0.0.1:15672", "admin")
     name = "queue `jobs`" if kind == "queues" else "exchange `tasks`"
     assert message.startswith(f"{name} on vhost `app` exists with {words}, which RabbitMQ cannot change: ")
-    assert hint.startswith("rabbitmqctl -p app " if kind == "queues" else "curl -u admin -X DELETE")
+    assert hint.startswith(f"{SUDO}rabbitmqctl -p app " if kind == "queues" else "curl -u admin -X DELETE")
 
 
 def test_a_queue_without_a_type_is_classic_or_of_its_vhosts_type(exported: dict[str, Any]) -> None:
@@ -234,7 +235,7 @@ def test_an_old_broker_keeps_the_default_type_that_a_vhost_was_created_with(
         "vhost `app` has `default_queue_type` `classic` instead of `quorum`, "
         "which RabbitMQ 3.10.8 sets only when it creates it: "
     )
-    assert hint == "rabbitmqctl -p app list_queues name type messages"
+    assert hint == f"{SUDO}rabbitmqctl -p app list_queues name type messages"
     assert definitions.conflicts(definitions.compare(declared, {**exported, "vhosts": []}), version) == []
 
 

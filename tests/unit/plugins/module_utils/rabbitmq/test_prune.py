@@ -7,6 +7,7 @@ from typing import Any
 from unittest.mock import Mock
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import SUDO
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import definitions, prune
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.definitions import (
     plan,
@@ -228,7 +229,7 @@ def test_the_plan_has_everything_once_and_no_secret(exported: dict[str, Any]) ->
         ("leave", "user `eve`"),
     ]
     assert found[0]["message"].startswith("queue `jobs` on vhost `app` exists with `durable` `False`")
-    assert found[0]["hint"] == "rabbitmqctl -p app delete_queue jobs --if-empty"
+    assert found[0]["hint"] == f"{SUDO}rabbitmqctl -p app delete_queue jobs --if-empty"
     assert found[1]["before"] == {"tags": ["monitoring"], "password": "another"}
     assert found[1]["after"] == {"tags": [], "password": "as declared"}
     assert found[5]["before"] == {"value": {"u": "amqp://a:***@h"}}

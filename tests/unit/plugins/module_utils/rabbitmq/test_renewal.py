@@ -7,6 +7,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import SUDO
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import definitions, renewal
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import BrokerError
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import document
@@ -164,7 +165,7 @@ def test_a_queue_that_workers_do_not_empty_stays_with_its_messages() -> None:
     broker.busy = True
     with pytest.raises(BrokerError, match="queue `jobs` on vhost `app` must be replaced") as caught:
         found.carry_out(document(declared("classic")))
-    assert caught.value.hint == "rabbitmqctl -p app list_queues name messages consumers"
+    assert caught.value.hint == f"{SUDO}rabbitmqctl -p app list_queues name messages consumers"
     assert (broker.kind, broker.bound, broker.lost) == ("quorum", True, 0)
     assert broker.messages == broker.sent > 0
 
@@ -199,4 +200,4 @@ def test_a_refused_queue_has_a_hint_that_loses_nothing(
     (change,) = definitions.compare(declared(other), document(declared(kind)))
     said = definitions.conflict(change, "http://h", "admin", "4.0.5", stays)
     assert message in said[0]
-    assert said[1] == f"rabbitmqctl -p app {hint}"
+    assert said[1] == f"{SUDO}rabbitmqctl -p app {hint}"

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import shlex
 import subprocess
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import SUDO
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import data_dir
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.data_dir import Data, DataElsewhere
@@ -37,7 +39,8 @@ def test_data_elsewhere_is_named_with_the_way_to_move_it(tmp_path: Path) -> None
     with pytest.raises(DataElsewhere) as refusal:
         data_dir.check(new, [tmp_path / "none", old], NODE)
     assert f"would start empty in `{new}`: `{old}` has its data (`rabbit@localhost`)" in str(refusal.value)
-    assert refusal.value.hint == f"systemctl stop rabbitmq-server && mkdir -p {new} && mv '{old}'/* {new}/"
+    move = shlex.quote(f"mv '{old}'/* {new}/")
+    assert refusal.value.hint == f"{NODE.stop} && {SUDO}mkdir -p {new} && {SUDO}sh -c {move}"
 
 
 def test_the_files_of_another_server_are_no_data_and_are_not_moved(tmp_path: Path) -> None:
@@ -50,7 +53,7 @@ def test_the_files_of_another_server_are_no_data_and_are_not_moved(tmp_path: Pat
     (old / "node.conf").touch()
     with pytest.raises(DataElsewhere) as refusal:
         data_dir.check(new, [old], redis)
-    subprocess.run(refusal.value.hint, shell=True, check=True)
+    subprocess.run(refusal.value.hint.replace("sudo ", ""), shell=True, check=True)
     assert sorted(path.name for path in new.iterdir()) == ["appendonly.aof", "dump.rdb", "node.conf"]
 
 

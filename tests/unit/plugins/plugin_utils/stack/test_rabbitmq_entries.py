@@ -83,7 +83,7 @@ def test_a_shovel_needs_its_plugin() -> None:
         (
             {"stack_policies": [{**HEALTHY["stack_policies"][0], "vhost": "gone"}]},
             "`stack_policies[0]` names the virtual host `gone`, which is not declared",
-            f"write `stack_vhosts: [{{name: gone}}]` in {FILE}",
+            f"add `{{name: gone}}` to the list `stack_vhosts` in {FILE}",
         ),
         (
             {
@@ -95,22 +95,22 @@ def test_a_shovel_needs_its_plugin() -> None:
                 ]
             },
             "`stack_users (x)` names the virtual host `gone`, which is not declared",
-            "stack_vhosts: [{name: gone}]",
+            "add `{name: gone}` to the list `stack_vhosts`",
         ),
         (
             {"stack_bindings": [{**BINDING, "source": "task"}]},
             "`stack_bindings[0]` names the exchange `task`, which is not declared on the virtual host `app`",
-            "stack_exchanges: [{vhost: app, name: task}]",
+            "add `{vhost: app, name: task}` to the list `stack_exchanges`",
         ),
         (
             {"stack_bindings": [{**BINDING, "destination_type": "exchange"}]},
             "`stack_bindings[0]` names the exchange `math`, which is not declared",
-            "stack_exchanges: [{vhost: app, name: math}]",
+            "add `{vhost: app, name: math}` to the list `stack_exchanges`",
         ),
         (
             {"stack_bindings": [{**BINDING, "vhost": "reports", "source": "events"}]},
             "`stack_bindings[0]` names the queue `math`, which is not declared on the virtual host `reports`",
-            "stack_extra_queues: [{vhost: reports, name: math}]",
+            "add `{vhost: reports, name: math}` to the list `stack_extra_queues`",
         ),
         (
             {
@@ -119,7 +119,7 @@ def test_a_shovel_needs_its_plugin() -> None:
                 ]
             },
             "`stack_users (x)` names the exchange `e`, which is not declared on the virtual host `app`",
-            "stack_exchanges: [{vhost: app, name: e}]",
+            "add `{vhost: app, name: e}` to the list `stack_exchanges`",
         ),
         (
             {"stack_policies": [{"name": "p", "pattern": "(", "definition": {}}]},

@@ -73,7 +73,7 @@ def test_an_address_alone_does_not_put_a_server_of_the_stack_out_of_service() ->
             "vhost",
             "vhost a b not found",
             "the virtual host `a b`",
-            "rabbitmqctl add_vhost 'a b' && rabbitmqctl",
+            "rabbitmqctl add_vhost 'a b' && sudo rabbitmqctl",
         ),
         (
             "right",
