@@ -6,7 +6,6 @@ import json
 import re
 from collections.abc import Sequence
 from contextlib import suppress
-from itertools import groupby
 from typing import cast
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
@@ -19,7 +18,7 @@ from rabbitry.table import Row, Table
 
 # In the environment's state: the rows that `up` or `deploy` has printed, by application.
 SHOWN = "changes-shown.json"
-HEADINGS = ("setting", "Celery", "here")
+HEADINGS = ("setting", "Celery", "here", "why")
 # The settings whose numbers are seconds.
 SECONDS = re.compile(r"(?:timeout|time_limit|expires|interval|heartbeat|delay)$")
 # The rows that `up` and `deploy` print, and the further settings that they name.
@@ -57,20 +56,16 @@ def show(app: App) -> None:
 
 
 def _table(app: App, changes: Sequence[Change], most: int) -> None:
-    """Print the first `most` of these changes below their reasons, and the names of the others."""
+    """Print the first `most` of these changes with their reasons, and the names of the others."""
     scope = "; all else is as under plain Celery" if len(changes) == len(app.changes) else " from now on"
     report.line(report.wrapped(f"\nWhat the stack changes for `{app.module}`{scope}:"))
-    head, *rows = Table("", HEADINGS, [*map(_row, changes[:most])]).lines(report.width() - 2)
-    report.line(report.paint("\n".join(f"  {line}" for line in head), "bold"))
-    for reason, group in groupby(changes[:most], reason_of):
-        report.line(report.paint(report.wrapped(reason), "dim"))
-        report.line("\n".join(f"  {line}" for _ in group for line in rows.pop(0)))
+    report.line("\n".join(Table("", HEADINGS, [*map(_row, changes[:most])]).painted(report.width())))
     if others := dict.fromkeys(change.setting for change in changes[most:]):
         report.line(report.wrapped(f"also {some(others, NAMED)}: ./inv describe"))
 
 
 def reason_of(change: Change) -> str:
-    """The heading of a change: why it is made, and the variable that decides it."""
+    """Why a change is made, and the variable that decides it."""
     return f"{change.why} ({change.variable})" if change.variable else change.why
 
 
@@ -81,7 +76,8 @@ def _row(change: Change) -> Row:
         before, after = "your own", "the stack's"
     if isinstance(before, list) and isinstance(after, list) and before and after[: len(before)] == before:
         after = f"also {value(after[len(before) :])}"
-    return Row((change.setting, _cell(change.setting, before), _cell(change.setting, after)))
+    cells = _cell(change.setting, before), _cell(change.setting, after)
+    return Row((change.setting, *cells, reason_of(change)))
 
 
 def _cell(setting: str, data: object) -> str:

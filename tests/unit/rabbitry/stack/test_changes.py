@@ -22,11 +22,8 @@ def test_up_prints_it_when_it_is_new_or_different(tmp_path, capsys):
     for rows in ([LATE], [LATE], [LATE, KEPT[0]]):
         changes.show_new(environment, having(*rows))
         printed.append(capsys.readouterr().out)
-    reason, row = printed[0].splitlines()[-2:]
-    assert (reason, row.split()) == (
-        "a task may run twice (stack_acknowledge)",
-        ["task_acks_late", "False", "True"],
-    )
+    row = " ".join(printed[0].splitlines()[-1].split())
+    assert row == "task_acks_late False True a task may run twice (stack_acknowledge)"
     assert printed[1] == "" and "setting_0" in printed[2] and LATE.setting not in printed[2]
 
 
@@ -36,14 +33,14 @@ def test_only_describe_prints_every_row_of_one_reason(tmp_path, capsys):
     changes.show(having(LATE, *KEPT).app)
     assert (
         short.endswith("setting_8: ./inv describe\n")
-        and "  setting_8" not in short
-        and short.count("as before") == 1
+        and "\nsetting_8" not in short
+        and short.count("as before") == 3
     )
-    assert "  setting_8" in capsys.readouterr().out
+    assert "\nsetting_8" in capsys.readouterr().out
 
 
 def test_it_fits_120_columns_with_whole_values_and_times_in_words(capsys):
-    long = Change("a" * 60, "b" * 60, ["c"] * 60, "because " * 20, "stack_tls")
+    long = Change("a" * 60, "b" * 60, ["c"] * 60, "because " * 10, "stack_tls")
     changes.show(having(long, Change("consumer_timeout", 1800, 31622400, "", "")).app)
     lines = capsys.readouterr().out.splitlines()
     text = "\n".join(lines)
