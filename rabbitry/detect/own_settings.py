@@ -42,6 +42,12 @@ def describes_release(settings: Path) -> bool:
     return "stack_app_source" in stated(settings)
 
 
+def project_in(folder: Path) -> Project:
+    """Read the project in `folder`, with the help of the module that its settings name."""
+    named = re.search(r"""(?m)^stack_app_module: *["']?([\w.:]+)""", user_files.text_of(folder / SETTINGS))
+    return read_project(folder, named[1] if named else "")
+
+
 def around(start: Path) -> tuple[Path, Project | None] | None:
     """Find the Celery project that the folder `start` is in, and return (its top folder, its detected
     Project). The Project is None if the settings file already names the source to deploy.
@@ -53,7 +59,7 @@ def around(start: Path) -> tuple[Path, Project | None] | None:
     below_team = list(takewhile(lambda folder: not (folder / MARK).is_file(), (start, *start.parents)))
     for folder in below_team:
         if (folder / SETTINGS).is_file():
-            return folder, None if describes_release(folder / SETTINGS) else read_project(folder)
+            return folder, None if describes_release(folder / SETTINGS) else project_in(folder)
     for folder in (top for top in _tops(start) if top in below_team):
         project = read_project(folder)
         lists = (path for path in _matching(folder, LISTS) if path.is_file())

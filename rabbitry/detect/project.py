@@ -90,10 +90,13 @@ class Layout:
     guessed: Sequence[Module]
 
 
-def read_project(root: Path) -> Project:
-    """Detect how to deploy the project in the folder `root`, by reading its files without running them."""
+def read_project(root: Path, named: str = "") -> Project:
+    """Detect how to deploy the project in the folder `root`, by reading its files without running them.
+
+    `named` is the user's argument for `celery -A`, for a project whose files show no application.
+    """
     files = SourceFiles.below(root)
-    layout, taken = layout_of(files), Taken()
+    layout, taken = layout_of(files, celery_app.stated(files, named, TOP)), Taken()
     home, image = layout.home, _image(layout)
     installed = installation.of(files, home, image.build if image else ())
     project, listing = Project(root / layout.source, installed, files.unreadable), _listing(layout, installed)

@@ -48,7 +48,7 @@ def open_to_git(environment: Environment) -> list[tuple[str, str]]:
     rows, again = [], f"./inv init --env {environment.name}"
     for path in (path for path in taken if path.relative_to(root).parts[0] == STATE):
         mend = f"git rm -r --cached {from_here(root / STATE)}" if taken[path] else f"see {_rule(path)}"
-        rows = [("edit", f"git takes passwords and logs in {from_here(root / STATE)}: {mend}")]
+        rows = [("edit", f"git takes passwords and logs in {from_here(root / STATE)}:"), ("", mend)]
     for path, why in doubts.items():
         if path not in taken:
             rows.append(("edit", f"git leaves {from_here(path)} out: {why}"))

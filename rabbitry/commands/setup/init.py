@@ -62,7 +62,7 @@ def init(
     if found := None if from_ else _project_around(root):
         folder, project = found
         try:
-            report.table([*_add(folder, project, join), ("next", "./inv up")])
+            _show([*_add(folder, project, join), ("next", "./inv up")])
         except OSError as error:
             raise unwritable(Path(error.filename or folder), error) from error
         return
@@ -82,6 +82,19 @@ def init(
     report.table(
         [*rows, ("defaults", f"{PRODUCT / DECISIONS} lists all variables"), ("next", _next_step(root))]
     )
+
+
+def _show(rows: Sequence[tuple[str, str]]) -> None:
+    """Print rows of a label and a text; a text that is too wide for the screen goes on below.
+
+    A row without a label may be a command to paste, and stays one line.
+    """
+    margin = max(len(label) for label, _ in rows) + 2
+    lines: list[tuple[str, str]] = []
+    for label, text in rows:
+        first, *rest = report.wrapped(text, margin).split("\n") if label else [text]
+        lines += [(label, first), *(("", line) for line in rest)]
+    report.table(lines)
 
 
 def _project_around(root: Path) -> tuple[Path, Project | None] | None:
@@ -115,7 +128,7 @@ def _add_servers(root: Path, env: str, hosts: Sequence[str], *, is_alone: bool) 
         hint = f"./inv new app {shlex.quote(env)}   # an environment of a team's folder"
         raise StackError(message, hint if is_team else f"./inv init && {hint}")
     try:
-        report.table(add_environment(found[0], env, hosts, _series(version())))
+        _show(add_environment(found[0], env, hosts, _series(version())))
     except OSError as error:
         raise unwritable(Path(error.filename or found[0]), error) from error
 

@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.masking import is_s
 
 from rabbitry.commands.setup.new import close_name, name_faults
 from rabbitry.detect import own_settings
-from rabbitry.detect.project import Project, read_project
+from rabbitry.detect.project import Project
 from rabbitry.detect.summary import LEFT_OUT, summary, write_left_out
 from rabbitry.detect.values import Kind
 from rabbitry.errors import Fault, StackError
@@ -47,7 +47,7 @@ def add_environment(folder: Path, name: str, hosts: Sequence[str], versions: str
     """
     environment = of_servers(folder, name)
     named = _checked(environment, hosts)
-    project, settings = read_project(folder), environment.root / projects.SETTINGS
+    project, settings = own_settings.project_in(folder), environment.root / projects.SETTINGS
     decided = own_settings.decided(project, folder)
     database = decided.pop(DATABASE, f'{DATABASE}: ""' if DATABASE in own_settings.stated(settings) else "")
     environment.root.mkdir(mode=0o700, exist_ok=True)

@@ -92,11 +92,12 @@ def test_a_line_without_a_secret_is_not(tmp_path, line):
     ],
     ids=["error", "two documents", "encoding", "utf-16", "deep", "alias"],
 )
-def test_settings_in_doubt_stay_out_of_git(here, capsys, content):
-    shop = with_settings(here, content)
+def test_a_file_in_doubt_stays_out_of_git(here, capsys, content):
+    shop = with_settings(here, b"")
+    (shop / SETTINGS).with_name("more.yml").write_bytes(content)
     in_git(shop)
     servers(here, shop, "web1")
-    assert "settings.yml" not in in_git(shop) and "settings.yml out" in capsys.readouterr().out
+    assert "more.yml" not in in_git(shop) and "more.yml out" in capsys.readouterr().out
 
 
 def test_each_other_file_of_the_folder_is_judged_too(here, capsys):

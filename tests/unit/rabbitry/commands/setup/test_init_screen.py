@@ -19,7 +19,7 @@ from tests.unit.rabbitry.detect.projects import laid
 
 __all__ = ["here"]
 
-MOST_LINES = 15
+MOST_LINES = 17
 SERVERS = {"env": "prod", "host": ["deploy@web1.example.org", "deploy@web2.example.org"]}
 # Those of a project; `faults_of` begins with those of the sample.
 DEFAULTS = {"stack_queues": [], "stack_bindings": [], "stack_workers": [{"name": "default"}]}
@@ -42,14 +42,14 @@ def initialised(here, name, **options):
 def test_the_screen_is_short(here, capsys, name, options):
     initialised(here, name, **options)
     lines = capsys.readouterr().out.replace(str(here.home), "~").splitlines()
-    assert len(lines) <= MOST_LINES and max(map(len, lines)) <= 160, "\n".join(lines)
+    assert len(lines) <= MOST_LINES and max(map(len, lines)) <= 120, "\n".join(lines)
 
 
 @pytest.mark.parametrize("options", [{}, SERVERS], ids=["local", "servers"])
 def test_the_file_that_the_screen_names_has_all_that_is_left_out(here, capsys, options):
     folder = initialised(here, "compose", **options)
     said = capsys.readouterr().out
-    listed = (folder / re.search(r"left out .* listed in (\S+)", said)[1]).read_text()
+    listed = (folder / re.search(r"left out .*\s+listed in (\S+)", said)[1]).read_text()
     assert all(thing in listed and thing not in said for thing in ("EXPOSE", "gnupg", "-O fair"))
     assert "left-out.txt" not in in_git(folder)
 
@@ -70,3 +70,12 @@ def test_what_is_written_passes_the_checks_and_goes_into_git(here, name):
         assert not re.search("watch_inbox|events|clock", str(values.get("stack_app_release_commands")))
         redis = {name for name in values.get("stack_app_environment", ()) if "REDIS" in name}
         assert redis in (set(), {"REDIS_HOST", "REDIS_PASSWORD", "REDIS_DB"})
+
+
+@pytest.mark.parametrize("options", [{}, SERVERS], ids=["local", "servers"])
+def test_a_module_that_only_the_settings_name_is_read(here, capsys, options):
+    files = {"jobs.py": 'import os\napp = make(os.environ["TEA"])', str(SETTINGS): "stack_app_module: jobs\n"}
+    laid(here.home / "shop", files)
+    verb.init(root=here.home / "shop", **options)
+    said = capsys.readouterr().out
+    assert "TEA" in said and "no Celery application" not in said
