@@ -20,8 +20,9 @@ CONTROLS = re.compile(
     r"|\x1b[ -/]*[0-~]"
     r"|[\x00-\x08\x0b-\x1f\x7f-\x9f]"
 )
-# A word with the blanks before it. What stands in backticks is one word, and so is a command of ours.
-WORD = re.compile(r" *(?:`[^`]*`|(?:\./inv|\brabbitry|\beval) [^;`]*|[^ ])+")
+# A word with the blanks before it. What stands in backticks is one word, and so are a command of
+# ours, a shell's line with a comment, and that comment.
+WORD = re.compile(r"^.*?\S(?=   # )|   # .*| *(?:`[^`]*`|(?:\./inv|\brabbitry|\beval) [^;`]*|[^ ])+")
 
 
 def coloured(text: str, colour: str) -> str:

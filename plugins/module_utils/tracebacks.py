@@ -62,12 +62,14 @@ def essentials(lines: Sequence[str]) -> list[str]:
     if errors := [line for line in dict.fromkeys(built) if BUILD_ERROR.search(line)]:
         # The first error causes the others, and a long one of those only repeats the compiler's command.
         return [errors[0], *(line for line in errors[1:FRAMES] if len(line) <= LONG_LINE)]
-    shown, is_foreign = [], False
+    shown: list[str] = []
+    is_foreign = False
     has_own = any(line.startswith('  File "') and not FOREIGN.search(line) for line in lines)
     for line in lines:
         if not line.startswith("    "):
             is_foreign = has_own and line.startswith('  File "') and bool(FOREIGN.search(line))
-        if not is_foreign:
+        # After a gap, a line of code has lost its frame.
+        if not is_foreign and not (line.startswith("    ") and shown[-1:] == [GAP]):
             shown.append(line)
     return shown[-MESSAGE_LINES:]
 

@@ -80,6 +80,8 @@ def finish(application: Application, sent: Sent, wish: Wish) -> int:
         report.foreign(sent.id)
     elif outcome.state == "SUCCESS":
         report.foreign(called.format_value(outcome.value))
+        if outcome.value is None:
+            report.note(f"`{sent.task}` has succeeded, and returns no value")
     elif outcome.traceback:
         report.note(outcome.traceback.rstrip() + "\n")
     if fault:

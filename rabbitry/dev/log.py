@@ -39,9 +39,9 @@ class Log:
             self._flush()
 
     def say(self, text: str) -> None:
-        """Print a message of `dev` itself, wrapped unless it is a shell's line with a comment."""
+        """Print a message of `dev` itself."""
         margin = max(map(len, self._colours)) + len(" | ")
-        self.write(OWN, report.completed(text) if "   # " in text else report.wrapped(text, margin))
+        self.write(OWN, report.wrapped(text, margin))
 
     def failure(self, error: StackError, kind: str = "error") -> None:
         for fault in error.faults:

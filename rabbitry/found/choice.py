@@ -7,10 +7,11 @@ from dataclasses import dataclass
 from urllib.parse import urlsplit
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.dev_loader import ADDRESSES
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some_names
 
 from rabbitry import report
 from rabbitry.controller import programs
-from rabbitry.errors import Fault, StackError, listed
+from rabbitry.errors import Fault, StackError
 from rabbitry.found import model, probe
 from rabbitry.found.environment import FoundEnvironment, machine_stack, others_in_dev
 from rabbitry.found.start_commands import login_command, start_command
@@ -161,7 +162,7 @@ def _shared_queues(environment: FoundEnvironment, broker: OwnBroker) -> Iterator
         if queues and (address.port, address.place) == (own.port, own.place):
             place = "virtual host" if own.kind == AMQP else "database"
             yield Fault(
-                f"`dev` in {other.folder} also takes the tasks of {listed(queues)} at "
+                f"`dev` in {other.folder} also takes the tasks of {some_names(queues)} at "
                 f"{without_password(broker.url)}, and a worker drops the tasks that it does not know",
                 f"kill {pid}   # ends that `dev`; or give one of the projects another {place}",
             )
@@ -176,18 +177,12 @@ def _ask(environment: FoundEnvironment, places: Mapping[str, Place], broker: Own
     count = probe.waiting(places[BROKER].address, queues, broker.client)
     tasks = f"{count:,} tasks wait" if count and count > 1 else f"{count or 'no'} task waits"
     tasks = "not checked: how many tasks wait" if count is None else tasks
-    rows = [
-        (
-            f"  {ROLES[name]}",
-            NAMES[places[name].address.kind],
-            url,
-            f"{tasks} in {listed(queues)}" * (name == BROKER),
-        )
-        for name, url in urls.items()
-    ]
+    rows = [(f"  {ROLES[name]}", NAMES[places[name].address.kind], url) for name, url in urls.items()]
+    of_broker, *others = report.aligned(rows)
     lines = [
         f"`{environment.app()}` can use servers that run on this machine:",
-        *report.aligned(rows),
+        report.wrapped(f"{of_broker}  {tasks} in {some_names(queues, 2)}"),
+        *others,
         "Nothing is installed or changed there, but the workers take the tasks that wait.",
         "A port of this machine may be a tunnel to production.",
     ]

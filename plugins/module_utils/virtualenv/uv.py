@@ -20,6 +20,8 @@ from ..releases.shell_environment import LIBPQ
 
 OLDEST = (3, 11)
 DEADLINE = 600
+# The last lines of a failed command that the run's log gets.
+LOGGED = 200
 # uv prints this before an error message.
 CROSS = "\N{MULTIPLICATION SIGN}"
 
@@ -110,7 +112,7 @@ def run(command: list[str], environment: Mapping[str, str], name: str) -> str:
             line.strip(f"{CROSS} ") for line in lines if line.strip().lower().startswith(("error", CROSS))
         ]
         message = errors[0] if errors else f"status {result.returncode}"
-        raise DeploymentError(f"`{name}` failed: {message}", hint, lines[-20:])
+        raise DeploymentError(f"`{name}` failed: {message}", hint, lines[-LOGGED:])
     return result.stdout
 
 
