@@ -65,7 +65,8 @@ def _with_causes(environment: Environment, overview: Overview) -> Overview:
     effects = {slug for problem in KNOWN for slug in problem.explains}
     found = [finding for finding in overview.findings if not finding.blind]
     if any(finding.severity == "stops" or finding.slug in effects for finding in found):
-        with suppress(StackError):  # the symptoms are shown all the same
+        with suppress(StackError), report.progress() as progress:  # the symptoms are shown all the same
+            progress.tell("Looking for the cause")
             full = doctor.examine(collect.from_hosts(environment), doctor.choose(()))
             return replace(overview, full=tuple(full))
     return overview

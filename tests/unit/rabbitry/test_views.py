@@ -175,6 +175,7 @@ def test_all_views_agree(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPa
 
 
 ENDED = {"host": "localhost", "port": 1, "code": 10, "error": "certificate has expired"}
+REFUSED = {"fault": "HTTP 401: Not_Authorized", "status": 401}
 SILENT = {"answer": {"fault": "no answer"}}
 CLOSED = {"username": "app", "vhost": "app", "code": -1, "text": "[Errno 111] Connection refused"}
 # {trouble: (what a poll sees, the further sections of `doctor`, the beginning of the only command)}
@@ -188,6 +189,16 @@ CAUSES: dict[str, tuple[dict[str, Any], dict[str, Any], str]] = {
     "all ports are closed": (
         SILENT,
         {"rabbitmq": {"login": {"app": CLOSED}}},
+        "./inv restart rabbitmq-server",
+    ),
+    "the broker's database has ended": (
+        {"answer": REFUSED},
+        {
+            "rabbitmq": {
+                **REFUSED,
+                "login": {"app": {**CLOSED, "text": "[Errno 104] Connection reset by peer"}},
+            }
+        },
         "./inv restart rabbitmq-server",
     ),
     "redis is frozen": ({"services": {"redis-server": {"frozen": True}}}, {}, "./inv fix redis/server_down"),

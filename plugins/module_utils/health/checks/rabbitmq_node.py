@@ -13,7 +13,7 @@ from ..finding import QUEUE, Finding
 from ..limits import AT_ONCE, LITTLE_DISK, LONG, STALLED
 from ..server_sections import NO_NODE
 from ..servers import Node
-from .rabbitmq_start import UNAUTHORIZED, cut_lines, last_since_start
+from .rabbitmq_start import UNAUTHORIZED, cut_lines, last_since_start, without_database
 
 MANAGEMENT = "rabbitmq_management"
 
@@ -208,7 +208,7 @@ def bad_credentials(stack: Stack, evidence: Evidence) -> Finding | None:
     broker, login = evidence.broker_details, evidence.login
     if login and login["code"] == REFUSED:
         return Finding(f"RabbitMQ refuses the user `{login['username']}`", (login["text"],))
-    if broker["status"] == UNAUTHORIZED:
+    if broker["status"] == UNAUTHORIZED and not without_database(evidence):
         return Finding(f"RabbitMQ refuses the user `{stack.accounts['admin'].username}`", (broker["fault"],))
     return None
 

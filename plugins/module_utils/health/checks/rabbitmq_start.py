@@ -77,7 +77,21 @@ def node_down(stack: Stack, evidence: Evidence) -> Finding | None:
         return _out_of_reach(stack, evidence, fault) if fault else None
     is_closed = evidence.login is not None and "Connection refused" in evidence.login["text"]
     found = down(evidence, BROKER, *cut_lines(_reason(evidence)))
-    return found or server_finding(evidence, BROKER, fault, is_closed=is_closed)
+    return found or without_database(evidence) or server_finding(evidence, BROKER, fault, is_closed=is_closed)
+
+
+def without_database(evidence: Evidence) -> Finding | None:
+    """The finding for a node that can check no login: its API refuses all, and it drops an AMQP client where
+    it would refuse a wrong password. The log cannot tell, since the disk was full or errors have flooded it.
+    """
+    broker, login = evidence.broker_details, evidence.login
+    if broker["status"] != UNAUTHORIZED or not login or login["code"] != -1 or "timed out" in login["text"]:
+        return None
+    return Finding(
+        "RabbitMQ runs, and cannot check any login", (broker["fault"], f"AMQP: {login['text']}"),
+        service=BROKER, why="its database has ended, as after a full disk", by_hand=True,
+        command=f"./inv restart {BROKER}",
+    )  # fmt: skip
 
 
 def _reason(evidence: Evidence) -> str:
