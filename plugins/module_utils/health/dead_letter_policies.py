@@ -63,7 +63,7 @@ def _needs_policy(app: App, queue: Queue) -> bool:
     queue's arguments, which override every policy.
     """
     if queue.name == app.dead_letters:
-        return queue.type == app.queue_type == "quorum" and f"x-{LIMIT}" not in queue.arguments
+        return queue.type == "quorum" and f"x-{LIMIT}" not in queue.arguments
     return f"x-{EXCHANGE}" not in queue.arguments
 
 

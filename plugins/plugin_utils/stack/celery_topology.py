@@ -79,12 +79,12 @@ def celery_topology(
         # RabbitMQ ignores a whole policy for a classic queue when one of its keys is for quorum queues only.
         name = f"{exchange}-dead-letter{'' if kind == queue_type else f'-{kind}'}"
         topology.policy(name, [queue for queue in queues if kinds[queue] == kind], _dead_letter(dead, kind))
-    keeping = {"delivery-limit": LOOKS} if queue_type == "quorum" else {}
+    # RabbitMQ deletes the oldest. If it refused new ones, quorum queues would hold them, without a limit.
+    limits = {"max-length": dead_letters, "max-length-bytes": dead_letter_bytes(dead_letters)}
+    # The queue keeps its type when the application changes its own, so each type has a policy.
     if dead_letters:
-        # RabbitMQ deletes the oldest. If it refused new ones, quorum queues would hold them, without a limit.
-        keeping |= {"max-length": dead_letters, "max-length-bytes": dead_letter_bytes(dead_letters)}
-    if keeping:
-        topology.policy(dead, [dead], keeping, priority=-1)
+        topology.policy(f"{dead}-classic", [dead], limits, priority=-2)
+    topology.policy(dead, [dead], {"delivery-limit": LOOKS, **(limits if dead_letters else {})}, priority=-1)
     return topology.parts
 
 

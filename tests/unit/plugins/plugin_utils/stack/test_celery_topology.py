@@ -177,10 +177,18 @@ def test_what_would_break_the_topology_is_refused(queues: list[str], queue_type:
             },
         ),
         # One policy, by the name that the stack's queues always had: another would stay beside it.
-        ("classic", {"tasks-dead-letter": "^(a|b)$"}),
+        ("classic", {"tasks-dead-letter": "^(a|b)$", "tasks.dead": r"^(tasks\.dead)$"}),
     ],
 )
 def test_queues_of_each_type_have_one_policy(kind: str, names: dict[str, str]) -> None:
     own = {"b": {"arguments": {"x-max-priority": 3}, "durable": True, "auto_delete": False}}
     policies = celery_topology(["a", "b"], "app", "tasks", kind, own)["policies"]
     assert {policy["name"]: policy["pattern"] for policy in policies} == names
+
+
+@pytest.mark.parametrize("kind", ["classic", "quorum"])
+def test_dead_letters_of_either_type_have_a_policy_whatever_the_application_s_type(kind: str) -> None:
+    *_, classic, quorum = celery_topology(["a"], "app", "tasks", kind, dead_letters=9)["policies"]
+    assert classic["pattern"] == quorum["pattern"] and classic["priority"] < quorum["priority"] < 0
+    assert quorum["definition"].pop("delivery-limit") > ENOUGH_LOOKS
+    assert classic["definition"] == quorum["definition"] and classic["definition"]["max-length"] == 9

@@ -302,7 +302,7 @@ def test_only_a_new_application_gets_a_limit_of_dead_letters_unasked(tmp_path):
         stored = {"application_facts": {"app": facts}}
         plan = planned(ALONE, ALONE["workers"][0], stored=stored, **SILENT)
         definitions = [one["definition"] for one in apps_topology(plan.apps, asked)["policies"]]
-        return [(one["max-length"], one["max-length-bytes"]) for one in definitions if "max-length" in one]
+        return [*{(one["max-length"], one["max-length-bytes"]) for one in definitions if "max-length" in one}]
 
     new = Fit(tmp_path / "new")
     saved = {**new.plan.by_app["app"].celery_app.facts, "directory": str(tmp_path / "state")}
