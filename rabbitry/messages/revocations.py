@@ -1,15 +1,34 @@
-"""Makes a revocation outlast the workers that have confirmed it."""
+"""Checks what is to be revoked, and makes a revocation outlast the workers that have confirmed it."""
 
 from __future__ import annotations
 
+import re
+import shlex
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import revoked
 
-from rabbitry.errors import StackError
-from rabbitry.messages import redis_session
+from rabbitry.errors import Fault, StackError
+from rabbitry.messages import redis_session, results, workers
 from rabbitry.servers.clients import Clients
+
+
+def unusual(ids: Sequence[str]) -> list[str]:
+    """Those of `ids` that are no UUID. They may be IDs all the same: an application can choose its own."""
+    return [word for word in ids if not re.fullmatch(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", word)]
+
+
+def refusals(clients: Clients, ids: Sequence[str]) -> Iterator[Fault]:
+    """Yield a fault for each of `ids` that is a task's name, or whose task has ended."""
+    names = workers.task_names(clients) if unusual(ids) else ()
+    for word in ids:
+        search = f"./inv tasks {shlex.quote(word)}"
+        if any(f".{name}".endswith(f".{word}") for name in names):
+            hint = f"{search}   # lists their IDs; `--empty QUEUE` deletes all tasks that wait"
+            yield Fault(f"`--revoke` takes IDs, and `{word}` is the name of a task", hint)
+        elif (state := results.record(clients, word).get("status")) in results.ENDED:
+            yield Fault(f"the task `{word}` has ended already: {state}", search)
 
 
 def store(clients: Clients, ids: Sequence[str]) -> str:

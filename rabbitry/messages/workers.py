@@ -17,11 +17,9 @@ def at_workers(clients: Clients, wanted: str) -> tuple[list[Found], int]:
     """Ask the workers for their running, reserved and scheduled tasks. Returns those that match `wanted` (all
     for ""), and how many workers answered every question.
     """
-    running = _ask(clients, "active")
+    running = ask(clients, "active")
     # Further questions end with the last answer.
-    held = (
-        [_ask(clients, question, len(running)) for question in ("reserved", "scheduled")] if running else []
-    )
+    held = [ask(clients, question, len(running)) for question in ("reserved", "scheduled")] if running else []
     found = [
         task
         for state, answers in zip((RUNNING, RESERVED, SCHEDULED), [running, *held], strict=False)
@@ -40,13 +38,18 @@ def revoke(clients: Clients, ids: Sequence[str], terminate: bool) -> int:
     answered.
     """
     arguments = {"task_id": list(ids), "terminate": terminate, "signal": "SIGTERM"}
-    return len(_ask(clients, "revoke", arguments=arguments))
+    return len(ask(clients, "revoke", arguments=arguments))
 
 
 def consumed(clients: Clients) -> set[str]:
     """The queues of the workers that answer."""
-    answers = _ask(clients, "active_queues").values()
+    answers = ask(clients, "active_queues").values()
     return {queue["name"] for queues in answers if isinstance(queues, list) for queue in queues}
+
+
+def task_names(clients: Clients) -> set[str]:
+    """The names of the tasks that the first worker to answer has registered."""
+    return {task.partition(" [")[0] for tasks in ask(clients, "registered", 1).values() for task in tasks}
 
 
 def tell(clients: Clients, command: str, arguments: Mapping[str, Any]) -> None:
@@ -54,7 +57,7 @@ def tell(clients: Clients, command: str, arguments: Mapping[str, Any]) -> None:
     _broadcast(clients, command, arguments=arguments)
 
 
-def _ask(
+def ask(
     clients: Clients, question: str, limit: int | None = None, arguments: Mapping[str, Any] | None = None
 ) -> dict[str, Any]:
     """Broadcast a control command to the workers, and return their replies by node name."""

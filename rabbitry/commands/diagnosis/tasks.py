@@ -207,22 +207,13 @@ def revoke_tasks(
 ) -> int:
     """Let the workers throw tasks away that have not begun; `terminate` also ends running ones.
 
-    Redis keeps the IDs for workers that start later. StackError for a task that has ended, and when no worker
-    answers that would have to.
+    Redis keeps the IDs for workers that start later. StackError for a task's name, for a task that has ended,
+    and when no worker answers that would have to.
     """
     stack = current(environment)
     with open_clients(environment, stack, app) as applications:
-        ended = [
-            Fault(
-                f"the task `{identifier}` has ended already: {record['status']}",
-                f"{COMMAND} {identifier}",
-            )
-            for clients in applications
-            for identifier in ids
-            if (record := results.record(clients, identifier)).get("status") in results.ENDED
-        ]
-        if ended:
-            raise StackError.of(ended)
+        if faults := [fault for clients in applications for fault in revocations.refusals(clients, ids)]:
+            raise StackError.of(faults)
         # First, so that a worker which starts meanwhile learns of it in one way or the other.
         unstored = [why for clients in applications if (why := revocations.store(clients, ids))]
         answered = sum(workers.revoke(clients, ids, terminate) for clients in applications)
@@ -232,6 +223,9 @@ def revoke_tasks(
         raise StackError("no worker answered: the tasks are revoked, but none was stopped", "./inv status")
     by = f"as {answered} worker{'s' * (answered != 1)} confirmed" if answered else "though no worker answered"
     report.line(f"revoked, {by}: {' '.join(ids)}")
+    for word in revocations.unusual(ids)[:1]:
+        message = f"`{word}` is not an ID of Celery's form, and only a task with this very ID is revoked"
+        report.warnings([Fault(message, f"{COMMAND} {shlex.quote(word)}")])
     if unstored:
         report.note(f"workers forget that when they restart: {unstored[0]}")
     return 0

@@ -24,7 +24,8 @@ RECORD = {"status": "SUCCESS", "name": "shop.mail", "args": [1], "kwargs": {}, "
 
 
 @pytest.fixture(autouse=True)
-def no_kept_messages(monkeypatch):
+def one_task_and_no_kept_messages(monkeypatch):
+    monkeypatch.setattr(workers, "task_names", lambda _: {"shop.work"})
     monkeypatch.setattr(verb.redis_session, "opened", lambda _: nullcontext(FakeRedis()))
 
 
@@ -248,3 +249,20 @@ def test_a_revocation_is_stored_for_later_workers_or_said_not_to_last(environmen
     monkeypatch.setattr(workers, "revoke", lambda *_: 2)
     verb.revoke_tasks(environment, ["b"])
     assert "workers forget that when they restart: Redis cannot be read" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("name", ["shop.work", "work"])
+def test_a_name_is_not_revoked_as_if_it_were_an_id(environment, monkeypatch, name):
+    monkeypatch.setattr(workers, "revoke", lambda *_: pytest.fail("nothing may be revoked"))
+    with pytest.raises(StackError, match=f"`{name}` is the name of a task") as caught:
+        verb.revoke_tasks(environment, ["b", name])
+    assert caught.value.hint.startswith(f"./inv tasks {name} ")
+
+
+@pytest.mark.parametrize(
+    ("word", "warns"), [("shop.*", True), ("8a071f2e-0b1c-4d5e-8f90-a1b2c3d4e5f6", False)]
+)
+def test_an_id_of_another_form_is_revoked_with_a_warning(environment, monkeypatch, capsys, word, warns):
+    monkeypatch.setattr(workers, "revoke", lambda *_: 1)
+    assert verb.revoke_tasks(environment, [word]) == 0
+    assert ("is not an ID" in capsys.readouterr().err) is warns
