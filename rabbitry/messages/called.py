@@ -38,6 +38,7 @@ class Called:
     task: str
     end: Outcome | None = None
     retry: Outcome | None = None
+    has_started: bool = False
 
 
 def begin(clients: Clients, task: str, countdown: float) -> str:
@@ -59,8 +60,8 @@ def read(clients: Clients, identifier: str) -> Called | None:
     """Read the record of a task that `call` has sent; None if it has not sent it, or more than a day ago."""
     if not identifier.endswith(CALL_MARK):
         return None
-    task, end, retry = clients.records.hmget(CALL + identifier, ["task", "end", "retry"])
-    return Called(_text(task), _outcome(end), _outcome(retry)) if task else None
+    task, end, retry, start = clients.records.hmget(CALL + identifier, ["task", "end", "retry", "start"])
+    return Called(_text(task), _outcome(end), _outcome(retry), bool(start)) if task else None
 
 
 def _text(data: bytes | str) -> str:

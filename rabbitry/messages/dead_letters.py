@@ -15,8 +15,7 @@ from rabbitry.messages.held import Held, Tag, connected, has_delivery_limit, spa
 from rabbitry.messages.search import NO_MEMORY, Tell
 from rabbitry.messages.signals import signals_deferred
 from rabbitry.messages.task_message import TaskMessage, plain, seconds
-from rabbitry.servers.clients import Clients
-from rabbitry.smoke.probe_tasks import PUBLISH_TIMEOUT
+from rabbitry.servers.clients import PUBLISH_TIMEOUT, Clients
 
 # While one process looks at the dead letters, the queue would seem empty to another one. RabbitMQ gives this
 # queue to one connection only, and deletes it when that ends.

@@ -18,8 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.unfinished
 
 from rabbitry.messages.dead_letters import OF_BROKER, Refused
 from rabbitry.messages.signals import signals_deferred
-from rabbitry.servers.clients import Clients
-from rabbitry.smoke.probe_tasks import PUBLISH_TIMEOUT
+from rabbitry.servers.clients import PUBLISH_TIMEOUT, Clients
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -19,8 +19,7 @@ from rabbitry.messages.called import Outcome
 from rabbitry.messages.found import Found, destination
 from rabbitry.messages.search import Search
 from rabbitry.messages.task_message import seconds
-from rabbitry.servers.clients import Clients
-from rabbitry.smoke.probe_tasks import PUBLISH_TIMEOUT
+from rabbitry.servers.clients import PUBLISH_TIMEOUT, Clients
 
 PREFIX = "celery-task-meta-"
 ENDED = ("SUCCESS", "FAILURE", "REVOKED", "REJECTED", "IGNORED")

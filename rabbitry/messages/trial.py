@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import UNFINISHED
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some_names
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
 
 from rabbitry import report
@@ -18,7 +18,7 @@ from rabbitry.messages.access import open_clients
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
-MOST_LINES = 20
+MOST_LINES, MOST_NAMES = 5, 3
 
 
 def judged(by_host: Mapping[str, Mapping[str, Judged]]) -> dict[str, Judged]:
@@ -28,17 +28,17 @@ def judged(by_host: Mapping[str, Mapping[str, Judged]]) -> dict[str, Judged]:
     sums: dict[str, Judged] = {}
     for tasks in by_host.values():
         for task, runs in tasks.items():
-            total = sums.setdefault(task, Judged(ended=0, failed=0, running=0, overdue=0))
+            total = sums.setdefault(task, runs | {"ended": 0, "failed": 0, "running": 0, "overdue": 0})
             for measure in ("ended", "failed", "running", "overdue"):
                 total[measure] += runs[measure]
     return sums
 
 
-def print_judged(tasks: Mapping[str, Judged]) -> None:
+def print_judged(tasks: Mapping[str, Judged], app_option: str) -> None:
     """Print how often each task ran while the new workers were watched, and which did not run."""
     seen = sorted(
         (task for task, runs in tasks.items() if runs["ended"] or runs["running"]),
-        key=lambda task: (-tasks[task]["ended"], task),
+        key=lambda task: (-tasks[task]["failed"], -tasks[task]["change"], -tasks[task]["ended"], task),
     )
     if seen:
         rows = [
@@ -49,8 +49,16 @@ def print_judged(tasks: Mapping[str, Judged]) -> None:
         report.table(rows, ("task on trial", "ended", "of these failed", "still running"))
     if more := len(seen[MOST_LINES:]):
         report.line(f"and {more:,} more")
-    if unseen := sorted(tasks.keys() - {*seen}):
-        report.line(f"\nnot judged, because they did not run: {some_names(unseen, MOST_LINES)}")
+    if unseen := sorted(tasks.keys() - {*seen}, key=lambda task: (-tasks[task]["change"], task)):
+        names = (f"`{task}` (changed)" if tasks[task]["change"] else f"`{task}`" for task in unseen)
+        words = [unseen[0], *(f"{name}={name.upper()}" for name in tasks[unseen[0]]["required"])]
+        report.line("\n" + report.wrapped(f"not judged, because they did not run: {some(names, MOST_NAMES)}"))
+        report.line(f"try    ./inv call {shlex.join(words)}{app_option}")
+
+
+def app_option(environment: Environment, stack: Stack) -> str:
+    """The end of a command for the application of `stack`; "" if the environment has no other."""
+    return f" --app {shlex.quote(stack.app.name)}" if len(Stack.load(environment.stack).apps) > 1 else ""
 
 
 def once_for_each_task(notes: Iterable[Fault]) -> list[Fault]:
@@ -89,9 +97,7 @@ def kept_messages(environment: Environment, stack: Stack, run: str) -> list[Faul
     """
     if not stack.app.task_outcomes:
         return []
-    command = f"./inv tasks --failed {run} --again"
-    if len(Stack.load(environment.stack).apps) > 1:
-        command += f" --app {shlex.quote(stack.app.name)}"
+    command = f"./inv tasks --failed {run} --again{app_option(environment, stack)}"
     try:
         with _redis(environment, stack) as redis:
             messages = kept.end_trial(redis, run)

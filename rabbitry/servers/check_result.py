@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from typing import Any
 
-# The first words of the reason when a check is skipped because the server is managed.
+# How the reason begins when a check is skipped because the server is managed or the workers are busy.
 LEFT_OUT = "left out"
 # Fields that have another name in `--json`.
 JSON_KEYS = {"passed": "kept"}
@@ -42,7 +42,7 @@ class Unreachable(Broken):
 
 @dataclass(frozen=True, kw_only=True)
 class CheckResult:
-    """The result of one check of `smoke`, or of the test tasks at the end of `up`.
+    """The result of one check of `smoke`.
 
     `seconds` is the duration of the probe. `tried` is false when the probe was left out because of an earlier
     fault; such a check has not `passed`.

@@ -26,6 +26,8 @@ if TYPE_CHECKING:
     from celery import Celery
 
 CONNECT_TIMEOUT = 2.0
+# Seconds for a connection, a message and its confirm, of which a busy machine needs several.
+PUBLISH_TIMEOUT = 15.0
 # Seconds after which a client of Redis puts tasks back that workers hold: ours never does.
 NEVER = 10 * 365 * 24 * 3600
 

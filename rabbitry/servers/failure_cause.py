@@ -149,17 +149,22 @@ def count(clients: Clients, queue: str) -> tuple[int, int]:
         raise explain(error, clients.stack) from error
 
 
+def check_servers(clients: Clients) -> None:
+    """Raise the client's error unless the broker takes tasks and Redis takes results."""
+    with contextlib.suppress(OSError, Refused):
+        clients.check_alarms()
+    # Redis answers a ping even if it cannot write for lack of memory or disk, so write a key.
+    clients.redis().setex(WRITTEN, 1, "")
+
+
 def no_answer(clients: Clients, queue: str, waited: float, missing: list[str] | None = None) -> Broken:
     """Find out why a task on `queue` has no result after `waited` seconds; returns the Broken error to raise.
 
     `missing` are the workers' services that have not answered, if others have.
     """
     try:
-        with contextlib.suppress(OSError, Refused):
-            clients.check_alarms()
+        check_servers(clients)
         consumers, ready = count(clients, queue)
-        # Redis answers a ping even if it cannot write for lack of memory or disk, so write a key.
-        clients.redis().setex(WRITTEN, 1, "")
     except Exception as error:
         return explain(error, clients.stack)
     declared = services_of(clients.stack, queue)

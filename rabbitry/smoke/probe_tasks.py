@@ -9,13 +9,11 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from rabbitry.servers.check_result import Broken, Unreachable
-from rabbitry.servers.clients import Clients
+from rabbitry.servers.clients import PUBLISH_TIMEOUT, Clients
 from rabbitry.servers.failure_cause import count, explain, no_answer, services_of
 from rabbitry.servers.wait import Deadline, until, within
 
 PROBE = "rabbitry.probe."
-# Seconds for a connection, a message and its confirm, of which a busy machine needs several.
-PUBLISH_TIMEOUT = 15.0
 
 
 class UnknownToWorker(Broken):

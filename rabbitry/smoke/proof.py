@@ -5,18 +5,21 @@ from __future__ import annotations
 import contextlib
 import time
 from collections import Counter
-from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
 
 from rabbitry import report
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import services
 from rabbitry.report import Progress
-from rabbitry.servers import app_serializer, broker_effect, reach, redis_queues
-from rabbitry.servers.check_result import Broken, CheckResult, Unreachable
+from rabbitry.servers import app_serializer, broker_effect, reach
+from rabbitry.servers.check_result import Broken, Unreachable
 from rabbitry.servers.clients import Clients
 from rabbitry.servers.failure_cause import explain, no_answer, services_of
 from rabbitry.servers.http import Refused
 from rabbitry.servers.wait import Deadline, until
+from rabbitry.smoke.busy import Activity, Backlog
 from rabbitry.smoke.probe_tasks import ProbeTasks, SentTask, UnknownToWorker
 from rabbitry.stack import secrets
 from rabbitry.stack.environment import Environment
@@ -29,93 +32,78 @@ SLOW = 5.0
 MOST_TRIES = 100
 
 
-def prove(
-    environment: Environment, stack: Stack, progress: Progress, excuse: Callable[[], str] = lambda: ""
-) -> None:
-    """Check that the stack works, by running a test task on every queue. Raises StackError with the last log
-    lines of the faulty service.
+@dataclass
+class Proof:
+    """The `seconds` after which each test task came back, and the `backlogs` behind which the others wait."""
 
-    If a task fails, `excuse` is called: when it returns a text, that is a warning instead of the error.
-    Policies and bindings that lose or double tasks are warnings: they may be another administrator's.
+    seconds: list[float] = field(default_factory=list)
+    backlogs: list[Backlog] = field(default_factory=list)
+
+
+def prove(
+    environment: Environment, stack: Stack, progress: Progress, *, trusts_long_tasks: bool = True
+) -> None:
+    """Check that each queue carries a test task, or that its workers are busy as `Activity` defines it.
+
+    Raises StackError with the last log lines of the faulty service. A backlog is a warning. So are policies
+    and bindings that lose or double tasks: they may be another administrator's.
     """
     warnings: list[Fault] = []
     try:
-        _prove(environment, stack, progress, excuse, warnings)
+        with (
+            progress.step("Test tasks") as phase,
+            reach.opened(environment, stack) as there,
+            app_serializer.opened(environment, there.stack),
+        ):
+            stack, passwords = there.stack, secrets.read(environment)
+            try:
+                proofs = [
+                    prove_queues(Clients(part, passwords, there.addresses), DEADLINE, trusts_long_tasks)
+                    for part in stack.per_app()
+                ]
+            finally:
+                warnings += broker_effect.faults(stack, passwords, there.addresses)
+            seconds = [each for proof in proofs for each in proof.seconds]
+            backlogs = [backlog for proof in proofs for backlog in proof.backlogs]
+            carried = len(seconds) + sum(backlog.is_moving for backlog in backlogs)
+            phase.remark = f"{carried} of {sum(len(app.queues) for app in stack.apps)} queues carried a task"
+            if all(app.servers_only for app in stack.apps):
+                phase.remark = "none without workers; the broker takes the login"
+            if max(seconds, default=0.0) > SLOW:
+                phase.remark += f"; slow: the last result came after {max(seconds):.0f} s"
+            if backlogs:
+                backlogs.sort(key=lambda backlog: (backlog.is_moving, -backlog.ready))
+                phase.is_unproven = not backlogs[0].is_moving
+                reasons = "; ".join(shortened(map(str, backlogs), 2))
+                warnings.append(Fault(f"a test task waits for its turn: {reasons}", "./inv tasks"))
+    except Broken as broken:
+        lines = services.last_lines(environment, stack, broken.service) if broken.service else ()
+        raise StackError(broken.cause, broken.hint, lines) from broken
     finally:
         report.warnings(warnings)
-
-
-def _prove(
-    environment: Environment,
-    stack: Stack,
-    progress: Progress,
-    excuse: Callable[[], str],
-    warnings: list[Fault],
-) -> None:
-    with progress.step("Test tasks") as phase:
-        try:
-            with reach.opened(environment, stack) as there, app_serializer.opened(environment, there.stack):
-                stack, addresses = there.stack, there.addresses
-                passwords = secrets.read(environment)
-                try:
-                    kept = [
-                        result
-                        for app_stack in stack.per_app()
-                        for result in prove_queues(app_stack, passwords, DEADLINE, addresses)
-                    ]
-                finally:
-                    warnings += broker_effect.faults(stack, passwords, addresses)
-        except StackError as error:
-            if reason := excuse():
-                phase.remark, phase.is_unproven = reason, True
-                warnings.append(
-                    Fault(f"a test task has not come back; {reason}", "./inv smoke   # when they are done")
-                )
-                return
-            cause = error.__cause__
-            service = cause.service if isinstance(cause, Broken) else ""
-            detail = services.last_lines(environment, stack, service) if service else ()
-            raise StackError(error.message, error.hint, (*error.log, *detail)) from error
-        phase.remark = f"{len(kept)} of {sum(len(app.queues) for app in stack.apps)} queues carried a task"
-        if all(app.servers_only for app in stack.apps):
-            phase.remark = "none without workers; the broker takes the login"
-        slowest = max((result.seconds for result in kept), default=0.0)
-        if slowest > SLOW:
-            phase.remark += f"; slow: the last result came after {slowest:.0f} s"
 
 
 # Seconds for which a broker may refuse the login before that counts as an error.
 REFUSAL_TIMEOUT = 5.0
 
 
-def prove_queues(
-    stack: Stack,
-    secrets: Mapping[str, str],
-    deadline: float = 30.0,
-    addresses: Mapping[str, tuple[str, int]] | None = None,
-) -> list[CheckResult]:
-    """Send a task to every queue with a worker and get its result; returns a passed result for each.
+def prove_queues(clients: Clients, deadline: float, trusts_long_tasks: bool = True) -> Proof:
+    """Send a task to every queue with a worker, and wait for its result or for a sign of busy workers.
 
-    `addresses` as for Clients. Broker and workers have `deadline` seconds to start. The first result then has
-    another `deadline` seconds, and so has each further one after the last, so that slow workers do not fail.
-    StackError names the queue, the service and the cause.
+    Broker and workers have `deadline` seconds to start. The first result then has another `deadline` seconds,
+    and so has each further one after the last, so that slow workers do not fail. Raises Broken.
     """
-    clients, overall = Clients(stack, secrets, addresses), Deadline(deadline)
-    try:
-        _wait_for_consumers(clients, overall)
-        with contextlib.suppress(OSError, Refused):
-            clients.check_alarms()
-        probe_tasks = ProbeTasks(clients)
-        started = time.monotonic()
-        result_deadline = Deadline(deadline)
-        sent = [_send(probe_tasks, queue, result_deadline) for queue in _served(stack)]
-        result_deadline.restart()
-        return _collect(probe_tasks, sent, result_deadline, started)
-    except Broken as broken:
-        raise StackError(broken.cause, hint=broken.hint) from broken
+    _wait_for_consumers(clients, Deadline(deadline))
+    with contextlib.suppress(OSError, Refused):
+        clients.check_alarms()
+    probe_tasks, sending = ProbeTasks(clients), Deadline(deadline)
+    sent = [_send(probe_tasks, queue, sending) for queue in served(clients.stack)]
+    proof, activity = Proof(), Activity(clients, trusts_long_tasks=trusts_long_tasks)
+    collect(probe_tasks, sent, Deadline(deadline), activity, proof)
+    return proof
 
 
-def _served(stack: Stack) -> list[str]:
+def served(stack: Stack) -> list[str]:
     """Return the application's queues that have a worker; `up` warns about the others elsewhere."""
     return [queue for queue in stack.app.queues if services_of(stack, queue)]
 
@@ -126,7 +114,7 @@ def _wait_for_consumers(clients: Clients, overall: Deadline) -> None:
     A broker that does not answer may still be starting. One that refuses the login for REFUSAL_TIMEOUT
     seconds will not accept it later, so that is raised at once.
     """
-    unconsumed = _served(clients.stack)
+    unconsumed = served(clients.stack)
     last_error: Broken | None = None
     refused = Deadline(REFUSAL_TIMEOUT, overall)
 
@@ -134,10 +122,8 @@ def _wait_for_consumers(clients: Clients, overall: Deadline) -> None:
         nonlocal last_error
         try:
             if not clients.stack.has_amqp:
-                # A worker waits for all its queues at once; which, the tasks' results will tell.
-                if redis_queues.consumers(clients.queues(), clients.stack.app.broker_db) != 0:
-                    unconsumed.clear()
-                return not unconsumed
+                # A busy worker may have no connection to Redis, so only the tasks tell who consumes.
+                return bool(clients.queues().ping())
             connection = clients.amqp()
             with contextlib.closing(connection):
                 # A queue that has had a consumer is not checked again.
@@ -171,37 +157,42 @@ def _send(probe_tasks: ProbeTasks, queue: str, deadline: Deadline) -> SentTask:
                 raise
 
 
-def _collect(
-    probe_tasks: ProbeTasks, sent: list[SentTask], deadline: Deadline, started: float
-) -> list[CheckResult]:
-    """Wait for the results of the `sent` test tasks, and return a passed check for each; raises Broken for a
-    wrong or missing result. Each result restarts the deadline.
-    """
-    waiting, kept, tries = list(sent), [], Counter[str]()
+def collect(
+    probe_tasks: ProbeTasks, sent: list[SentTask], deadline: Deadline, activity: Activity, proof: Proof
+) -> None:
+    """Wait for the `sent` additions of 2 and 3, and note in `proof` what becomes of each.
 
-    def finished() -> SentTask | None:
+    Raises Broken for a result that is wrong, or missing without a backlog. Each result restarts the deadline.
+    """
+    waiting, tries, started = list(sent), Counter[str](), time.monotonic()
+
+    def news() -> SentTask | list[Backlog]:
         # Redis on a busy machine may not answer in time. If it never does, the deadline's error names it.
         with contextlib.suppress(Unreachable):
-            return next(filter(probe_tasks.peek, waiting), None)
-        return None
+            if finished := next(filter(probe_tasks.peek, waiting), None):
+                return finished
+        return activity.backlogs(sorted({task.queue for task in waiting}))
 
     while waiting:
-        task = until(finished, deadline)
-        if task is None:
-            raise no_answer(probe_tasks.clients, waiting[0].queue, waiting[0].age)
-        waiting.remove(task)
+        found = until(news, deadline)
+        if found is None:
+            late = waiting[0]
+            raise activity.overdue.get(late.queue) or no_answer(probe_tasks.clients, late.queue, late.age)
+        if isinstance(found, list):
+            proof.backlogs += found
+            waiting = [task for task in waiting if task.queue not in {backlog.queue for backlog in found}]
+            continue
+        waiting.remove(found)
         try:
-            answer = probe_tasks.answer(task)
+            answer = probe_tasks.answer(found)
         except UnknownToWorker:
             # While a hand-built stack moves, its workers share the queue. The next task may reach ours.
-            tries[task.queue] += 1
-            if deadline.passed or tries[task.queue] >= MOST_TRIES:
+            tries[found.queue] += 1
+            if deadline.passed or tries[found.queue] >= MOST_TRIES:
                 raise
-            waiting.append(_send(probe_tasks, task.queue, deadline))
+            waiting.append(_send(probe_tasks, found.queue, deadline))
             continue
         if answer != 5:
-            raise Broken(f"a task on queue {task.queue} adds 2 and 3 and gets {answer!r}")
-        name = f"a task went through queue {task.queue} and came back"
-        kept.append(CheckResult(name=name, passed=True, seconds=time.monotonic() - started))
+            raise Broken(f"a task on queue {found.queue} adds 2 and 3 and gets {answer!r}")
+        proof.seconds.append(time.monotonic() - started)
         deadline.restart()
-    return kept

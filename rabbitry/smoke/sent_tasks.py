@@ -8,12 +8,14 @@ import time
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field
-from functools import partial
+from functools import cached_property, partial
 
 from rabbitry.servers.check_result import Alarm, Broken
 from rabbitry.servers.http import Refused, Response
-from rabbitry.servers.wait import Deadline, until
+from rabbitry.servers.wait import Deadline
+from rabbitry.smoke.busy import Activity, Backlog, Busy
 from rabbitry.smoke.probe_tasks import ProbeTasks, SentTask
+from rabbitry.smoke.proof import Proof, collect, served
 from rabbitry.stack.model import Stack
 
 COUNTDOWN = 2
@@ -33,7 +35,7 @@ class SmokeTasks:
     """The tasks of one `smoke` run. The first use sends them all; if sending one fails, the others go on.
 
     `where` has by queue the tasks that tell which worker ran them, `answers` the workers that have answered,
-    and `named` the other tasks by name.
+    and `named` the other tasks by name. A queue in `backlogs` gets none of the `named` tasks.
     """
 
     probe_tasks: ProbeTasks
@@ -41,6 +43,7 @@ class SmokeTasks:
     where: dict[str, list[SentTask | Broken]] = field(default_factory=dict)
     answers: dict[str, set[str]] = field(default_factory=dict)
     named: dict[str, SentTask | Broken] = field(default_factory=dict)
+    backlogs: dict[str, Backlog] = field(default_factory=dict)
     sent: float = 0.0
     pace: float | None = None
     """Seconds that a worker process needs for two tasks; 0.0 when no task came back."""
@@ -51,8 +54,7 @@ class SmokeTasks:
     """Flower's list of workers, which comes while the tasks run."""
 
     def measure(self) -> None:
-        """Time a few tasks before the others are sent, and save the workers' speed in `pace`; does nothing
-        the second time.
+        """Send a few tasks before the others, to learn `pace` and `backlogs`; does that only once.
 
         There are two tasks for each process, because a worker may replace its processes after each task.
         """
@@ -69,24 +71,24 @@ class SmokeTasks:
         processes = sum(
             max(1, worker.concurrency) for worker in self.stack.app.workers if queue in worker.queues
         )
-        waiting = []
-        for _ in range(min(2 * processes, MOST_MEASURED)):
-            task = self._try(partial(self.probe_tasks.send, "add", 1, 1, queue=queue))
-            if isinstance(task, Broken):
-                return
-            waiting.append(task)
-        started, deadline = time.monotonic(), Deadline(MEASURE_TIMEOUT)
-
-        def all_back() -> bool:
-            for task in [task for task in waiting if self.probe_tasks.peek(task)]:
-                self.probe_tasks.answer(task)
-                waiting.remove(task)
-                self.pace = time.monotonic() - started
-            return not waiting
-
+        timed = min(2 * processes, MOST_MEASURED)
+        queues = [queue] * timed + [other for other in served(self.stack) if other != queue]
+        tasks = [self._try(partial(self.probe_tasks.send, "add", 2, 3, queue=name)) for name in queues]
+        sent, proof = [task for task in tasks if isinstance(task, SentTask)], Proof()
         # Other checks report workers that do not answer.
         with contextlib.suppress(Exception):
-            until(all_back, deadline)
+            collect(self.probe_tasks, sent, Deadline(MEASURE_TIMEOUT), self.activity, proof)
+        self.pace = max(proof.seconds[:timed], default=0.0)
+        self.backlogs = {backlog.queue: backlog for backlog in proof.backlogs}
+
+    @cached_property
+    def activity(self) -> Activity:
+        return Activity(self.probe_tasks.clients)
+
+    def need_free(self, *queues: str) -> None:
+        """Raise Busy if a task would wait behind a backlog in one of `queues`."""
+        for queue in filter(self.backlogs.__contains__, queues):
+            raise Busy(self.backlogs[queue])
 
     @property
     def slack(self) -> float:
@@ -125,6 +127,10 @@ class SmokeTasks:
             self.where[queue] = [
                 self._try(partial(probe_tasks.send, "where", queue=queue)) for _ in range(share)
             ]
+        if self.stack.app.flower:
+            self.flower = ThreadPoolExecutor(1).submit(lambda: probe_tasks.clients.flower(FLOWER_WORKERS))
+        if first in self.backlogs:
+            return
         self.named["stamp"] = self._try(lambda: probe_tasks.send("stamp", queue=first))
         self.named["add"] = self._try(lambda: probe_tasks.send("add", 20, 22, queue=first))
         self.named["flaky"] = self._try(lambda: probe_tasks.send("flaky", 2, RETRY_DELAY, queue=first))
@@ -132,11 +138,10 @@ class SmokeTasks:
         self.named["countdown"] = self._try(
             lambda: probe_tasks.send("stamp", queue=first, countdown=COUNTDOWN)
         )
-        if self.stack.app.flower:
-            self.flower = ThreadPoolExecutor(1).submit(lambda: probe_tasks.clients.flower(FLOWER_WORKERS))
 
     def get(self, name: str) -> SentTask:
-        """A task by name; Broken when it could not be sent."""
+        """A task by name; Broken when it could not be sent, and Busy behind a backlog."""
+        self.need_free(self.stack.app.queues[0])
         self.send()
         task = self.named[name]
         if isinstance(task, Broken):
@@ -144,9 +149,12 @@ class SmokeTasks:
         return task
 
     def answered(self, queue: str) -> set[str]:
-        """The node names of the workers that have answered from a queue so far."""
+        """The node names of the workers that have answered from a queue so far, or are busy with it."""
         self.send()
         known = self.answers.setdefault(queue, set())
+        if queue in self.backlogs:
+            for backlog in (self.backlogs[queue], *self.activity.backlogs([queue])):
+                known |= backlog.nodes
         waiting = self.where[queue]
         for task in list(waiting):
             if isinstance(task, Broken):

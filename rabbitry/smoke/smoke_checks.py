@@ -67,7 +67,10 @@ def smoke(
     if junit and (report := Path(junit)).is_file():
         report.write_text(for_this_installation(report.read_text(encoding="utf-8")), encoding="utf-8")
     _free_last_failure()
-    if not listener.results or code not in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED):
+    if not (listener.results or listener.has_left_out) or code not in (
+        pytest.ExitCode.OK,
+        pytest.ExitCode.TESTS_FAILED,
+    ):
         printed = [line for line in noise.getvalue().splitlines() if line.strip()]
         listener.add(
             CheckResult(
@@ -117,7 +120,7 @@ class _Listener:
 
     def __init__(self, tell: Callable[[CheckResult], None], leave_out: Callable[[str, str], None]) -> None:
         self.tell = tell
-        self.leave_out = leave_out
+        self.leave_out, self.has_left_out = leave_out, False
         self.streams = sys.stdout, sys.stderr
         self.results: list[CheckResult] = []
         self.docstrings: dict[str, str] = {}
@@ -156,6 +159,7 @@ class _Listener:
             # A test is skipped when the stack does not have its service, such as beat or Flower.
             reason = str(report.longrepr[-1] if isinstance(report.longrepr, tuple) else "")
             if LEFT_OUT in reason:
+                self.has_left_out = True
                 self.leave_out(name_of(report.nodeid), reason.partition(f"{LEFT_OUT}: ")[2])
             return
         properties = dict(report.user_properties)

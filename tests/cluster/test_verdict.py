@@ -133,7 +133,7 @@ def test_a_slower_release_stays_with_a_warning_and_a_rollback_fits_the_stack_wit
     said = shop.stays(SECONDS=0.5, POOL="prefork", SLOTS=4)
     assert re.search(r"warning: `shop.order` is slower .* a run takes \d+ ms \(before: \d+ ms\)", said)
     assert (
-        "not judged, because they did not run: `shop.export`, `shop.rare`" in said
+        "not judged, because they did not run: `shop.export`, `shop.rare`" in said.replace(" (changed)", "")
         and shop.settings() != settings
     )
     shop.site.run(["rm", f"{SOURCE}/shop.py"])

@@ -20,6 +20,7 @@ from rabbitry.servers.clients import Clients
 from rabbitry.servers.failure_cause import explain
 from rabbitry.servers.http import Refused
 from rabbitry.servers.wait import Deadline, DeadlinePassed, within
+from rabbitry.smoke.busy import Busy
 from rabbitry.smoke.probe_tasks import ProbeTasks
 from rabbitry.smoke.sent_tasks import SmokeTasks
 from rabbitry.stack.environment import Environment
@@ -147,6 +148,8 @@ def _guarded(item: pytest.Function, call: Any) -> None:
         within(seconds, call, "the check")
     except (Broken, pytest.fail.Exception, pytest.skip.Exception):
         raise
+    except Busy as busy:
+        pytest.skip(f"{LEFT_OUT}: {busy}")
     except Refused as error:
         if _stack(config).managed and error.status in REFUSED:
             pytest.skip(f"{LEFT_OUT}: {error}")

@@ -9,14 +9,19 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings impo
 from rabbitry.call import ending
 from rabbitry.call.application import Application, Request
 from rabbitry.errors import StackError
+from rabbitry.messages import called
 from rabbitry.servers.check_result import Broken
 from rabbitry.servers.clients import Clients
+from rabbitry.servers.wait import Deadline, until
+from rabbitry.smoke.sent_tasks import SmokeTasks
 from rabbitry.stack.environment import Environment
 
 pytestmark = pytest.mark.smoke_check(deadline=15.0, needs=("broker", "publishing", "redis"))
 
 
-def test_the_smoke_task_succeeds(own_task: SmokeTask, clients: Clients, environment: Environment) -> None:
+def test_the_smoke_task_succeeds(
+    own_task: SmokeTask, clients: Clients, environment: Environment, smoke_tasks: SmokeTasks
+) -> None:
     """The smoke task succeeds."""
     application, name = Application(environment, clients), own_task.name
     request = Request(
@@ -28,6 +33,14 @@ def test_the_smoke_task_succeeds(own_task: SmokeTask, clients: Clients, environm
         sent = application.send(request)
     except StackError as error:
         raise Broken(error.message, hint=error.hint) from error
+
+    def has_started() -> bool:
+        noted = called.read(clients, sent.id)
+        return bool(noted and (noted.has_started or noted.end))
+
+    # The task's time limit counts from its start.
+    if not until(has_started, Deadline(smoke_tasks.timeout)):
+        smoke_tasks.need_free(sent.queue)
     outcome, fault = ending.wait(application, sent, ending.Wish(timeout=own_task.timeout), lambda _: None)
     if fault:
         raise Broken(fault.message, hint=fault.hint)

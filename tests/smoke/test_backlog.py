@@ -26,6 +26,7 @@ def test_a_plain_task_overtakes_a_backlog_of_countdown_tasks(
 
     The countdown tasks are callbacks, so that a worker publishes them with the application's settings.
     """
+    smoke_tasks.need_free(*stack.app.queues)
     probe_tasks, slack = smoke_tasks.probe_tasks, round(smoke_tasks.slack)
     heads = {}
     for queue in stack.app.queues:

@@ -10,6 +10,7 @@ from rabbitry.servers.clients import Clients
 from rabbitry.servers.failure_cause import no_answer
 from rabbitry.servers.wait import Deadline, until
 from rabbitry.smoke import many_tasks
+from rabbitry.smoke.busy import LONG
 from rabbitry.smoke.probe_tasks import ProbeTasks
 from rabbitry.smoke.sent_tasks import COUNTDOWN, RETRY_DELAY, SmokeTasks
 from rabbitry.stack.model import Stack, Worker
@@ -17,6 +18,7 @@ from rabbitry.stack.model import Stack, Worker
 pytestmark = pytest.mark.smoke_check(deadline=8.0, needs=("broker", "publishing", "redis"))
 
 
+@pytest.mark.smoke_check(deadline=20.0, needs=("broker", "publishing", "redis"))
 def test_a_worker_takes_tasks(
     consumption: tuple[Worker, str], smoke_tasks: SmokeTasks, clients: Clients, stack: Stack
 ) -> None:
@@ -30,7 +32,9 @@ def test_a_worker_takes_tasks(
         return len(nodes) >= wanted
 
     smoke_tasks.send()
-    if not until(answered, Deadline(max(0.0, smoke_tasks.timeout - smoke_tasks.age))):
+    # It takes some time to see that a worker runs long tasks.
+    least = 3 * LONG if queue in smoke_tasks.backlogs else 0.0
+    if not until(answered, Deadline(max(least, smoke_tasks.timeout - smoke_tasks.age))):
         raise no_answer(clients, queue, smoke_tasks.age, missing=[worker.service])
 
 
@@ -56,6 +60,7 @@ def test_hundreds_of_short_tasks_drain_on_every_worker(smoke_tasks: SmokeTasks) 
 
     This comes early: meanwhile the tasks of the following checks wait for their time.
     """
+    smoke_tasks.need_free(*smoke_tasks.stack.app.queues)
     smoke_tasks.send()
     many_tasks.drain(smoke_tasks)
     smoke_tasks.drained = smoke_tasks.age

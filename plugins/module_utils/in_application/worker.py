@@ -7,6 +7,7 @@ interrupted: the program then finishes the replacement that it has begun.
 
 from __future__ import annotations
 
+import inspect
 import json
 import os
 import signal
@@ -16,7 +17,8 @@ import uuid
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from importlib import import_module
-from typing import Any
+from pathlib import Path
+from typing import Any, TypedDict
 
 from ..masking import mask_exception_text
 from ..redis.keys import CALL, CALL_KEPT, CALL_MARK
@@ -24,6 +26,19 @@ from ..redis.keys import CALL, CALL_KEPT, CALL_MARK
 INTERNAL = ("celery.", "rabbitry.")
 # Seconds for a worker's answer, and for which this program goes on alone without any.
 ANSWER, ALONE = 2.0, 300
+# What a release has changed of a task.
+NOTHING, ITS_FILE, ITS_FUNCTION = range(3)
+
+
+class SmokeEnd(TypedDict, total=False):
+    """A smoke task's last state. While it is PENDING in `queue`, the workers that answer have `consumed`."""
+
+    state: str
+    error: str
+    traceback: str
+    id: str
+    queue: str
+    consumed: list[str]
 
 
 class Workers:
@@ -52,8 +67,8 @@ class Workers:
         """A worker's answer to a method of Celery's `inspect`; None without one."""
         if not self.app.conf.worker_enable_remote_control:
             return None
-        inspect = self.app.control.inspect([self.node(name)], timeout=ANSWER, limit=1)
-        return (getattr(inspect, question)() or {}).get(self.node(name))
+        asked = self.app.control.inspect([self.node(name)], timeout=ANSWER, limit=1)
+        return (getattr(asked, question)() or {}).get(self.node(name))
 
     def tasks(self, name: str) -> list[dict[str, Any]] | None:
         """The tasks that a worker runs or has reserved; None if it does not answer."""
@@ -154,6 +169,26 @@ class Workers:
         """The names of the application's own tasks."""
         return sorted(task for task in self.app.tasks if not task.startswith(INTERNAL))
 
+    def changes(self, old_release: str) -> dict[str, tuple[int, list[str]]]:
+        """For each own task, what has changed since `old_release`, and its required parameters."""
+        found = {}
+        for name in self.declared():
+            function, change, required = inspect.unwrap(self.app.tasks[name].run), NOTHING, []
+            # A task of an installed package is in no release.
+            with suppress(OSError, TypeError, ValueError):
+                required = [
+                    one.name
+                    for one in inspect.signature(self.app.tasks[name].run).parameters.values()
+                    if one.default is one.empty and one.kind not in (one.VAR_POSITIONAL, one.VAR_KEYWORD)
+                ]
+                new = Path(inspect.getfile(function)).resolve()
+                old = Path.cwd().with_name(old_release) / new.relative_to(Path.cwd())
+                before = old.read_text("utf-8", "replace") if old.exists() else ""
+                if before != new.read_text("utf-8", "replace"):
+                    change = ITS_FILE if inspect.getsource(function) in before else ITS_FUNCTION
+            found[name] = change, required
+        return found
+
     def _send_probes(self, queues: Sequence[str]) -> None:
         """Send a test task to each queue through the default exchange, which needs no bindings."""
         from kombu import Exchange, Queue
@@ -184,26 +219,32 @@ class Workers:
             return {_text(name): _text(value) for name, value in answer.items()}
         return None if answer is None else _text(answer)
 
-    def run(self, task: Mapping[str, Any]) -> dict[str, Any]:
-        """Send a `SmokeTask` as `./inv call` does and wait for it; returns its state, error and traceback, or
-        {} if it does not end in time.
-        """
+    def run(self, task: Mapping[str, Any], patience: float) -> SmokeEnd:
+        """Send a `SmokeTask` as `./inv call` does; wait `patience` seconds for its start, then its end."""
         call = import_module("rabbitry_call")
         if task["name"] not in self.app.tasks:
             return {"state": "FAILURE", "error": "the release has no task of this name"}
         client, identifier = call.client(self.app), str(uuid.uuid4())[: -len(CALL_MARK)] + CALL_MARK
-        key, deadline = CALL + identifier, time.monotonic() + task["timeout"]
+        key = CALL + identifier
         client.pipeline().hset(key, "task", task["name"]).expire(key, CALL_KEPT).execute()
         request = {"task": task["name"], "args": task["args"], "kwargs": task["kwargs"] or {}}
-        call.send(
+        queue = call.send(
             self.app, {**request, "id": identifier, "queue": task["queue"], "countdown": 0, "entry": ""}
-        )
-        while not (end := client.hget(key, "end")) and time.monotonic() < deadline:
-            time.sleep(0.05)
-        texts = (
-            {name: json.loads(end).get(name, "") for name in ("state", "error", "traceback")} if end else {}
-        )
-        return {name: mask_exception_text(text, os.environ.copy()) for name, text in texts.items()}
+        )["queue"]
+
+        def is_noted(seconds: float, *fields: str) -> bool:
+            deadline = time.monotonic() + seconds
+            while not (found := any(client.hmget(key, fields))) and time.monotonic() < deadline:
+                time.sleep(0.05)
+            return found
+
+        if not is_noted(patience, "start", "end"):
+            answers = (self.app.control.inspect(timeout=ANSWER).active_queues() or {}).values()
+            consumed = [one.get("alias") or one["name"] for queues in answers for one in queues]
+            return {"state": "PENDING", "id": identifier, "queue": queue, "consumed": consumed}
+        end = json.loads(client.hget(key, "end")) if is_noted(task["timeout"], "end") else {}
+        error, lines = (mask_exception_text(end.get(n, ""), {**os.environ}) for n in ("error", "traceback"))
+        return {"state": end.get("state", "STARTED"), "error": error, "traceback": lines}
 
     def finish_alone(self) -> None:
         """Finish an interrupted deployment: shut down each worker that no longer consumes once it is idle,

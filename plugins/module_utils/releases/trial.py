@@ -24,6 +24,8 @@ from .worker_check import Remote, Unanswered
 # A task flows if a run has ended within so many seconds.
 FLOWING = 15.0
 POLL = 0.5
+# Seconds for which a smoke task may wait for its start, and after another one has waited in vain.
+PATIENCE, SHORT_PATIENCE = 30.0, 3.0
 LINES = 15
 # Celery's `chord_unlock` is retried by design, and the stack's own tasks are not recorded.
 FOREIGN = ("celery.", "rabbitry.")
@@ -36,12 +38,15 @@ HINT_OVERDUE = (
 class Judged(TypedDict):
     """How many runs of one task were seen while a new release was watched: `ended`, `failed` and still
     `running`. `overdue` counts the running ones that take too long, unless the old release's runs do too.
+    `change` grows with what the release has changed of the task, and `required` are its parameters.
     """
 
     ended: int
     failed: int
     running: int
     overdue: int
+    change: int
+    required: list[str]
 
 
 class TasksFail(Exception):
@@ -179,9 +184,12 @@ class Trial:
         """Add a new worker's task counts from the last reading (`look`) to `judged`, and add a warning to
         `notes` for each thing that `verdict` found odd but not clearly worse, such as a slower task.
         """
-        for task in {*self.remote.declared(), *look.own}:
+        changes = self.remote.changes(self.old.release)
+        for task in {*changes, *look.own}:
+            change, required = changes.get(task, (0, []))
+            unseen = Judged(ended=0, failed=0, running=0, overdue=0, change=change, required=required)
             runs, baseline = look.own.get(task, Runs()), verdict.baseline(task)
-            judged = self.judged.setdefault(task, Judged(ended=0, failed=0, running=0, overdue=0))
+            judged = self.judged.setdefault(task, unseen)
             judged["ended"] += runs.ended
             judged["failed"] += runs.failed
             judged["running"] += runs.running_for(0)
@@ -201,23 +209,39 @@ class Trial:
             self.notes.append({"message": message, "hint": "./inv tasks --failed   # or: ./inv rollback"})
 
     def run_smoke_tasks(self, service: Service) -> None:
-        """Send the inventory's smoke tasks one after another; raises TasksFail for the first that does not
-        succeed.
+        """Send the inventory's smoke tasks one after another; raises TasksFail for the first that fails.
+
+        One that waits for a worker is a warning: the test tasks tell busy workers from stuck ones.
         """
+        patience = PATIENCE
         for task in self.smoke_tasks:
+            name = f"the smoke task `{task.name}`"
             try:
-                end = self.remote.run(task)
+                end = self.remote.run(task, patience)
             except (Unanswered, TimeoutError) as error:
                 end = {"state": "FAILURE", "error": masked(f"it could not be sent: {error}", ())}
-            if end.get("state") == "SUCCESS":
+            if end["state"] == "SUCCESS":
                 continue
-            what = f"failed: {end.get('error') or end['state']}" if end else f"took over {task.timeout} s"
+            if end["state"] == "PENDING" and self._has_worker(end["queue"], end["consumed"]):
+                message = f"{name} was not judged: it waits behind other tasks in queue {end['queue']}"
+                self.notes.append({"message": message, "hint": f"./inv tasks {end['id']}   # shows its end"})
+                patience = SHORT_PATIENCE
+                continue
+            what = {
+                "PENDING": f"stays in queue {end.get('queue')}, from which no worker takes tasks",
+                "STARTED": f"took over {task.timeout} s",
+            }.get(end["state"], f"failed: {end.get('error') or end['state']}")
             lines = end.get("traceback", "").splitlines()[-LINES:]
-            name = f"the smoke task `{task.name}`"
             raise TasksFail(
                 f"{name} did not succeed",
                 ServiceFault(f"{name} {what}", HINT, tuple(lines), service=service.name),
             )
+
+    def _has_worker(self, queue: str, consumed: list[str]) -> bool:
+        """Whether a worker may take tasks from `queue`; those that have answered take from `consumed`."""
+        with self._reading():
+            consumed = consumed + [name for one in self._workers(self.new) for name in one.queues or ()]
+        return queue in consumed or not consumed
 
     def harm(self) -> str:
         """A sentence on how many tasks have failed under the new release; "" for none. Call it after that

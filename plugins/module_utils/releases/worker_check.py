@@ -160,9 +160,9 @@ class Remote:
         """The Celery node name of the worker that `service` runs. Raises Unanswered, TimeoutError."""
         return str(self._call("node", option_value(service, "-n")))
 
-    def declared(self) -> list[str]:
-        """The names of the tasks that the release in use declares. Raises Unanswered, TimeoutError."""
-        return list(self._call("declared"))
+    def changes(self, old_release: str) -> dict[str, tuple[int, list[str]]]:
+        """The tasks of the release in use, as of `Workers.changes`. Raises Unanswered, TimeoutError."""
+        return dict(self._call("changes", old_release))
 
     def call(self, *words: str) -> str | None:
         """Run a Redis command in the application's database, and return its answer as a text, or None. Raises
@@ -175,11 +175,10 @@ class Remote:
         """Run a Redis command that returns a hash in the application's database; returns it as a dict."""
         return dict(self._call("redis", *words) or {})
 
-    def run(self, task: SmokeTask) -> dict[str, Any]:
-        """Send a smoke task and wait for it. Returns its {"state", "error", "traceback"}, or {} if it has not
-        ended in time. Raises Unanswered, TimeoutError.
-        """
-        return dict(self._call("run", asdict(task), seconds=task.timeout))
+    def run(self, task: SmokeTask, patience: float) -> worker.SmokeEnd:
+        """Send a smoke task that has `patience` seconds to start. Raises Unanswered, TimeoutError."""
+        end: worker.SmokeEnd = self._call("run", asdict(task), patience, seconds=patience + task.timeout)
+        return end
 
     def end(self) -> None:
         """End the helper process that talks to the workers, if it runs."""

@@ -16,7 +16,6 @@ from rabbitry.commands.daily.rollback import KILLED
 from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import code_deploy, releases, unchanged, way_back
-from rabbitry.hosts.ask import host_states
 from rabbitry.hosts.releases import new_run
 from rabbitry.messages import trial
 from rabbitry.report import Progress
@@ -24,7 +23,6 @@ from rabbitry.servers.clients import import_meanwhile
 from rabbitry.smoke.proof import prove
 from rabbitry.stack import absent, changes, dev_lock
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
 
 UNFINISHED = Fault(
@@ -67,7 +65,7 @@ def deploy(
             judged = trial.judged(outcome.judged)
             # The release may have brought other queues or another serializer.
             stack = Stack.load(environment.stack).only(stack.app.name)
-            prove(environment, stack, progress, partial(_waiting, environment, stack, judged))
+            prove(environment, stack, progress, trusts_long_tasks=not _overdue(judged))
         except StackError as error:
             is_interrupted = error.exit_code == playbooks.INTERRUPTED
             # To roll back would wait for the same tasks that the user did not want to wait for.
@@ -87,7 +85,7 @@ def deploy(
         for host, history in after.items()
     }
     releases.print_change(before, after)
-    trial.print_judged(judged)
+    trial.print_judged(judged, trial.app_option(environment, stack))
     changes.show_new(environment, Stack.load(environment.stack))
     report.line("\nback   ./inv rollback")
     # Warnings that ask for a deployment were about the time before this one.
@@ -136,21 +134,6 @@ def _put_in_use(
     import_meanwhile()
     played = playbooks.run("deploy", environment, extra=extra, listen=progress.hear)
     return code_deploy.Outcome(is_done=True, notes=[*outcome.notes, *played.notes], judged=played.answers)
-
-
-def _waiting(environment: Environment, stack: Stack, judged: Mapping[str, Judged]) -> str:
-    """Return a text that says how many messages wait in each queue, which excuses late test tasks after a
-    deployment; "" if none wait. `judged` has each task's counts of runs under the new release.
-
-    Each worker was already checked during the deployment, so a long queue is no fault of the release, unless
-    its runs are overdue.
-    """
-    if _overdue(judged):
-        return ""
-    broker = Overview(stack, host_states(environment, stack)).for_app(stack.app).broker_figures
-    ready = {queue["name"]: queue["ready"] for queue in broker["queues"]}
-    waiting = [f"{ready[queue]} in {queue}" for queue in stack.app.queues if ready.get(queue)]
-    return f"messages wait before it: {', '.join(waiting)}" if waiting else ""
 
 
 def _overdue(judged: Mapping[str, Judged]) -> list[Fault]:

@@ -294,15 +294,21 @@ def note(app: Celery, identifier: str, state: str, **facts: Any) -> None:
             if "traceback" in facts:
                 facts["traceback"] = mask_exception_text(facts["traceback"], os.environ.copy())
             text = json.dumps({"state": state, "time": time.time(), **facts})
-            redis.pipeline().hset(key, "retry" if state == states.RETRY else "end", text).expire(
-                key, CALL_KEPT
-            ).execute()
+            field = {states.STARTED: "start", states.RETRY: "retry"}.get(state, "end")
+            redis.pipeline().hset(key, field, text).expire(key, CALL_KEPT).execute()
     except Exception as error:
         complain(error)
 
 
 def is_called(identifier: object) -> bool:
     return isinstance(identifier, str) and identifier.endswith(CALL_MARK)
+
+
+@signals.task_prerun.connect
+@quietly
+def note_start(sender: Any, task_id: str, **_: object) -> None:
+    if is_called(task_id):
+        note(sender.app, task_id, states.STARTED)
 
 
 @signals.task_postrun.connect

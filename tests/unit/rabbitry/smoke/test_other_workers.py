@@ -30,11 +30,13 @@ class SharedQueue(ProbeTasks):
 
 
 def collect(tasks: SharedQueue):
-    return proof._collect(tasks, [tasks.send(queue="celery")], Deadline(600), 0)
+    found = proof.Proof()
+    proof.collect(tasks, [tasks.send(queue="celery")], Deadline(600), proof.Activity(tasks.clients), found)
+    return found
 
 
 def test_the_queue_passes_once_a_worker_of_the_stack_gets_a_task() -> None:
-    assert [result.passed for result in collect(SharedQueue(3))] == [True]
+    assert len(collect(SharedQueue(3)).seconds) == 1
 
 
 def test_it_fails_if_only_other_workers_get_them() -> None:

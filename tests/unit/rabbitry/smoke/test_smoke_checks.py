@@ -12,7 +12,8 @@ import pytest
 
 from rabbitry.errors import StackError
 from rabbitry.servers import clients
-from rabbitry.servers.check_result import CheckResult
+from rabbitry.servers.check_result import Broken, CheckResult
+from rabbitry.servers.clients import Clients
 from rabbitry.smoke.proof import prove_queues
 from rabbitry.smoke.smoke_checks import as_json, name_of, smoke, title_of
 from rabbitry.stack.environment import Environment
@@ -108,8 +109,6 @@ def test_the_printed_sentence_is_the_first_line_of_the_docstring() -> None:
 
 def test_the_proof_names_a_broker_that_is_down(closed: int) -> None:
     down: Stack = stack(amqp=closed, management=closed, redis=closed)
-    with pytest.raises(
-        StackError, match=f"rabbitmq-server refuses connections at 127.0.0.1:{closed}"
-    ) as caught:
-        prove_queues(down, SECRETS, deadline=0.3)
+    with pytest.raises(Broken, match=f"rabbitmq-server refuses connections at 127.0.0.1:{closed}") as caught:
+        prove_queues(Clients(down, SECRETS), deadline=0.3)
     assert caught.value.hint == "./inv logs rabbitmq-server"

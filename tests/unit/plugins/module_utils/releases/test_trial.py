@@ -75,8 +75,8 @@ class Stream:
         self.watched = service.name
         return service.name
 
-    def declared(self):
-        return ["shop.rare", "shop.work"]
+    def changes(self, old_release):
+        return {"shop.rare": (0, []), "shop.work": (0, [])}
 
     def pairs(self, _, key):
         key = key.removeprefix("rabbitry:outcomes:")
@@ -94,7 +94,7 @@ class Stream:
         """Only an old worker has begun tasks at the time of the question."""
         return set() if service.name.partition(".")[0] in self.machine.starts() else self.tasks
 
-    def run(self, task):
+    def run(self, task, patience):
         self.machine.hand.calls.append(f"start {task.name}")
         return self.ends.get(task.name, {})
 
@@ -270,7 +270,14 @@ def test_a_record_that_cannot_be_read_is_a_note(stream):
 
 @pytest.mark.parametrize(
     ("end", "said"),
-    [({"state": "FAILURE", "error": "OSError: no"}, "failed: OSError: no"), ({}, "took over 5 s")],
+    [
+        ({"state": "FAILURE", "error": "OSError: no"}, "failed: OSError: no"),
+        ({"state": "STARTED"}, "took over 5 s"),
+        (
+            {"state": "PENDING", "queue": "b", "consumed": ["a"]},
+            "stays in queue b, from which no worker takes tasks",
+        ),
+    ],
 )
 def test_smoke_tasks_must_succeed_after_the_last_worker(stream, end, said):
     stream.ends = {"first": {"state": "SUCCESS"}, "second": end}
@@ -279,3 +286,10 @@ def test_smoke_tasks_must_succeed_after_the_last_worker(stream, end, said):
     )
     assert str(error).endswith(f"the smoke task `second` {said}")
     assert stream.machine.starts() == ["one", "two", "first", "second", "one", "two"]
+
+
+def test_a_smoke_task_behind_other_tasks_is_a_warning(stream):
+    stream.ends = {"first": {"state": "PENDING", "id": "7c1e", "queue": "a", "consumed": ["a"]}}
+    stream.deploy(smoke_tasks=[SmokeTask("first")])
+    assert Release.linked(stream.machine.home) == B
+    assert "`first` was not judged: it waits behind other tasks" in stream.trial.notes[-1]["message"]

@@ -164,3 +164,12 @@ def test_after_an_interruption_the_program_ends_the_old_worker_and_then_the_temp
     asking.end()
     alone = ["shutdown w", "shutdown w.temporary"] * is_interrupted
     assert (tmp_path / "current/told").read_text().splitlines() == ["cancel a", "cancel b", *alone]
+
+
+@pytest.mark.parametrize(("edit", "change"), [(("", ""), 0), (("noise", "sound"), 1), (("pass", "1"), 2)])
+def test_a_release_tells_what_it_has_changed_of_each_task(remote, tmp_path: Path, edit, change) -> None:
+    asking, new = remote(), tmp_path / "current/shop.py"
+    new.write_text(new.read_text().replace("600)\ndef sell(", "600, bind=True)\ndef sell(self, item, n=1"))
+    (tmp_path / "old").mkdir()
+    (tmp_path / "old/shop.py").write_text(new.read_text().replace(*edit))
+    assert asking.changes("old") == {"shop.sell": [change, ["item"]]}

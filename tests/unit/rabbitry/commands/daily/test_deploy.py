@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
 from contextlib import nullcontext
 from pathlib import Path
 from typing import Any
@@ -82,15 +81,9 @@ class Site:
             name: {"releases": {"app": one}, "broker": {"queues": queues}} for name, one in self.told.items()
         }
 
-    def prove(
-        self, environment: Environment, stack: Any, progress: Any, excuse: Callable[[], str] = str
-    ) -> None:
-        if self.unproven and not self.excused(excuse()):
+    def prove(self, *_: Any, trusts_long_tasks: bool = True) -> None:
+        if self.unproven and not (self.ready and trusts_long_tasks):
             raise StackError("no answer", "./inv logs")
-
-    def excused(self, said: str) -> str:
-        self.said = said
-        return said
 
     def release(self, name: str) -> str:
         current = ReleaseHistory.read(self.told[name]).current
@@ -103,8 +96,7 @@ def site(monkeypatch: pytest.MonkeyPatch) -> Site:
     monkeypatch.setattr(playbooks, "run", made.run)
     monkeypatch.setattr(rollback, "new_run", lambda: "run-1")
     monkeypatch.setattr(deploy, "new_run", lambda: "run-1")
-    for module in (releases, deploy):
-        monkeypatch.setattr(module, "host_states", made.host_states)
+    monkeypatch.setattr(releases, "host_states", made.host_states)
     for module in (rollback, deploy):
         monkeypatch.setattr(module, "prove", made.prove)
     monkeypatch.setattr(way_back.WayBack, "_ask", made.ask)
@@ -184,7 +176,6 @@ def test_a_release_without_proof_goes_back_everywhere(environment: Environment, 
 def test_a_proof_behind_many_messages_is_no_fault(environment: Environment, site: Site) -> None:
     site.unproven, site.ready = True, {"math": 5000, "not ours": 7, "default": 0}
     deploy.deploy(environment)
-    assert site.said == "messages wait before it: 5000 in math"
     assert site.release("web1") == "b"
 
 
@@ -283,8 +274,15 @@ def test_a_killed_task_is_named_with_its_own_exit_code_and_the_release_stays(
     assert (caught.value.faults, caught.value.exit_code, site.release("web1")) == ((killed,), 3, "b")
 
 
-def runs(ended=0, failed=0, running=0, overdue=0):
-    return {"ended": ended, "failed": failed, "running": running, "overdue": overdue}
+def runs(ended=0, failed=0, running=0, overdue=0, change=0, required=()):
+    return {
+        "ended": ended,
+        "failed": failed,
+        "running": running,
+        "overdue": overdue,
+        "change": change,
+        "required": required,
+    }
 
 
 def test_what_was_judged_and_what_was_not_seen_is_printed(environment, site, capsys):
@@ -293,6 +291,15 @@ def test_what_was_judged_and_what_was_not_seen_is_printed(environment, site, cap
     out = capsys.readouterr().out
     assert ["shop.work", "40", "2", "4"] in map(str.split, out.splitlines())
     assert "not judged, because they did not run: `shop.rare`" in out
+
+
+def test_changed_tasks_come_first_among_the_unseen_with_a_call(environment, site, capsys):
+    changed = {"shop.y": runs(change=1), "shop.z": runs(change=2, required=["order"])}
+    site.judged = {"web1": {f"shop.a{number}": runs() for number in range(30)} | changed}
+    deploy.deploy(environment)
+    out = capsys.readouterr().out
+    assert "did not run: `shop.z` (changed), `shop.y` (changed), `shop.a0` and 29 more" in out
+    assert "./inv call shop.z order=ORDER\n" in out
 
 
 def test_a_queue_behind_overdue_tasks_does_not_excuse_the_test_task(environment, site):
