@@ -62,7 +62,7 @@ KNOWN = (
     (r"Unable to find zbar shared library", "libzbar0"),
     (r"cannot load library 'libgobject-2|cannot load library 'libpango", "libpangoft2-1.0-0"),
     (r"libxml2 and libxslt development packages", "libxml2-dev libxslt1-dev"),
-    (r"xmlsec", "libxmlsec1-dev pkg-config gcc python3-dev"),
+    (r"`xmlsec|xmlsec[1/]", "libxmlsec1-dev pkg-config gcc python3-dev"),
     (r"openssl/\w+\.h", "libssl-dev gcc python3-dev"),
     (r"krb5-config|gssapi\.h", "libkrb5-dev gcc python3-dev"),
     (r"gdal-config|\bgdal\.h", "libgdal-dev g++ python3-dev"),
@@ -71,7 +71,7 @@ KNOWN = (
     (r"[Cc]an't find Rust|cargo\b.*not (?:found|installed)", "cargo gcc"),
     (r"Git executable not found", "git"),
     (r"\bffi\.h\b", "libffi-dev gcc python3-dev"),
-    (r"\b(?:lber|ldap)\.h\b|`python-ldap=", "libldap-dev libsasl2-dev gcc"),
+    (r"\b(?:lber|ldap)\.h\b|`python-ldap=", "libldap-dev libsasl2-dev gcc python3-dev"),
     (
         r"\bPython\.h\b|(?:gcc|cc|clang)\S*'?:? (?:failed: )?No such file or directory"
         r"|No such file or directory: '\S*(?:gcc|cc|g\+\+)'|need a C compiler"
