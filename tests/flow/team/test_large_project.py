@@ -85,10 +85,13 @@ def test_schedule_has_every_entry_and_status_a_few(laptop: Laptop, ending: str) 
 
 
 def test_json_has_everything(laptop: Laptop) -> None:
-    laptop.type("rabbitry status --json >~/status.json")
-    text = json.dumps(json.loads(laptop.host.run("cat /home/dev/status.json").out))
-    for name, count in (("documents_slow_", 40), ("rebuild_search_index_", 30), ("index, part ", 30)):
-        assert all(f'{name}{number}"' in text for number in range(count)), name
+    def document(command: str) -> dict:
+        laptop.type(f"rabbitry {command} --json >~/answer.json")
+        return json.loads(laptop.host.run("cat /home/dev/answer.json").out)
+
+    status = document("status")
+    assert sum(queue["name"].startswith("documents_") for queue in status["broker"]["queues"]) == 40
+    assert len(status["tasks"]) == len(document("schedule")["entries"]) == 30
 
 
 @ENDINGS
