@@ -132,12 +132,14 @@ def broker_url(app: Any) -> str:
 
 def backend_url(app: Any) -> str:
     """The URL of the application's result backend, with what settings such as `redis_password` add to it."""
-    from celery.backends.redis import RedisBackend
     from kombu.utils.url import as_url, url_to_parts
 
     url = app.backend_cls or app.conf.result_backend
     if not isinstance(url, str) or url.partition("://")[0] != "redis":
         return url if isinstance(url, str) else ""
+    # This import needs the package `redis`.
+    from celery.backends.redis import RedisBackend
+
     # `app.backend` would keep these settings, which a later signal handler may still change.
     given = RedisBackend(app=app, url=None if url == "redis" else url).connparams
     used = (given["host"], int(given["port"]), given.get("username"), given.get("password"), str(given["db"]))

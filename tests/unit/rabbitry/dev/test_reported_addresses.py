@@ -1,5 +1,7 @@
 """A worker reports the address and the login that Celery's own connections use."""
 
+import sys
+
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import dev_loader
 from celery import Celery
@@ -44,3 +46,8 @@ def test_settings_complete_the_broker(url, settings, used):
 def test_a_whole_url_stays_as_it_is_written(url):
     found = reported(broker_url=url, result_backend=url)
     assert found["broker"] == found["backend"] == url
+
+
+def test_another_backend_needs_no_client_of_redis(monkeypatch):
+    monkeypatch.setitem(sys.modules, "celery.backends.redis", None)
+    assert reported(result_backend="rpc://")["backend"] == "rpc://"
