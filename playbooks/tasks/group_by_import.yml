@@ -7,4 +7,5 @@
   when: import_groups | length > 0
   vars:
     import_groups: >-
-      {{ ['rabbitry_refitting'] * ('rabbitry_new_queues' in ansible_facts) + ['rabbitry_importing'] * ('rabbitry_needs_servers' in ansible_facts) }}
+      {{ (['rabbitry_refitting'] if 'rabbitry_new_queues' in ansible_facts else [])
+      + (['rabbitry_importing'] if 'rabbitry_needs_servers' in ansible_facts else []) }}

@@ -17,6 +17,12 @@ NOT_REACHED = "host {} cannot be reached: {}"
 FEW = 5
 
 
+def counted(number: int, noun: str) -> str:
+    """Return a number with its noun in the singular or plural: `1 key`, `2,000 keys`."""
+    plural = f"{noun[:-1]}ies" if noun.endswith("ry") else f"{noun}es" if noun.endswith("s") else f"{noun}s"
+    return f"{number:,} {noun if number == 1 else plural}"
+
+
 def shortened(items: Iterable[str], most: int = FEW, has_all: str = "", total: int = 0) -> list[str]:
     """The first `most` items, each whole, and then one like `and 3 more` for the others.
 

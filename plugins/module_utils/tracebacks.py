@@ -100,5 +100,5 @@ def with_first_cause(lines: Sequence[str], most: int) -> list[str]:
     wanted |= {*range(max(0, len(lines) - max(1, most // 2 - 2)), len(lines))}
     shown: list[str] = []
     for at in sorted(wanted):
-        shown += [GAP] * (bool(shown) and at - 1 not in wanted) + [lines[at]]
+        shown += [GAP, lines[at]] if shown and at - 1 not in wanted else [lines[at]]
     return shown

@@ -55,7 +55,7 @@ def age(made: float) -> str:
     """Return how long ago the Unix time `made` was, as a text such as `3 hours`."""
     seconds = max(0.0, time.time() - made)
     number, unit = next((int(seconds // size), unit) for least, size, unit in UNITS if seconds >= least)
-    return f"{number} {unit}{'s' * (number != 1)}"
+    return f"{number} {unit}{'' if number == 1 else 's'}"
 
 
 def remember(environment: Environment, place: Path) -> None:

@@ -185,7 +185,8 @@ def _write(redis: Any, chosen: Sequence[tuple[Saved, bool]]) -> None:
     for (one, _), answer in zip(chosen, pipeline.execute(raise_on_error=False), strict=True):
         # BUSYKEY: the application has made the key meanwhile, and its value is the newer one.
         if isinstance(answer, ResponseError) and "BUSYKEY" not in str(answer):
-            older = " (an older Redis cannot read what a newer one has written)" * ("payload" in str(answer))
+            too_old = " (an older Redis cannot read what a newer one has written)"
+            older = too_old if "payload" in str(answer) else ""
             raise StackError(
                 f"Redis does not accept the key `{one.name.decode(errors='replace')}`: {answer}{older}",
                 "./inv status",

@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.backup.archive impo
     KEYS,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup.folder import NOT_BACKED_UP
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some_names
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some_names
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.restore import Parts, names
 
 from rabbitry.backup import beat_schedule, data_directories, definitions, making, redis_keys
@@ -215,11 +215,6 @@ class Restoring:
             with progress.step("Schedule") as phase:
                 beat_schedule.resume(self.environment, self.beat)
                 phase.changed = len(self.beat)
-
-
-def counted(number: int, noun: str) -> str:
-    """Return a number with its noun in the singular or plural: `1 key`, `2,000 keys`."""
-    return f"{number:,} {noun}{'s' * (number != 1)}"
 
 
 def _of_broker(action: str, parts: Parts, ending: str = "") -> Iterator[tuple[str, str]]:

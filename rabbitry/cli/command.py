@@ -121,7 +121,8 @@ class Command(Task[Any]):
         """Return the signature from which Invoke makes options: the parameters that have a help text."""
         choosing = signature(self._on_stack).parameters.values() if self.is_on_stack else ()
         parameters = [*choosing, *signature(self.function).parameters.values()]
-        parameters += [Parameter("all", Parameter.KEYWORD_ONLY, default=False)] * (self.name in WITH_ALL)
+        if self.name in WITH_ALL:
+            parameters.append(Parameter("all", Parameter.KEYWORD_ONLY, default=False))
         # The option `json` is called `as_json` in the functions, which use the module of that name.
         options = [parameter.replace(name=parameter.name.removeprefix("as_")) for parameter in parameters]
         return Signature(

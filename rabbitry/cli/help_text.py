@@ -67,7 +67,7 @@ def page(name: str) -> str:
 
 def of_command(name: str, text: str, options: Sequence[Argument], bare: str = "") -> str:
     """The help for one command; the value of the option `bare` may stand without that option's name."""
-    usage = f"Usage: {NAME} {name}{f' [{bare.upper()}]' if bare else ''}{' [OPTIONS]' * bool(options)}"
+    usage = f"Usage: {NAME} {name}{f' [{bare.upper()}]' if bare else ''}{' [OPTIONS]' if options else ''}"
     paragraphs = [
         part if part.startswith(" ") else textwrap.fill(part, WIDTH, break_on_hyphens=False)
         for part in text.strip().split("\n\n")
@@ -87,7 +87,8 @@ def _written(option: Argument) -> str:
     """An option as it is typed: `-f, --follow`, `--lines NUMBER`."""
     name, *letters = option.names
     value = SHARED.get(name) or ("NUMBER" if option.kind in (int, float) else "VALUE")
-    return ", ".join([*(f"-{letter}" for letter in letters), f"--{name}"]) + f" {value}" * option.takes_value
+    names = ", ".join([*(f"-{letter}" for letter in letters), f"--{name}"])
+    return f"{names} {value}" if option.takes_value else names
 
 
 def _rows(rows: Iterable[tuple[str, str]], indent: int) -> Iterator[str]:

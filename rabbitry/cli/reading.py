@@ -52,7 +52,7 @@ def _print_problem(slug: str, env: str, inventory: str, on: str) -> None:
     if is_open:
         names = wrong_turns.other_environments()
         known = f"one of {listed([DEFAULT, *names])}" if names else "the environment with the problem"
-        where = " in the project's folder" * is_outside
+        where = " in the project's folder" if is_outside else ""
         report.note(
             f"\nnote: {pages.PLACEHOLDER} is {known}. "
             f"`./inv help --env {(names or [DEFAULT])[0]} {slug}`{where} fills it in"

@@ -122,7 +122,7 @@ def _groups(command: Command, offered: dict[str, set[str]]) -> Iterator[str]:
     # Without an option uv and Poetry install the group for development, and the project may import from it.
     is_sync = (command.program, *command.words[1:2]) in (("uv", "sync"), ("poetry", "install"))
     has_dev = is_sync and not only and {"--no-dev", "--no-default-groups"}.isdisjoint(command.words)
-    usual = list(offered) if "--all-groups" in command.words else ["dev"] * has_dev
+    usual = list(offered) if "--all-groups" in command.words else (["dev"] if has_dev else [])
     wanted = (*only, *_option_values(command, "--group", "--with"), *usual)
     return (name for name in wanted if normalised(name) not in left_out)
 

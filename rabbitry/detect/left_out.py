@@ -111,4 +111,4 @@ def _options(command: Command, taken: Collection[str], *, with_values: bool = Tr
         # `celery multi` has the node after a colon.
         if option.partition(":")[0] not in taken:
             is_shown = with_values and not may_be_secret(option, value)
-            yield Kind.OPTION, command.stating(f"{option} {value * is_shown}".strip())
+            yield Kind.OPTION, command.stating(f"{option} {value if is_shown else ''}".strip())

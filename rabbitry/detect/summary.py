@@ -44,7 +44,9 @@ def summary(project: Project, path: str, omissions: Path, *, asks_database: bool
     if project.left_out:
         counts = Counter(kind for kind, _ in {(kind, stated.text) for kind, stated in project.left_out})
         some = [
-            f"{counts[kind]} {words[counts[kind] > 1]}" for kind, words in COUNTED.items() if counts[kind]
+            f"{counts[kind]} {several if counts[kind] > 1 else one}"
+            for kind, (one, several) in COUNTED.items()
+            if counts[kind]
         ]
         what = f"{', '.join(some)} and details" if some else "details"
         yield "left out", f"{what} of your deployment files, listed in {os.path.relpath(omissions)}"

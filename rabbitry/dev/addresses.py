@@ -73,7 +73,7 @@ class Addresses:
         reason = reasons.get(BROKER) or reasons.get(BACKEND, "")
         if not reason and report.broker in self.ours.values() and report.broker not in own_values:
             reason = "only `.rabbitry/settings.yml` gives the project its broker"
-        way = "start `./inv dev --default-logins`, or " * reason.endswith(LOGINS_OFF)
+        way = "start `./inv dev --default-logins`, or " if reason.endswith(LOGINS_OFF) else ""
         line = reason and f"{reason}; {way}{ELSEWHERE}"
         own = {BROKER: report.broker, BACKEND: report.backend}
         wanted = next(

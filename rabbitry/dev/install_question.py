@@ -53,7 +53,7 @@ class Question:
             there = self._there()
             kinds = [kind for kind in NAMES if kind not in there and (needs_amqp or kind != AMQP)]
             self._lines = [
-                *[redis_only.LINE] * (not needs_amqp),
+                *([] if needs_amqp else [redis_only.LINE]),
                 *(f"{MANAGED[kind]}: !unsafe {json.dumps(url)}{FOUND}" for kind, url in there.items()),
             ]
         more = [

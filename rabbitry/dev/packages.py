@@ -148,7 +148,7 @@ class Packages:
             if lines:
                 named = some(line.name or line.text for line in lines)
                 self.log.say(f"installing into {venv} what the project lists: {named}")
-                _install(program, venv, [*options, *lines], *["--no-deps"] * bool(needed.lock))
+                _install(program, venv, [*options, *lines], *(["--no-deps"] if needed.lock else []))
             if needed.package:
                 self._install_project(program, venv, needed)
         after = requirements.installed(venv)
@@ -232,7 +232,7 @@ class Packages:
         """Install the project itself in editable mode, for one that can only be imported after
         installation.
         """
-        alone = ["--no-deps"] * bool(needed.lock)
+        alone = ["--no-deps"] if needed.lock else []
         program.run("pip", "install", "--quiet", "--python", str(venv), *alone, "-e", str(self._home))
 
     def _digest(self, *more: str) -> str:

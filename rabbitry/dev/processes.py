@@ -96,7 +96,7 @@ class Process:
         if not self._is_asked:
             self._is_asked = True
             with suppress(BrokenPipeError), self._keeper.stdin as pipe:
-                pipe.write(b"!" * at_once)
+                pipe.write(b"!" if at_once else b"")
 
     def wait(self) -> None:
         self._keeper.wait()

@@ -86,7 +86,7 @@ def _place(name: str, url: str, *, is_unset: bool) -> Place:
     """Try the project's `url`, or the nearest URL on this machine if it names another one or is not set."""
     address, own = Address.of(url), f"the project's {ROLES[name]} {without_password(url)}"
     if is_unset:
-        urls = [DEFAULTS[REDIS], *[DEFAULTS[AMQP]] * (name == BROKER)]
+        urls = [DEFAULTS[REDIS], DEFAULTS[AMQP]] if name == BROKER else [DEFAULTS[REDIS]]
         reason = f"the project reads `{name}`, which is not set"
     elif not address.kind or (address.kind == REDIS and not address.place.isdecimal()):
         return Place(url, None)

@@ -68,7 +68,7 @@ def write(environment: FoundEnvironment, chosen: OwnBroker | None = None, backen
         apps=(app,),
         hosts=(HOST,),
         broker=model.BrokerKind(kind["name"], kind["service"], kind["lacks"]),
-        managed=(*[BROKER] * has_amqp, *[BACKEND] * bool(store.port)),
+        managed=(*([BROKER] if has_amqp else []), *([BACKEND] if store.port else [])),
         found=True,
     )
     for folder in reversed((environment.records, *environment.records.parents[:2])):

@@ -22,11 +22,12 @@ def destroy(found: FoundEnvironment, *, yes: bool = False, delete_data: bool = F
     name, data = found.app(), found.records.with_name("data")
     dev_lock.refuse(found, "destroy", name)
     has_data = data.is_dir() and any(data.iterdir())
+    files = ("  deleted" if delete_data else "  stays", f"the project's files in {data}")
     report.line(f"This forgets that the project `{name}` uses servers of this machine.")
     rows = [
         ("  goes", f"Rabbitry's files in {found.root}"),
         ("  stays", "the servers, with all their tasks and keys; Rabbitry's own keys expire"),
-        *[("  deleted" if delete_data else "  stays", f"the project's files in {data}")] * has_data,
+        *([files] if has_data else []),
     ]
     report.table(rows)
     if not yes and not report.confirm(f"Forget the project `{name}`?"):

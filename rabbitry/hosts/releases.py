@@ -202,7 +202,7 @@ def _row(host: str, use: Deployment, is_current: bool) -> tuple[str, ...]:
     state = "" if use.kept else "no longer on the host"
     state = f"taken back: {use.failed}" if use.failed else state
     came = version(use.origin) or "-", sender(use.origin) or "-"
-    return "*" * is_current, host, use.release[:SHORT], use.venv[:SHORT], when, use.by, *came, state
+    return "*" if is_current else "", host, use.release[:SHORT], use.venv[:SHORT], when, use.by, *came, state
 
 
 def has_temporary_worker(environment: Environment, stack: Stack) -> bool:

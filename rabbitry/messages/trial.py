@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import UNFINISHED
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
 
 from rabbitry import report
@@ -107,7 +107,7 @@ def kept_messages(environment: Environment, stack: Stack, run: str) -> list[Faul
         return []
     unfinished = sum(message.exception == UNFINISHED for message in messages)
     counts = (len(messages) - unfinished, "that failed"), (unfinished, "that did not end")
-    what = " and ".join(f"{number:,} task{'s' * (number != 1)} {how}" for number, how in counts if number)
+    what = " and ".join(f"{counted(number, 'task')} {how}" for number, how in counts if number)
     return [Fault(f"kept from the new release, and not sent again yet: {what}", command)]
 
 

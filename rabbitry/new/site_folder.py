@@ -71,8 +71,8 @@ class SiteFolder:
         ]
         texts = {"requirements.txt": f"{self.requirement}\n", f"{START}.py": "\n".join([*start, ""])}
         defaults = self.settings.defaults
-        where = f" The defaults are in the package's `{defaults}`." * bool(defaults)
-        imports = f"\nfrom {defaults} import *\n" * bool(self.settings.is_django and defaults)
+        where = f" The defaults are in the package's `{defaults}`." if defaults else ""
+        imports = f"\nfrom {defaults} import *\n" if self.settings.is_django and defaults else ""
         return {**texts, f"{self.settings.module}.py": f'"""This site\'s settings.{where}"""\n{imports}'}
 
     def decisions(self, decided: Mapping[str, str]) -> dict[str, str]:

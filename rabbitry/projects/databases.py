@@ -103,9 +103,9 @@ def _chosen(environment: Environment, stack: Stack | None, project: Project, ser
         if is_free(number) and (not server.has_own_tasks_database or is_free(LAST_DATABASE - number)):
             return replace(project, db=number, is_provisional=server.with_keys is None)
     others = [other for other in project_folder.recorded(environment.state) if other.name != project.name]
-    reasons = [f"the projects {listed(other.name for other in others)} have theirs"] * bool(others)
-    reasons += [f"the databases {', '.join(map(str, with_keys))} have keys"] * bool(with_keys)
-    reasons += [f"its code names {', '.join(sorted(part.name for part in named))}"] * bool(named)
+    reasons = [f"the projects {listed(other.name for other in others)} have theirs"] if others else []
+    reasons += [f"the databases {', '.join(map(str, with_keys))} have keys"] if with_keys else []
+    reasons += [f"its code names {', '.join(sorted(part.name for part in named))}"] if named else []
     message = f"Redis has no database left for `{project.name}`: {'; '.join(reasons)}"
     raise StackError(message, _way_to_room(environment, others))
 
@@ -173,7 +173,7 @@ def _with_keys(connect: Callable[[int], redis.Redis]) -> list[int] | None:
     for number in range(LAST_DATABASE + 1):
         try:
             with connect(number) as client:
-                found += [number] * bool(client.dbsize())
+                found += [number] if client.dbsize() else []
         except ResponseError:
             # A server may have fewer databases; preflight says so if the stack needs one of the others.
             return found if number else None

@@ -24,7 +24,7 @@ def delete(environment: Environment, project: Project, *, with_password: bool) -
     """
     state, name = environment.state, project.name
     secrets = [state / passwords.SECRETS / "secret_keys" / name]
-    secrets += [owners.password(environment, owners.of_project(project))] * with_password
+    secrets += [owners.password(environment, owners.of_project(project))] if with_password else []
     for path in (*secrets, state / f"dev-{name}.json", state / f"dev-{name}.lock"):
         path.unlink(missing_ok=True)
     if not passwords.is_new(state):

@@ -72,14 +72,14 @@ def remove(
         ]
     )
     if not yes and not report.confirm(f"Take the project `{name}` out?"):
-        raise StackError("nothing was removed", f"{again} --yes{' --delete-data' * delete_data}")
+        raise StackError("nothing was removed", f"{again} --yes{' --delete-data' if delete_data else ''}")
     if own:
         project.save(environment.state)
     if is_there:
         _run_without(environment, *copies, is_last=not others)
     if delete_data:
         staying = _delete_data(environment, project)
-        report.line("removed, with its data" + " except for what stays" * bool(staying))
+        report.line("removed, with its data" + (" except for what stays" if staying else ""))
         if staying:
             report.table([("  stays", f"{part}: {why}") for part, why in staying.items()])
     else:
@@ -108,7 +108,7 @@ def _rows_of_data(environment: Environment, stack: Stack | None, own: Owner) -> 
     staying = _foreseen(environment, stack, own) if stack else {}
     parts = [part for part in _parts(environment, stack, own) if part not in staying] if stack else []
     going = [*map(str, parts), "its data directory" if stack else "the data directory of `dev`"]
-    going += ["its password"] * (Part(USER, own.user) not in staying)
+    going += ["its password"] if Part(USER, own.user) not in staying else []
     return [
         ("  deleted", f"{', '.join(going)}, without a copy"),
         *(("  stays", f"{part}: {why}") for part, why in staying.items()),

@@ -28,7 +28,7 @@ def select_environment(environment: Environment, *, is_whole: bool) -> Environme
 
 def _for_all(command: re.Match[str]) -> str:
     is_open = command["name"] in (*WITH_ALL, "restore") and not re.search(" --a(ll|pp)", command["words"])
-    return command[0] + " --all" * is_open
+    return command[0] + (" --all" if is_open else "")
 
 
 def for_project(environment: Environment, name: str) -> Environment:

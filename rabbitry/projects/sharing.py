@@ -55,7 +55,8 @@ def open_to_git(environment: Environment) -> list[tuple[str, str]]:
         elif path in environment.inventory_files or secret_lines(path):
             has = "has committed or staged" if taken[path] else f"takes, by {_rule(path)},"
             rows.append(("edit", f"git {has} {from_here(path)}: {why}"))
-            rows += [("", f"git rm --cached {from_here(path)}   # and replace a pushed secret")] * taken[path]
+            if taken[path]:
+                rows.append(("", f"git rm --cached {from_here(path)}   # and replace a pushed secret"))
     if any(map(secret_lines, doubts)):
         rows.append(("", f"{VAULT.capitalize()}, or end its line with `{NO_SECRET}`; then: {again}"))
     for path in (environment.inventory, root / projects.SETTINGS):

@@ -62,7 +62,7 @@ def parts_of(owner: Owner, stack: Stack | None) -> list[Part]:
     """The parts of the servers that the stack gives an application or a project."""
     if stack and not stack.has_amqp:
         has_two = stack.apps[0].broker_db != stack.apps[0].db
-        return [database(owner.db), *[database(LAST_DATABASE - owner.db)] * has_two]
+        return [database(owner.db), *([database(LAST_DATABASE - owner.db)] if has_two else [])]
     return [database(owner.db), Part(VHOST, owner.vhost), Part(USER, owner.user)]
 
 
@@ -114,4 +114,4 @@ def addresses_under_dev(environment: Environment, name: str) -> list[str]:
     if not (chosen := own_broker.read(environment, name)):
         return []
     backend = chosen.variables.get("CELERY_RESULT_BACKEND", chosen.report.backend)
-    return [chosen.url, *[backend] * bool(backend)]
+    return [chosen.url, backend] if backend else [chosen.url]

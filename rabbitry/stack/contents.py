@@ -11,12 +11,6 @@ from rabbitry.stack.health import Overview
 from rabbitry.stack.model import COMPOSE, Stack
 
 
-def counted(number: int, noun: str) -> str:
-    """Return a number with its noun in the singular or plural: `1 key`, `2,000 keys`."""
-    plural = f"{noun[:-1]}ies" if noun.endswith("ry") else f"{noun}es" if noun.endswith("s") else f"{noun}s"
-    return f"{number:,} {noun if number == 1 else plural}"
-
-
 def whose(env: str, hosts: Sequence[str], runs_on: str) -> str:
     """Describe a stack for a message, such as "the stack of the environment `shop` on web1, web2"."""
     place = "in containers of this machine" if runs_on == COMPOSE else f"on {some(hosts)}"

@@ -62,7 +62,7 @@ class Address:
         """The address as a URL that leaves out no part, and has no options."""
         user, password = quote(self.user, safe=""), quote(self.password, safe="")
         login, host = (
-            f"{user}:{password}@" * bool(password),
+            f"{user}:{password}@" if password else "",
             f"[{self.host}]" if ":" in self.host else self.host,
         )
         return f"{self.kind}://{login}{host}:{self.port}/{quote(self.place, safe='')}"
@@ -89,7 +89,7 @@ def without_password(url: str) -> str:
     scheme, _, rest = (url or "amqp://guest@localhost//").partition("://")
     login, at, place = rest.rpartition("@")
     user = login.partition(":")[0]
-    return f"{scheme}://{user}{at * bool(user)}{place.partition('?')[0]}"
+    return f"{scheme}://{user}{at if user else ''}{place.partition('?')[0]}"
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -78,7 +78,7 @@ class AppSection:
             *([(f"{work.dead_letters:,}", "dead letters", False)] if work.overview.stack.has_amqp else []),
         )
         each = (
-            tag("div", tag("b", value), tag("span", name), css="bad" * is_bad)
+            tag("div", tag("b", value), tag("span", name), css="bad" if is_bad else "")
             for value, name, is_bad in figures
         )
         return tag("div", *each, css="figures")
@@ -167,7 +167,7 @@ class AppSection:
         label = f"Tasks in {name}: at most {most:,}"
         chart = Chart(label, points, ("queue",), Axis.of(points, self.work.now), self._unlabelled)
         note = "" if fewest else "at times no consumer"
-        return card(f"Tasks in {name}", Html(chart.area()), note=note, css="wrong" * is_wrong)
+        return card(f"Tasks in {name}", Html(chart.area()), note=note, css="wrong" if is_wrong else "")
 
 
 def _ended(buckets: Sequence[Bucket]) -> list[Point]:
@@ -188,6 +188,5 @@ def _on_axis(value: float) -> str:
 
 def _legend(chart: Chart) -> Html:
     has_marks = any(mark.time >= chart.axis.begin for mark in chart.marks)
-    return joined(
-        *(tag("span", name, css=f"key {name}") for name in (*chart.series, *["deployment"] * has_marks))
-    )
+    names = [*chart.series, "deployment"] if has_marks else chart.series
+    return joined(*(tag("span", name, css=f"key {name}") for name in names))

@@ -185,7 +185,7 @@ class Chart:
                     f'<text x="{x}" y="-11" text-anchor="{anchor}">{escape(mark.label)}</text>',
                 )
             yield (
-                f'<g class="mark{" taken-back" * mark.is_failed}"><title>{escape(mark.text)}</title>'
+                f'<g class="mark{" taken-back" if mark.is_failed else ""}"><title>{escape(mark.text)}</title>'
                 f'<line x1="{x}" x2="{x}" y1="-3" y2="100%"/><circle cx="{x}" cy="-3" r="3"/>{label}</g>'
             )
 

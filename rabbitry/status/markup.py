@@ -40,7 +40,7 @@ def table(shown: Table, more: Mapping[str, Mapping[str, str]] | None = None) -> 
     """Render a Table as HTML; `more` are further columns: {head: {key of a row: its cell}}."""
     more = more or {}
     head = (*shown.head, *more)
-    css = {name: "number" * (name in shown.numbers) for name in head}
+    css = {name: "number" if name in shown.numbers else "" for name in head}
 
     def row(one: Row) -> Html:
         """Render one row. Each cell names its column for phones, which leave out cells without a value."""
@@ -49,7 +49,7 @@ def table(shown: Table, more: Mapping[str, Mapping[str, str]] | None = None) -> 
             tag("td", cell, css=css[name], data_head="" if cell == "-" else name)
             for name, cell in zip(head, cells, strict=True)
         )
-        return Html(tag("tr", *each, css="wrong" * one.is_wrong) + "\n")
+        return Html(tag("tr", *each, css="wrong" if one.is_wrong else "") + "\n")
 
     names = tag("thead", tag("tr", *(tag("th", name, css=css[name]) for name in head)))
     return tag("table", names, tag("tbody", *map(row, shown.rows)))

@@ -11,7 +11,7 @@ def of(environment: Environment, stack: Stack) -> list[str]:
     lines = [_servers_only(environment, stack, app.name) for app in stack.apps if app.servers_only]
     states = filter(None, (dev_state.read(environment, app.name) for app in stack.apps))
     lines += [f"In `dev`, {line}." for state in states for line in state.ended]
-    return [*lines, *[f"The default logins are {default_logins.ON}."] * stack.default_logins]
+    return [*lines, f"The default logins are {default_logins.ON}."] if stack.default_logins else lines
 
 
 def _servers_only(environment: Environment, stack: Stack, name: str) -> str:

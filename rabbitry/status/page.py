@@ -7,6 +7,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
+
 from rabbitry import report
 from rabbitry.connections import connect
 from rabbitry.errors import Fault
@@ -49,9 +51,9 @@ class Page:
         stack = self.overview.stack
         kind = "bad" if self.findings else "dim" if self.overview.unseen else "good"
         state = tag("span", verdict(self.overview, self.findings), css=f"verdict {kind}")
-        hosts = f"{len(stack.hosts)} host{'s' * (len(stack.hosts) != 1)}"
+        hosts = counted(len(stack.hosts), "host")
         link = self._flower_link(stack.app) if len(stack.apps) == 1 else ""
-        logins = " · default logins on" * stack.default_logins
+        logins = " · default logins on" if stack.default_logins else ""
         about = tag("p", tag("span", f"{hosts}{logins} · {moment(self.now)}"), link)
         return tag("header", tag("h1", stack.env, " ", state), about, css="top")
 
@@ -60,7 +62,7 @@ class Page:
         if app.flower is None:
             return ""
         place = connect.reachable(self.overview.stack, app.flower)
-        return f"http{'s' * app.flower.tls}://{place}{app.flower.path}/"
+        return f"http{'s' if app.flower.tls else ''}://{place}{app.flower.path}/"
 
     def _flower_link(self, app: App) -> str:
         return tag("a", "Flower", href=self._flower(app), css="button") if app.flower else ""
@@ -95,7 +97,7 @@ class Page:
                 "li",
                 tag("time", time.strftime("%-d %b, %H:%M", time.gmtime(alert.time))),
                 tag("span", alert.state, css=f"verdict {'good' if alert.state == 'over' else 'bad'}"),
-                tag("p", f"{alert.host}: " * names_hosts, with_code(alert.sentence)),
+                tag("p", f"{alert.host}: " if names_hosts else "", with_code(alert.sentence)),
             )
             for alert in self.history.alerts
         ]

@@ -37,9 +37,10 @@ def _facts(question: Question) -> FactsSection:
     """
     has_rabbitmq, managed = bool(question.stack.brokers), question.stack.managed
     username, password = question.login("admin") if has_rabbitmq else ("", "")
+    is_own = {"rabbitmq": has_rabbitmq, "redis": "redis-server" not in managed}
     facts = host_facts.collect(
         {
-            "servers": [*["rabbitmq"] * has_rabbitmq, *["redis"] * ("redis-server" not in managed)],
+            "servers": [server for server in is_own if is_own[server]],
             "username": username,
             "password": password,
             "redis_password": question.login("redis")[1],

@@ -25,12 +25,12 @@ def judge(stack: Stack, objects: BrokerObjects) -> list[Finding]:
     """
     app, router = stack.app, Router(objects.bindings)
     queues = {name for name in app.queues if name in objects.queues}
-    is_delayed = app.queue_type == "quorum"
     lost: dict[str, list[str]] = {}
     doubled: dict[Binding, tuple[str, str]] = {}
     for name in sorted(queues):
         ways = [("tasks", app.exchange, name)]
-        ways += [("tasks with a countdown and retries", FIRST_LEVEL, "0." * LEVELS + name)] * is_delayed
+        if app.queue_type == "quorum":
+            ways.append(("tasks with a countdown and retries", FIRST_LEVEL, "0." * LEVELS + name))
         for what, exchange, key in ways:
             routes = router.routes(exchange, key)
             if name not in routes:
@@ -43,7 +43,9 @@ def judge(stack: Stack, objects: BrokerObjects) -> list[Finding]:
         for what, names in lost.items()
     ]
     if holding := [
-        level for level in _levels_without_binding(router) if is_delayed and level in objects.queues
+        level
+        for level in _levels_without_binding(router)
+        if app.queue_type == "quorum" and level in objects.queues
     ]:
         faults.append(
             Finding(

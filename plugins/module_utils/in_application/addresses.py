@@ -234,9 +234,9 @@ def of_url(
         yield Address(
             name,
             kind,
-            place_of(url.hostname, url.port or 6379 * is_redis),
+            place_of(url.hostname, url.port or (6379 if is_redis else 0)),
             connect or partial(_connect_redis if is_redis else _connect_database, text.removeprefix("db+")),
-            unquote(url.path.strip("/")) or "0" * is_redis,
+            unquote(url.path.strip("/")) or ("0" if is_redis else ""),
             unquote(url.username or ""),
             unquote(url.password or ""),
             is_needed,
@@ -291,7 +291,6 @@ def _of_pieces(tables: list[tuple[str, dict[str, object]]]) -> Iterator[Address]
             database = beside.get("db") or beside.get("database") or beside.get("name", "")
             scheme = "redis" if "redis" in name.lower() else "postgresql"
             is_encrypted = scheme == "redis" and beside.get("ssl", "").lower() in ("1", "true", "yes")
-            url = (
-                f"{scheme}{'s' * is_encrypted}://{user}:{password}@{host}:{beside.get('port', '')}/{database}"
-            )
+            secure = "s" if is_encrypted else ""
+            url = f"{scheme}{secure}://{user}:{password}@{host}:{beside.get('port', '')}/{database}"
             yield from of_url(f"{prefix}{name}", url)

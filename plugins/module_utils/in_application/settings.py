@@ -68,7 +68,7 @@ def spellings(app: Any, setting: str) -> list[str]:
     prefix = app.conf.prefix or ""
     full = (prefix + setting).upper() if prefix.isupper() else prefix + setting
     old = [name for name, new in old_names().items() if new == setting]
-    return [full, setting, *old, *["TIME_ZONE"] * (setting == "timezone")]
+    return [full, setting, *old, *(["TIME_ZONE"] if setting == "timezone" else [])]
 
 
 def near_misses(app: Any, names: Collection[object]) -> Iterator[dict[str, str]]:
@@ -87,7 +87,7 @@ def near_misses(app: Any, names: Collection[object]) -> Iterator[dict[str, str]]
         similar = [known for known in DEFAULTS if abs(len(known) - len(bare)) <= 2]
         for new in difflib.get_close_matches(bare, similar, 1, 0.9):
             if not differ(app.conf.get(new), DEFAULTS[new]):
-                yield {"name": name, "new": spellings(app, new)[not is_prefixed], "why": "misspelt"}
+                yield {"name": name, "new": spellings(app, new)[0 if is_prefixed else 1], "why": "misspelt"}
 
 
 def differ(one: Any, other: Any) -> bool:
@@ -114,7 +114,7 @@ def ignored_settings(app: Any) -> list[dict[str, str]]:
     def spelled(new: str) -> list[str]:
         """The names under which Celery looks for a setting, the first one wins."""
         full = prefix + new
-        return [full.upper() if prefix.isupper() else full] * bool(prefix) + [new]
+        return [full.upper() if prefix.isupper() else full, new] if prefix else [new]
 
     for name in sorted(names_set & set(old)):
         new = old[name]

@@ -86,7 +86,7 @@ class Function:
                 is_method = bool(own) and (
                     len(call.args) < 1 or WRITING_MODE.fullmatch(self.text(call.args[0]))
                 )
-                yield from map(self.text, own if is_method else call.args[:1] * (not own))
+                yield from map(self.text, own if is_method else ([] if own else call.args[:1]))
             elif name in MAKES_FOLDER:
                 yield from (f"{self.text(path)}/" for path in call.args[:1] or own)
             elif name in TO_OBJECT:

@@ -57,7 +57,7 @@ class Baseline:
         with_retries = self.counts_retries(runs)
         before = share_of(self.usual, with_retries)
         past = before.runs if before.bad else max(before.runs, round(1 / SHARE_OF_NEW) - 1)
-        failed = max(0, runs.failed - self._failures_of_young) + runs.retried * with_retries
+        failed = max(0, runs.failed - self._failures_of_young) + (runs.retried if with_retries else 0)
         return Share(max(before.bad, int(past * LEAST_SHARE)), past), Share(failed, runs.begun)
 
     @cached_property
@@ -154,7 +154,7 @@ class Baseline:
 
 def share_of(counts: Counts, with_retries: bool = False) -> Share:
     """The Share of failed runs among all runs in `counts`; `with_retries` counts retries as failures."""
-    return Share(counts.failed + counts.retried * with_retries, counts.ended + counts.retried)
+    return Share(counts.failed + (counts.retried if with_retries else 0), counts.ended + counts.retried)
 
 
 def _times(runs: Runs) -> list[float]:

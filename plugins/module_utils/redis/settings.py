@@ -260,7 +260,7 @@ class Server:
         # Last, since the session may lose its rights by this change.
         if not self._has_declared_users(users):
             changes.append(ACCESS)
-        ours = {self._user, USER, *[REDIS_USER] * self._has_password(users.get(REDIS_USER, []))}
+        ours = {self._user, USER, *([REDIS_USER] if self._has_password(users.get(REDIS_USER, [])) else [])}
         return Outcome(changes, undeclared=[f"user `{name}`" for name in users if name not in ours])
 
     @property

@@ -47,7 +47,11 @@ class Killed:
     def fault(self) -> dict[str, str]:
         """The {"message", "hint"} that tells the user which worker was killed, and with which tasks."""
         named = some((f"`{task.name}` ({task.id})" for task in self.tasks), MOST_NAMED)
-        held = f"the task{'s' * (len(self.tasks) > 1)} {named}" if named else "the task that it may have run"
+        held = (
+            f"the task{'s' if len(self.tasks) > 1 else ''} {named}"
+            if named
+            else "the task that it may have run"
+        )
         return {
             "message": f"the old `{self.service}` on {socket.gethostname()} was killed with {held} after "
             f"{self.seconds:.0f} s; only a task with late acknowledgement runs again",

@@ -80,7 +80,8 @@ def trial_words(pools: Sequence[str], *, has_beat: bool, is_before_servers: bool
     """The command-line arguments that tell an application's test import (in_application/trial.py) the
     workers' Celery `pools`, whether it has a beat, and whether the broker and Redis are yet to be set up.
     """
-    return [*pools, *[trial.BEAT] * has_beat, *[trial.BEFORE_SERVERS] * is_before_servers]
+    words = [*pools, trial.BEAT] if has_beat else [*pools]
+    return [*words, trial.BEFORE_SERVERS] if is_before_servers else words
 
 
 def import_check(

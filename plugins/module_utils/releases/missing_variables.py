@@ -65,7 +65,8 @@ def import_naming_missing_variables(
         os.fchown(trial.fileno(), account.get("user", -1), -1)
         while len(names) < MOST:
             # Through the open file: root may not open another account's file in /tmp again.
-            trial.truncate(trial.seek(0))
+            trial.seek(0)
+            trial.truncate()
             trial.write(given + environment_file({name: _placeholder(name) for name in names}).encode())
             trial.flush()
             try:
@@ -85,7 +86,7 @@ def import_naming_missing_variables(
         raise first
     listed = ", ".join(f"`{name}`" for name in names)
     values = ", ".join(f'{name}: "…"' for name in names)
-    lacks = f"; it needs the variable{'s' * (len(names) > 1)} {listed}"
+    lacks = f"; it needs the variable{'s' if len(names) > 1 else ''} {listed}"
     lacks = "" if all(name in first.message for name in names) else lacks
     raise MissingVariablesError(
         f"{first.message}{lacks}{stopped}", f"celery_app_environment: {{{values}}}", first.log

@@ -72,7 +72,7 @@ def version(origin: Origin) -> str:
     if not origin["commit"]:
         return ""
     branch = f"{origin['branch']}@" if origin["branch"] else ""
-    return branch + origin["commit"][:SHORT] + " +changes" * bool(origin["uncommitted"])
+    return branch + origin["commit"][:SHORT] + (" +changes" if origin["uncommitted"] else "")
 
 
 def sender(origin: Origin, prefix: str = "") -> str:

@@ -58,9 +58,8 @@ def hanging(service: Service) -> str:
     except (OSError, ValueError, KeyError, TypeError):
         return ""
     age = time.time() - touched
-    return (
-        f"`{path}` was not touched for {age:.0f} s" if touched > written + 1 and age > service.fresh else ""
-    )
+    redirected = f"`{path}` was not touched for {age:.0f} s"
+    return redirected if touched > written + 1 and age > service.fresh else ""
 
 
 def _tcp(address: str) -> str:
@@ -79,7 +78,8 @@ def _site(ready: Ready, working_dir: str) -> str:
         return f"{ready.http} does not answer ({error})"
     if answer.is_healthy(ready.status):
         return ""
-    refused = "; it may not take that name, and the program's `domain` sets another" * (answer.status == 400)
+    other_name = "; it may not take that name, and the program's `domain` sets another"
+    refused = other_name if answer.status == 400 else ""
     return f"{ready.http} answers {answer}, not {ready.status}{refused}"
 
 
@@ -91,9 +91,8 @@ def redirect_warning(service: Service) -> str:
     with contextlib.suppress(OSError, ValueError, http.client.HTTPException):
         if ready.http and ready.domain:
             answer = site.ask(ready.http, site.domains(ready.domain, service.working_dir))
-            return f"service `{service.name}` answers {answer}, which counts as healthy" * bool(
-                answer.location
-            )
+            redirected = f"service `{service.name}` answers {answer}, which counts as healthy"
+            return redirected if answer.location else ""
     return ""
 
 

@@ -51,7 +51,7 @@ def without_secrets(target: str) -> str:
     if kind == "mailto":
         return f"mailto:{unquote(parts.path)}"
     where = parts.hostname or "" if kind != "apprise" else parts.scheme
-    return f"{kind}:{'//' * kind.startswith('http')}{where}"
+    return f"{kind}:{'//' if kind.startswith('http') else ''}{where}"
 
 
 class _NoRedirect(urllib.request.HTTPRedirectHandler):

@@ -30,7 +30,7 @@ class Endpoint:
         """Return this server's HTTP or HTTPS URL, with `host` in place of its own host name if given; "" when
         the stack has no such server.
         """
-        return f"http{'s' * self.tls}://{host or self.host}:{self.port}" if self.host else ""
+        return f"http{'s' if self.tls else ''}://{host or self.host}:{self.port}" if self.host else ""
 
 
 class Servers:
@@ -162,7 +162,7 @@ class Servers:
     @property
     def redis_user(self) -> str:
         """The user with which the stack's clients log in to Redis; "" for Redis' own default."""
-        return self.managed_backend["user"] or REDIS_USER * self.decisions.stack_default_logins
+        return self.managed_backend["user"] or (REDIS_USER if self.decisions.stack_default_logins else "")
 
     @property
     def flower_host(self) -> str:
@@ -229,7 +229,9 @@ class Servers:
             return self.broker_containers
         # An inventory that only names hosts for `destroy` has no broker.
         addresses = (
-            self.managed_broker["hosts"] or self.broker_addresses or [self.amqp.host] * self.uses_rabbitmq
+            self.managed_broker["hosts"]
+            or self.broker_addresses
+            or ([self.amqp.host] if self.uses_rabbitmq else [])
         )
         return cluster_nodes.own_first(addresses, self.decisions.stack_address, self.inputs.host.name)
 

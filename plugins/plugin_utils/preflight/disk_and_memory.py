@@ -105,7 +105,7 @@ def judge_limits(seen: HostFacts, limited: Iterable[tuple[str, str]], host: str)
     )
     for kind, own_name in limited:
         name = f"the {kind} `{own_name}`"
-        instead = "; `max_memory_per_child` works everywhere" * (kind == "worker")
+        instead = "; `max_memory_per_child` works everywhere" if kind == "worker" else ""
         yield Fault(
             f"host {host} cannot enforce the `memory_limit` of {name}: {why}",
             f"remove `memory_limit` from {name}{instead}",

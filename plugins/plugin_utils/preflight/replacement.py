@@ -88,7 +88,7 @@ class Replacement:
                 lines.append(f"replaces changes that were not committed: {paths(old['uncommitted'])}")
         if new["ignored"]:
             lines.append(f"sends files that git ignores: {paths(new['ignored'])}")
-        return lines + [f"removes files that git ignores: {paths(self._lost)}"] * bool(self._lost)
+        return lines + ([f"removes files that git ignores: {paths(self._lost)}"] if self._lost else [])
 
     def warnings(self) -> list[Fault]:
         """A warning if the running release has files that git ignores, and the source lacks them."""
@@ -111,7 +111,8 @@ class Replacement:
     def _release(self) -> str:
         digest = self.in_use["release"][:SHORT] if self.in_use else ""
         known = ", ".join(filter(None, [version(self.running), sender(self.running, "by ")]))
-        return f"release {digest}" + f" of `{self.name}`" * bool(self.name) + f" ({known})" * bool(known)
+        release = f"release {digest} of `{self.name}`" if self.name else f"release {digest}"
+        return f"{release} ({known})" if known else release
 
     @property
     def _reason(self) -> str:
@@ -121,7 +122,8 @@ class Replacement:
         return f"the source, at {own}, is older than that commit or on another branch"
 
     def _hint(self, command: str) -> str:
-        anyway = " ".join(["./inv", command, *[self.name] * bool(self.name and command != "up"), ANY_COMMIT])
+        app = f" {self.name}" if self.name and command != "up" else ""
+        anyway = f"./inv {command}{app} {ANY_COMMIT}"
         anyway += "   # replaces the release all the same, as after a squash merge"
         if not self.source.tree or self.source.repository:
             return anyway

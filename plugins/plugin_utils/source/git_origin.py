@@ -71,7 +71,8 @@ def status(root: Path) -> Status:
             return Status()
         (ignored if kind == "!" else changed).append(path.removeprefix(prefix).rstrip("/"))
     commit, branch = headers["branch.oid"], headers["branch.head"]
-    return Status(commit * (commit != "(initial)"), branch * (branch != "(detached)"), changed, ignored)
+    commit = "" if commit == "(initial)" else commit
+    return Status(commit, "" if branch == "(detached)" else branch, changed, ignored)
 
 
 def _has_repository(folder: Path) -> bool:

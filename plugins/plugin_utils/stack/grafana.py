@@ -105,7 +105,7 @@ def dashboard(stack: Stack) -> Data:
 
 
 def _flower(app: App, end: FlowerEndpoint) -> Data:
-    url = f"http{'s' * end.tls}://{end}{end.path}/"
+    url = f"http{'s' if end.tls else ''}://{end}{end.path}/"
     return {"title": f"Flower of {app.name}", "type": "link", "url": url, "targetBlank": True}
 
 

@@ -124,7 +124,7 @@ def _usage(task: Task) -> str:
         if not parameter.default and parameter.kind not in arguments.STARS
     ]
     words = [
-        f"{parameter.name}=" * (parameter.kind == "KEYWORD_ONLY") + parameter.name.upper()
+        (f"{parameter.name}=" if parameter.kind == "KEYWORD_ONLY" else "") + parameter.name.upper()
         for parameter in needed
     ]
     return f"./inv call {shlex.join([task.name, *words])}"

@@ -184,7 +184,7 @@ def _show_one(one: Found, now: float) -> None:
         (
             entry.name,
             entry.task,
-            entry.schedule + f" ({entry.timezone})" * (entry.timezone != own.timezone),
+            entry.schedule + ("" if entry.timezone == own.timezone else f" ({entry.timezone})"),
             *_last(entry, one.outcomes.get(entry.name), now),
             _next(own, entry, now),
         )
@@ -203,9 +203,8 @@ def _last(entry: Entry, outcome: EntryOutcome | None, now: float) -> tuple[str, 
         return when, "not sent" if entry.error else "-"
     if entry.has_not_ended(outcome.time, now):
         return when, "not ended"
-    return when, outcome.state.lower() + f" ({outcome.failures_in_a_row} times)" * (
-        outcome.failures_in_a_row > 1
-    )
+    times = f" ({outcome.failures_in_a_row} times)" if outcome.failures_in_a_row > 1 else ""
+    return when, outcome.state.lower() + times
 
 
 def _next(own: Schedule, entry: Entry, now: float) -> str:
@@ -217,7 +216,7 @@ def _next(own: Schedule, entry: Entry, now: float) -> str:
     if ahead < HOUR:
         return f"in {age(ahead)}" if ahead >= 1 else "now"
     zone = _zone(own.timezone)
-    form = ("%a %H:%M" if ahead < WEEK else "%Y-%m-%d %H:%M") + " UTC" * (zone is None)
+    form = ("%a %H:%M" if ahead < WEEK else "%Y-%m-%d %H:%M") + (" UTC" if zone is None else "")
     return datetime.fromtimestamp(entry.next_run, zone or UTC).strftime(form)
 
 

@@ -60,8 +60,9 @@ class Choice:
     @property
     def words(self) -> str:
         """The command-line arguments that select these dead letters, for a hint."""
-        task, app = ["--task", self.task] * bool(self.task), ["--app", self.app] * bool(self.app)
-        return shlex.join([*self.ids, *task, *["--all"] * self.every, *app])
+        task = ["--task", self.task] if self.task else []
+        app = ["--app", self.app] if self.app else []
+        return shlex.join([*self.ids, *task, *(["--all"] if self.every else []), *app])
 
 
 def dead_letters(
@@ -138,7 +139,7 @@ def _choose(places: Places, choice: Choice, chosen: Chosen, with_messages: bool)
     for text in shortfalls:
         report.note(text + "\n")
     if unknown:
-        among = " among those that were looked at" * bool(shortfalls)
+        among = " among those that were looked at" if shortfalls else ""
         raise StackError(f"there is no dead letter {listed(unknown)}{among}", COMMAND)
     return not shortfalls
 

@@ -18,6 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence imp
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import Check
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
 
 from rabbitry import report
 from rabbitry.doctor import collect
@@ -158,7 +159,7 @@ def _show(collected: StackEvidence, findings: Sequence[Finding], count: int, sec
         if finding.page:
             report.line(f"  read: ./inv help {finding.slug}")
         report.line()
-    where = f"{count} checks on {hosts} host{'s' * (hosts != 1)} in {seconds:.1f} s"
+    where = f"{count} checks on {counted(hosts, 'host')} in {seconds:.1f} s"
     if collected.stack.found:
         # Most checks have no evidence there.
         where = f"checked the project's servers in {seconds:.1f} s"
@@ -167,7 +168,7 @@ def _show(collected: StackEvidence, findings: Sequence[Finding], count: int, sec
         return
     faults = sum(not finding.blind for finding in findings)
     blind = len(findings) - faults
-    words = [f"{faults} fault{'s' * (faults != 1)}"] if faults else []
+    words = [counted(faults, "fault")] if faults else []
     words += [f"{blind} check{'s that were' if blind > 1 else ' that was'} not possible"] if blind else []
     report.line(f"{' and '.join(words)}: {where}")
 

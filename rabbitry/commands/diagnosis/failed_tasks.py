@@ -11,6 +11,7 @@ from dataclasses import asdict
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record, unfinished
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.unfinished import Begun
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
 
 from rabbitry import report
 from rabbitry.ansible.current_model import current
@@ -95,8 +96,8 @@ def _fate(run: Begun) -> str:
     elif run.starts:
         fate = f"began again, after {run.why}"
     else:
-        fate = f"lost: {run.why}" + "; the broker delivers it again" * run.comes_again
-    return fate + "; revoked" * run.is_revoked
+        fate = f"lost: {run.why}" + ("; the broker delivers it again" if run.comes_again else "")
+    return fate + ("; revoked" if run.is_revoked else "")
 
 
 def _print(groups: Sequence[Group], now: float, *, several: bool) -> None:
@@ -169,4 +170,4 @@ def send_again(environment: Environment, wanted: Sequence[str], *, app: str = ""
 
 
 def _tasks(number: int) -> str:
-    return f"{number:,} failed task{'s' * (number != 1)}"
+    return counted(number, "failed task")

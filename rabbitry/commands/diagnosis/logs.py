@@ -48,7 +48,7 @@ def logs(
         if follow:
             raise StackError(
                 "`--follow` shows new lines only, so it excludes `--since`, `--task` and `--json`",
-                f"./inv logs {service}{' ' * bool(service)}--follow",
+                f"./inv logs {service} --follow" if service else "./inv logs --follow",
             )
         after = moment(since, time.time())
     stack = current(environment)

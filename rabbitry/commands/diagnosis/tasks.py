@@ -11,6 +11,7 @@ from functools import partial
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.kept import list_messages
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
 
 from rabbitry import report
 from rabbitry.ansible.current_model import current
@@ -139,7 +140,7 @@ def find(
         for task in found:
             _show_end(task)
     elif wanted:
-        report.line(f"no task `{wanted}` was found" + " in what was searched" * bool(search.unsearched))
+        report.line(f"no task `{wanted}` was found" + (" in what was searched" if search.unsearched else ""))
     else:
         report.line("no worker has a task")
     _note_left_out(search, app, several, has_found=bool(found))
@@ -221,7 +222,7 @@ def revoke_tasks(
         raise StackError("no worker answered, and so none revokes a task", "./inv status")
     if not answered and terminate:
         raise StackError("no worker answered: the tasks are revoked, but none was stopped", "./inv status")
-    by = f"as {answered} worker{'s' * (answered != 1)} confirmed" if answered else "though no worker answered"
+    by = f"as {counted(answered, 'worker')} confirmed" if answered else "though no worker answered"
     report.line(f"revoked, {by}: {' '.join(ids)}")
     for word in revocations.unusual(ids)[:1]:
         message = f"`{word}` is not an ID of Celery's form, and only a task with this very ID is revoked"

@@ -43,7 +43,7 @@ def backup(environment: Environment, to: str = "", key: str = "", *, list: bool 
         manifest = making.by_hand(environment, stack, place, secret, progress)
     if to:
         catalog.remember(environment, place)
-    parts = ["definitions"] * making.has_definitions(stack) + [f"{manifest['keys']} keys of Redis"]
+    parts = (["definitions"] if making.has_definitions(stack) else []) + [f"{manifest['keys']} keys of Redis"]
     parts += [f"the data directory of `{file['app']}` on {file['host']}" for file in manifest["data"]]
     if names := scope.projects(environment, stack):
         report.line(f"the backup is of {listed(names)}")
@@ -91,9 +91,9 @@ def missing_messages(stack: Stack, waiting: Mapping[str, int | None]) -> Iterato
         f"{app.vhost if stack.has_amqp else app.name}/{name}" for app in stack.apps for name in app.queues
     }
     if delayed := sum(number or 0 for name, number in waiting.items() if DELAYED.fullmatch(name)):
-        yield f"not in the backup: {delayed} task{'s' * (delayed != 1)} with a countdown or a retry"
+        yield f"not in the backup: {delayed} task{'' if delayed == 1 else 's'} with a countdown or a retry"
     for name, number in waiting.items():
-        what = f"not in the backup: {number} message{'s' * (number != 1)} of queue {name}"
+        what = f"not in the backup: {number} message{'' if number == 1 else 's'} of queue {name}"
         if number is None:
             yield f"not in the backup: the uncounted messages of queue {name}, which is down"
         elif name in dead:
@@ -132,7 +132,7 @@ def _row(one: catalog.Entry) -> tuple[str, ...]:
     return (
         time.strftime("%Y-%m-%d %H:%M", time.localtime(one.time)),
         catalog.age(one.time),
-        one.reason + ", incomplete" * bool(listing.lacking(manifest)),
+        one.reason + (", incomplete" if listing.lacking(manifest) else ""),
         "-" if manifest.get("only_data") else f"{manifest['keys']:,}",
         "yes" if manifest.get("data") else "no",
         size,

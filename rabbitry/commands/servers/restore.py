@@ -9,11 +9,13 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
+
 from rabbitry import report
 from rabbitry.ansible.current_model import current
 from rabbitry.backup import catalog, controller_files, making
 from rabbitry.backup.archive import Backup, open_backup, verify_files
-from rabbitry.backup.restoring import Restoring, counted
+from rabbitry.backup.restoring import Restoring
 from rabbitry.backup.shares import Shares
 from rabbitry.connections import connect
 from rabbitry.errors import Fault, StackError, listed
@@ -56,7 +58,7 @@ def restore(
     --overwrite: also overwrite users, permissions, policies, results and locks that changed after the backup
     --all: in a project's folder, restore the whole stack with all projects
     """
-    options = f" --key {shlex.quote(key)}" * bool(key) + " --overwrite" * overwrite
+    options = (f" --key {shlex.quote(key)}" if key else "") + (" --overwrite" if overwrite else "")
     if (
         source
         and not _on_host(source)

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
 
 from rabbitry import report
 from rabbitry.ansible import playbooks
@@ -22,7 +22,6 @@ from rabbitry.hosts.ask import host_states
 from rabbitry.projects import membership, removal, scope
 from rabbitry.roster import cleaning
 from rabbitry.stack import contents, dev_lock, project_folder
-from rabbitry.stack.contents import counted
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import BACKEND, BROKER, Stack
@@ -109,7 +108,8 @@ def destroy(
     environment = scope.for_project(environment, app) if app else environment
     project, stack = environment.project, membership.model(environment)
     if not project or all:
-        _destroy_stack(environment, " --all" * all, yes=yes, delete_data=delete_data, verbose=verbose)
+        option = " --all" if all else ""
+        _destroy_stack(environment, option, yes=yes, delete_data=delete_data, verbose=verbose)
         return
     if not stack and project_folder.installed(environment.state):
         playbooks.run("describe", replace(environment, project=None))

@@ -23,7 +23,8 @@ def procfiles(files: SourceFiles) -> Iterator[Process]:
     for file in procfile_names(files):
         for name, text in procfile_lines(files, file):
             commands = Shell(files, file, Place.at(file.parent), line=name.line).read(text)
-            yield Process(name, file, stage_of(file), commands, release=text * (name.text == "release"))
+            release = text if name.text == "release" else ""
+            yield Process(name, file, stage_of(file), commands, release=release)
 
 
 def procfile_names(files: SourceFiles) -> list[PurePosixPath]:

@@ -175,7 +175,7 @@ def long_countdown(stack: Stack, evidence: Evidence) -> Finding | None:
         )
     timeout = stack.app.consumer_timeout
     if project.workers_hold_countdowns and 0 < timeout < seconds:
-        raised = "have its `consumer_timeout` raised, then " * (BROKER in stack.managed)
+        raised = "have its `consumer_timeout` raised, then " if BROKER in stack.managed else ""
         return Finding(
             f"{has}, and RabbitMQ ends a worker that holds a task for more than {timeout} s",
             command=f"{raised}write `stack_longest_countdown: {seconds}`",
@@ -307,7 +307,9 @@ def foreign_database(stack: Stack, evidence: Evidence) -> Finding | None:
             command="let `DATABASES` read DATABASE_URL, or give its variables the pieces: docs/database.md",
         )
     # The only application of a stack has all databases of Redis, and default logins share the first one.
-    own = {"", str(app.db), str(app.broker_db), str(own_database(app.db)), *["0"] * stack.default_logins}
+    own = {"", str(app.db), str(app.broker_db), str(own_database(app.db))}
+    if stack.default_logins:
+        own.add("0")
     sentences = [
         f"`{address['name']}` of `{app.module}` uses database {address['database']} of the stack's Redis, "
         f"which is for another application: its own is {app.db}"

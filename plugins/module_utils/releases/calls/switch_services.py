@@ -69,7 +69,8 @@ def _switch(params: RolloutArguments, application: Application, handover: Handov
     )
     rolling = Rolling(handover, params["deadline"])
     smoke_tasks = [*map(SmokeTask.of, params["smoke_tasks"])]
-    trial = Trial(handover.remote, params["outcomes"], smoke_tasks, params["run"] * params["keep_failed"])
+    keeping_run = params["run"] if params["keep_failed"] else ""
+    trial = Trial(handover.remote, params["outcomes"], smoke_tasks, keeping_run)
     is_on_trial = params["by"] == "deploy" and not params["despite_failures"]
     rollout = Rollout(
         home,

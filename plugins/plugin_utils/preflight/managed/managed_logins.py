@@ -158,7 +158,8 @@ def _fault(one: ManagedFault, host: str, url_user: str | None) -> Fault:
             return Fault(message, f"{hint}; or: {add}")
         case "login":
             message = f"{server} at {address} refuses the password of user `{user or 'default'}`"
-            change = f", or: sudo rabbitmqctl change_password {account}{theirs}" * (one["server"] == RABBITMQ)
+            at_broker = f", or: sudo rabbitmqctl change_password {account}{theirs}"
+            change = at_broker if one["server"] == RABBITMQ else ""
             return Fault(message, f"correct `{variable}`{change}")
         case "vhost":
             missing = f"sudo rabbitmqctl add_vhost {vhost} && " if "not found" in text else ""

@@ -45,7 +45,8 @@ def needs(apps: Sequence[App], *, carries_tasks: bool, beats: int) -> RedisNeeds
         "beats": has_beat and beats > 1,
         "outcomes": any(app["task_outcomes"] for app in apps),
     }
-    databases = (number for app in apps for number in (app["db"], *[app["broker_db"]] * carries_tasks))
+    of_apps = ([app["db"], app["broker_db"]] if carries_tasks else [app["db"]] for app in apps)
+    databases = (number for numbers in of_apps for number in numbers)
     return {
         "databases": list(dict.fromkeys(databases)),
         "tasks_database": apps[0]["broker_db"] if apps else 0,
