@@ -211,6 +211,7 @@ class Session:
         takes_new = not own or any("RABBITRY_LEAVES" in one.command.variables for one in running)
         sent = sorted({name for facts in told for name in facts.sent})
         state = replace(self._state, queues=sorted(taken), takes_new_queues=takes_new, sent=sent)
+        state = replace(state, pages=dict(self._pages.urls))
         if state != self._state:
             self._state = state
             state.save(self._environment, self._app)

@@ -52,6 +52,7 @@ def all_hosts(
     sent = {name: dev.sent for name, dev in of_dev.items() if dev}
     chosen = [Chosen.of(own, own.app, sent.get(own.app.name, ())) for own in used]
     starting = [name for name, dev in of_dev.items() if dev and dev.phase != "failed" and dev.queues is None]
+    pages = {f"{app}/{name}": url for app, dev in of_dev.items() if dev for name, url in dev.pages.items()}
 
     def ask(connection: Connection) -> Any:
         arguments = {}
@@ -59,7 +60,8 @@ def all_hosts(
             facts = connection.facts(logs=collector == "evidence.collect")
             host = connection.host.name
             question = {"stack": document, "secrets": passwords, "host": host, "docker": facts}
-            arguments["question"] = {**question, "chosen": chosen, "starting": starting}
+            here = pages if connection.host.is_local else {}
+            arguments["question"] = {**question, "chosen": chosen, "starting": starting, "pages": here}
         return connection.call(Call(*COLLECTORS[collector], arguments), seconds)
 
     connections = connect.to_all(environment, stack)
@@ -72,16 +74,14 @@ def all_hosts(
     return results.answers, results.faults
 
 
-ACCOUNTS = ("monitor", "redis")
+ACCOUNTS = ("monitor", "redis", "app")
 
 
 def host_states(environment: Environment, stack: Stack) -> dict[str, Status]:
     """Ask every host for the state of its services and servers, and return the answers by host name. The
     faults of unreachable hosts are printed.
     """
-    # A managed broker may tell nobody but its applications.
-    accounts = (*ACCOUNTS, "app") if stack.managed else ACCOUNTS
-    answers, faults = all_hosts(environment, stack, "evidence.status", accounts)
+    answers, faults = all_hosts(environment, stack, "evidence.status", ACCOUNTS)
     absent.name(environment, filter(absent.host_of, faults))
     for fault in (one for one in faults if not absent.host_of(one)):
         report.note(report.block(fault) + "\n")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Literal
 
@@ -34,6 +34,8 @@ class DevState:
     sent: Sequence[str] = ()
     ended: Sequence[str] = ()
     hint: str = ""
+    pages: dict[str, str] = field(default_factory=dict)
+    """The URL of each web server that has begun to listen, by its process."""
 
     def save(self, environment: Environment, app: str) -> None:
         files.write(_path(environment, app), json.dumps(asdict(self)).encode(), 0o600)

@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.durations import rough
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.celery_queues import (
     consumed_queues,
@@ -18,6 +19,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.flow import 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import unreachable_finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import (
     NO_STATUS,
+    NO_WORK,
     FlowerAnswer,
     ServiceState,
     Status,
@@ -179,18 +181,34 @@ class Overview:
         """{what could not be looked at: why}."""
         blind = (finding for finding in self._judged if finding.blind)
         found = {finding.subject or finding.wrong: ": ".join(finding.evidence) for finding in blind}
-        if reason := self.broker_figures["left_out"]:
-            what = "RabbitMQ's memory, alarms, running tasks and queues that the code does not name"
-            found[what if self.stack.has_amqp else "the consumers of the queues"] = reason
-        if reason := self.backend_figures["left_out"]:
-            found["the memory and persistence of Redis"] = reason
         if self.stack.has_records_in_files:
             found["the tasks' outcomes"] = "the project has no Redis that records them"
         elif not all(app.task_outcomes for app in self.stack.apps):
             found["the tasks' outcomes"] = "`stack_task_outcomes` is off"
         for flow in self._flows:
             found |= flow.record["unseen"]
+            # A finding already says why a server or beat tells nothing.
+            found |= {} if self.findings else flow.unrecorded
+        if reason := self.broker_figures["left_out"]:
+            what = "RabbitMQ's memory and other queues"
+            found[what if self.stack.has_amqp else "the consumers of the queues"] = reason
+        if reason := self.backend_figures["left_out"]:
+            found["the memory and persistence of Redis"] = reason
         return found
+
+    @property
+    def measured(self) -> str:
+        """How many tasks have just ended, and the longest wait now, as far as these are known."""
+        records = [Work.of(flow.stack.app, flow.evidence).data for flow in self._flows]
+        ages, parts = [one.seconds for flow in self._flows for one in flow.ages.values()], []
+        if records and all(records) and all(app.task_outcomes for app in self.stack.apps):
+            ended = sum((NO_WORK | record)["ended"] for record in records)
+            parts.append(f"{ended:,} {'task' if ended == 1 else 'tasks'} in 5 min")
+        if any(ages):
+            parts.append(f"longest wait {rough(max(ages))}")
+        elif not ages and self.broker_figures["queues"]:
+            parts.append("no task waits")
+        return ", ".join(parts)
 
     @property
     def long_tasks(self) -> list[str]:

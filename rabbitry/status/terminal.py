@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened, some
 
 from rabbitry import report, terminal_text
 from rabbitry.errors import Fault
@@ -50,12 +50,11 @@ def show(overview: Overview, faults: Sequence[Fault], now: float, notes: Sequenc
 
 
 def verdict(overview: Overview, faults: Sequence[Fault]) -> str:
-    """The first line of `status`; it is "nothing wrong" only if everything could be looked at."""
-    unseen = [terminal_text.one_line(what) for what in overview.unseen]
-    count = f"{len(faults) or 'no'} finding{'s' * (len(faults) != 1)}"
-    if not unseen:
-        return count if faults else "nothing wrong"
-    return f"{count}; not checked: {unseen[0]}" + f", and {len(unseen) - 1} more" * (len(unseen) > 1)
+    """The first line of `status`, with its evidence; "nothing wrong" only if each measure was taken."""
+    unseen = some(map(terminal_text.one_line, overview.unseen), 1)
+    count = f"{len(faults) or 'no'} {'finding' if len(faults) == 1 else 'findings'}"
+    parts = (count if faults or unseen else "nothing wrong", unseen and f"not checked: {unseen}")
+    return "; ".join(filter(None, (*parts, overview.measured)))
 
 
 def _lines(works: Sequence[AppWork], running: Sequence[Table], most: int) -> Iterator[str]:

@@ -17,6 +17,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding impo
     TASK,
     subject_of,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.flow import Flow
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import INTERNAL_QUEUES
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.summary import TaskSummary
@@ -160,7 +161,7 @@ class AppWork:
         )
 
     def queue_table(self) -> Table:
-        waits = work.waits(self.app, self._evidence)
+        waits = Flow(self._own.stack, self._evidence).waits
         rows = [
             Row(
                 (

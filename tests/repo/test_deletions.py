@@ -71,7 +71,6 @@ EXCEPTIONS = {
         backup/writer.py write
         current_run.py _write
         dev/hold.py _serve
-        evidence/progress.py idle
         evidence/queue_history.py update
         in_application/dev_loader.py announced_broker
         ledger.py unseal

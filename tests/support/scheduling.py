@@ -12,7 +12,11 @@ from tests.support.repository import text
 
 EXAMPLES = "tests/examples/"
 # Each of these tests has hosts of its own.
-ALONE = ("tests/interrupted/", "tests/flow/owners/test_sequences.py")
+ALONE = (
+    "tests/interrupted/",
+    "tests/flow/owners/test_sequences.py",
+    "tests/flow/watch/test_ledger_after_up.py",
+)
 # The id of each of these tests begins with the name of its stack.
 APPLICATIONS = "tests/celery/test_applications.py::"
 

@@ -7,6 +7,7 @@ from contextlib import suppress
 
 from ..broker_figures import QueueFigures
 from ..default_logins import GUEST_VHOST
+from ..health.limits import SHORT
 from ..health.sections import NO_FLOW, FlowRecord, WorkerLoad
 from ..health.server_sections import NO_BROKER, NO_QUEUE, BrokerAnswer
 from ..model import App
@@ -30,7 +31,10 @@ def collect(question: Question, broker: BrokerAnswer, *, everywhere: bool) -> di
         with suppress(NotReady, Refused), redis.master(question) as session:
             if app.task_outcomes:
                 session.call("SELECT", str(app.db))
-                record["workers"] = loads(workers.every(session, time.time()), time.time())
+                every = workers.every(session, now := time.time())
+                record["workers"] = loads(every, now)
+                recent = sorted((one for one in every if now - one.time < SHORT), key=lambda one: one.time)
+                record["backlogs"] = {one.name: one.backlog for one in recent if one.backlog}
             _count_in_redis(session, question, app, broker, record)
         if everywhere and question.stack.brokers:
             _count_in_rabbitmq(question, app, broker, record)
@@ -86,6 +90,9 @@ def _count_in_redis(
     with suppress(Refused):  # the account of a managed Redis may not list clients
         record["readers"] = clients = queues.count_readers(session, chosen.database)
     if not app.servers_only:
+        names = (one["name"] for one in broker["queues"] if one["vhost"] == app.vhost and one["ready"])
+        ages = {name: queues.oldest_age(session, chosen.client.lists(name)) for name in names}
+        record["oldest"] = {name: age for name, age in ages.items() if age is not None}
         return
     recorded = [worker for worker in (NO_FLOW | record)["workers"] if not worker["is_silent"]]
     taken = [name for worker in recorded for name in worker["queues"]]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ssl
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 from functools import cached_property
 from pathlib import Path
@@ -67,6 +67,8 @@ class Question:
     """The brokers of the projects that have only the servers, as `dev` has found them."""
     starting: Collection[str] = ()
     """The applications whose workers `dev` is starting."""
+    pages: Mapping[str, str] = field(default_factory=dict)
+    """{APPLICATION/PROCESS: URL} of the web servers that `dev` runs on this host."""
 
     @classmethod
     def from_data(cls, data: Mapping[str, Any]) -> Question:

@@ -12,18 +12,18 @@ from collections import deque
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import takewhile
 from pathlib import Path
 
 from .. import files
 from ..broker_figures import QueueFigures
-from ..health.limits import INTERNAL_QUEUES, NEW_DEAD_LETTER
+from ..health.limits import INTERNAL_QUEUES, LONGEST_GAP, NEW_DEAD_LETTER
 from ..health.sections import QueueChanges
 from ..health.server_sections import NO_QUEUE
 from ..layout import HERE
 from ..rabbitmq.management_api import ApiError, Management
 from ..redis.client import NotReady, Refused, Session
 from . import redis
-from .progress import was_interrupted
 from .question import Question
 
 # Where the watcher leaves its result for `status` and `doctor`, which look only once.
@@ -37,6 +37,11 @@ KEPT = 6000
 Place = tuple[str, str]
 
 
+def was_interrupted(last: float, now: float) -> bool:
+    """Whether the gap between two polls of the watcher shows that the host slept or its clock was set."""
+    return not 0 <= now - last <= LONGEST_GAP
+
+
 @dataclass(frozen=True)
 class Flow:
     """One sample of a queue: its ready messages, and counters of the messages that arrived and were taken."""
@@ -45,6 +50,8 @@ class Flow:
     ready: int
     arrived: int
     taken: int
+    is_held: bool = False
+    """Whether workers hold other messages of the queue."""
 
     def may_have_messages_of(self, then: Flow) -> bool:
         """Whether fewer were taken than waited at the earlier sample; False if the counters were reset."""
@@ -53,6 +60,10 @@ class Flow:
     def has_messages_of(self, then: Flow) -> bool:
         """Whether a message waits that waited at the earlier sample `then`."""
         return self.may_have_messages_of(then) and self.arrived - then.arrived < self.ready
+
+    def is_idle_since(self, then: Flow) -> bool:
+        """Whether workers held tasks at both samples, and ended none in between."""
+        return self.is_held and then.is_held and self.taken == then.taken
 
 
 class QueueHistory:
@@ -105,12 +116,15 @@ class QueueHistory:
         before = {} if was_interrupted(self._time, now) else self._flows
         self._time, self._flows = now, {place: before.get(place, deque(maxlen=KEPT)) for place in flows}
         waits: dict[str, dict[str, float]] = {}
+        idle: dict[str, dict[str, float]] = {}
         for (vhost, queue), looks in self._flows.items():
             flow = flows[vhost, queue]
             while looks and not flow.may_have_messages_of(looks[0]):
                 looks.popleft()
             if oldest := next(filter(flow.has_messages_of, looks), None):
                 waits.setdefault(vhost, {})[queue] = now - oldest.time
+            if same := list(takewhile(flow.is_idle_since, reversed(looks))):
+                idle.setdefault(vhost, {})[queue] = now - same[-1].time
             if flow.ready:
                 looks.append(flow)
         new = {}
@@ -122,9 +136,9 @@ class QueueHistory:
             self._dead_letters[vhost] = [*recent, (now, count)]
             if more := count - min(number for _, number in self._dead_letters[vhost]):
                 new[vhost] = more
-        found: QueueChanges = {"waits": waits, "new_dead_letters": new}
+        found: QueueChanges = {"waits": waits, "new_dead_letters": new, "idle": idle}
         with suppress(OSError):  # a full disk has a check of its own
-            if waits or new:
+            if any(found.values()):
                 files.write(self._file, json.dumps({"time": now, **found}).encode(), 0o600)
             else:
                 self._file.unlink(missing_ok=True)
@@ -171,7 +185,8 @@ def _in_rabbitmq(api: Management, queues: Sequence[QueueFigures], now: float) ->
             if counters := answer.get("message_stats"):
                 ready = answer.get("messages_ready", queue["ready"])
                 taken = sum(counters.get(name, 0) for name in ("ack", "deliver_no_ack", "get_no_ack"))
-                flows[_place(queue)] = Flow(now, ready, counters.get("publish", 0), taken)
+                is_held = bool(queue["unacknowledged"] and queue["consumers"])
+                flows[_place(queue)] = Flow(now, ready, counters.get("publish", 0), taken, is_held)
     finally:
         api.close()
     return flows

@@ -17,19 +17,27 @@ from ..backup import listing
 from ..health.evidence import Evidence
 from ..health.facts_section import RunMark
 from ..health.flow import Flow
-from ..health.sections import NO_SERVICE, FlowerAnswer, FlowRecord, QueueChanges, ServiceState, Status
-from ..health.server_sections import BrokerAnswer, has_queues
+from ..health.limits import SHORT
+from ..health.sections import (
+    NO_QUEUE_CHANGES,
+    NO_SERVICE,
+    Attempt,
+    FlowerAnswer,
+    FlowRecord,
+    ServiceState,
+    Status,
+)
+from ..health.server_sections import NO_BROKER, BrokerAnswer, has_queues
 from ..host import ports, processes
 from ..layout import HERE
 from ..ledger import Entry
 from ..model import WATCHER, Endpoint, FlowerEndpoint
 from ..outcomes.summary import Reader
-from ..rabbitmq.management_api import Management
 from ..releases.history import History, HistoryAnswer, Release
 from ..services import out_of_service, supervisor
 from ..services.readiness import hanging
 from ..virtualenv import requirements
-from . import flow, progress, queue_history, rabbitmq, redis, tasks
+from . import attempts, flow, queue_history, rabbitmq, redis, tasks
 from .question import Depth, Question
 from .rabbitmq_figures import TIMEOUT
 
@@ -88,13 +96,12 @@ def _release(directory: str) -> str:
     return found[1] if (found := re.search(r"/releases/([0-9a-f]{16})\b", directory)) else ""
 
 
-@dataclass(frozen=True)
+@dataclass
 class Memory:
-    """What the watcher keeps between its polls: the queues' progress and history, and readers of task
-    outcomes.
-    """
+    """What the watcher keeps between its polls. It repeats its `attempts` only a minute after `attempted`."""
 
-    progress: progress.Progress = field(default_factory=progress.Progress)
+    attempts: dict[str, Attempt] = field(default_factory=dict)
+    attempted: float = 0.0
     queues: queue_history.QueueHistory = field(default_factory=queue_history.QueueHistory)
     readers: dict[str, Reader] = field(default_factory=dict)
 
@@ -108,27 +115,30 @@ def servers(
     Only the watcher has a `memory`; others read what it counted. `states` saves asking the supervisor again.
     """
     broker, end, flows = _queues(question, is_watcher=memory is not None)
+    if states is None:
+        states = {} if question.docker or question.stack.found else services(question.services)
     running = releases_running(question, states)
     out = {} if question.docker else out_of_service.read(question.ledgers).hosts
     asks_for_all = question.reaches(question.stack.broker.service)
     speaks = has_queues(broker) and asks_for_all
     if memory:
-        api = question.management(end, "monitor", TIMEOUT) if end else None
-        ended = progress.tasks_ended(api, broker["queues"]) if api and broker else {}
-        idle = memory.progress.idle(ended, time.time())
-        queues = broker["queues"] if broker and speaks else ()
+        queues = broker["queues"] if broker and (speaks or end) else ()
         # A host that does not ask the broker may lack the password of `monitor`.
-        api = api or (_managed_api(question) if queues else None)
+        asked = end or question.stack.endpoints.management
+        api = question.management(asked, "monitor", TIMEOUT) if asked and queues else None
         history = memory.queues.collect(question, queues, api, time.time())
-    elif question.runs(WATCHER):
-        idle, history = progress.read(time.time()), queue_history.read(time.time())
     else:
-        idle, history = {}, QueueChanges()
+        history = queue_history.read(time.time()) if question.runs(WATCHER) else {}
+    kept = memory or Memory()
+    if not 0 <= time.time() - kept.attempted < SHORT:
+        sends = speaks and not (NO_BROKER | (broker or NO_BROKER))["alarms"]
+        kept.attempts, kept.attempted = attempts.collect(question, states, sends=sends), time.time()
     return {
         "broker": broker,
         "backend": redis.collect(question, Depth.QUICK),
         "flower": own_flowers(question),
-        "idle": idle,
+        "idle": (NO_QUEUE_CHANGES | history)["idle"],
+        "attempts": kept.attempts,
         "queue_history": history,
         "work": tasks.collect(question, memory.readers if memory else None) if asks_for_all else {},
         "flow": flows,
@@ -163,12 +173,7 @@ def _queues(
         time.sleep(SECOND_LOOK)
 
 
-def _managed_api(question: Question) -> Management | None:
-    end = question.stack.endpoints.management
-    return question.management(end, "monitor", TIMEOUT) if end and not question.stack.brokers else None
-
-
-def releases_running(question: Question, states: Mapping[str, ServiceState] | None) -> dict[str, list[str]]:
+def releases_running(question: Question, states: Mapping[str, ServiceState]) -> dict[str, list[str]]:
     """{application: the releases that its processes on this host run, the linked one last}; {} in containers.
 
     Where no process tells, that is the linked release.
@@ -176,7 +181,6 @@ def releases_running(question: Question, states: Mapping[str, ServiceState] | No
     found = {}
     for own in () if question.docker else (one for one in question.per_app() if one.services):
         if linked := Release.linked(Path(own.app.home)).release:
-            states = services(question.services) if states is None else states
             seen = {(NO_SERVICE | states.get(name, {}))["release"] for name in own.services} - {""}
             found[own.app.name] = sorted(seen or [linked], key=lambda release: (release == linked, release))
     return found

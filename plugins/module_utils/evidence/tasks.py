@@ -7,6 +7,7 @@ import time
 from contextlib import suppress
 from dataclasses import asdict
 
+from ..health.limits import LONG
 from ..health.sections import WorkRecord
 from ..model import App
 from ..outcomes import record, unfinished, workers
@@ -46,6 +47,7 @@ def _work_record(session: Session, app: App, readers: dict[str, Reader] | None) 
         # These do not expire, and without the record no success would end a failure.
         "entries": record.entries(session) if app.task_outcomes else (),
         "unfinished": unfinished.read(session, now, record.HOUR),
+        "ended": sum(row.counts.ended for row in rows_of(levels[0], now - LONG)),
         "totals": () if readers is None else record.totals(session),
     }
     # As evidence from another host is: lists in place of tuples.

@@ -1,7 +1,8 @@
-"""Tells from one look whether an application's queues move, and whether their consumers are its workers."""
+"""Tells from one look how long tasks wait, whether their queues move, and whose the consumers are."""
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
@@ -12,9 +13,10 @@ from ..phrases import some_names
 from ..services.control import TEMPORARY
 from .evidence import Evidence
 from .limits import INTERNAL_QUEUES, SHORT, START_TIME
-from .sections import NO_FLOW, FlowRecord, WorkerLoad
+from .sections import NO_FLOW, NO_QUEUE_CHANGES, FlowRecord, WorkerLoad
 from .server_sections import NO_BROKER
 from .servers import Queue
+from .work import Work
 
 
 @dataclass(frozen=True)
@@ -53,6 +55,15 @@ class Surplus:
     workers: int
 
 
+@dataclass(frozen=True)
+class Age:
+    """For how many `seconds` a queue's oldest task has waited, and `at_most` for how many."""
+
+    seconds: float
+    at_most: float = 0.0
+    is_estimate: bool = False
+
+
 def is_busy(worker: WorkerLoad) -> bool:
     """Whether each process of a worker runs a task."""
     return not worker["is_silent"] and len(worker["running"]) >= worker["processes"]
@@ -71,13 +82,54 @@ class Flow:
 
     @cached_property
     def queues(self) -> Mapping[str, Queue]:
-        """The queues whose messages must leave; a stream keeps those that were read."""
+        """The queues of tasks that the user has not told Rabbitry to ignore."""
+        own = self.evidence.broker.queues_of(self.stack.app.vhost).items()
         return {
-            name: queue
-            for name, queue in self.evidence.broker.queues_of(self.stack.app.vhost).items()
-            if not (name.startswith(INTERNAL_QUEUES) or name == self.stack.app.dead_letters)
-            if queue.type != "stream" and not self.stack.alerts.ignores(name)
+            name: one for name, one in own if self._has_tasks(one) and not self.stack.alerts.ignores(name)
         }
+
+    def _has_tasks(self, queue: Queue) -> bool:
+        """Whether a queue's messages must leave; a stream keeps those that were read."""
+        is_ours = queue.name.startswith(INTERNAL_QUEUES) or queue.name == self.stack.app.dead_letters
+        return queue.for_tasks and queue.type != "stream" and not is_ours
+
+    @cached_property
+    def ages(self) -> dict[str, Age]:
+        """The age of the oldest task of each queue for which tasks wait, in the broker or inside a worker."""
+        own = self.evidence.broker.queues_of(self.stack.app.vhost)
+        ages = {name: self._age(queue) for name, queue in own.items() if self._has_tasks(queue)}
+        return {name: one for name, one in ages.items() if one.seconds or own[name].ready}
+
+    @property
+    def waits(self) -> dict[str, float]:
+        """The seconds of those `ages` that are known."""
+        return {name: one.seconds for name, one in self.ages.items() if one.seconds}
+
+    def _age(self, queue: Queue) -> Age:
+        """Take the best source: the broker's messages or counters, the workers' tasks, or their pace."""
+        name, backlogs = queue.name, self.record["backlogs"]
+        workers = [one for one in self.record["workers"] if name in one["queues"]]
+        own = [backlogs[one["name"]] for one in workers if one["name"] in backlogs]
+        seconds = max((one["held"].get(name) or one["held"].get("", 0.0) for one in own), default=0.0)
+        if not queue.ready:
+            return Age(seconds)
+        own = own or (list(backlogs.values()) if self.record["is_starting"] else [])
+        heads = [head for one in own if (head := one["heads"].get(name) or one["heads"].get(""))]
+        # The tasks in the queue are younger than the youngest that has left it.
+        then, now = min(heads, key=lambda head: head[1], default=(0.0, math.inf))
+        watched = (NO_QUEUE_CHANGES | self.evidence.status["queue_history"])["waits"].get(queue.vhost, {})
+        if name in self.record["oldest"]:
+            return Age(max(seconds, self.record["oldest"][name]))
+        if name in watched:
+            return Age(max(seconds, then, watched[name]))
+        if heads or not own:
+            return Age(max(seconds, then), now)
+        full_for = min(one["full_for"] for one in own)
+        # One task is no pace: a long one says nothing of those behind it.
+        pace = sum(one["received"] / max(1.0, one["full_for"]) for one in own if one["received"] > 1)
+        estimate = min(full_for, queue.ready / pace) if pace else 0.0
+        at_most = max(full_for, min((one["quiet"] for one in workers), default=0.0))
+        return Age(max(seconds, estimate), at_most, estimate > seconds + 1)
 
     def patience(self, worker: WorkerLoad) -> float:
         """The seconds for which tasks may wait for a worker that neither begins nor ends one."""
@@ -125,23 +177,33 @@ class Flow:
         quiet = [worker for worker in self.record["workers"] if is_busy(worker) and worker["quiet"] > least]
         return [wait for wait in self._waits(quiet) if wait.worker not in stalled]
 
-    @property
+    @cached_property
     def unknown(self) -> dict[str, str]:
-        """{queue: why it is not known whether its messages leave}."""
+        """{queue: why it is not known whether its tasks have waited for too long}."""
         if self.stack.app.name not in self.evidence.status["flow"]:
             return {}
-        recorded = {name for worker in self.record["workers"] for name in worker["queues"]}
-        found = {
-            name: f"{queue.ready:,} waiting, and its consumer does not record its tasks"
-            for name, queue in self.queues.items()
-            if queue.ready and queue.consumers and name not in recorded
-        }
+        limit = self.stack.alerts.wait_seconds
+        waiting = [one for one in self.queues.values() if one.ready and self.ages[one.name].seconds < limit]
         if self.record["is_starting"]:
-            waiting = (name for name, queue in self.queues.items() if queue.ready and queue.for_tasks)
-            return dict.fromkeys(waiting, "`dev` is starting the workers")
-        for wait in filter(self._may_be_held_back, self._overdue):
-            found |= dict.fromkeys(wait.queues, f"{wait}; a rate limit or countdowns may hold it")
-        return {name: why for name, why in found.items() if name not in self.record["shorter"]}
+            return {queue.name: "`dev` is starting the workers" for queue in waiting}
+        return {
+            queue.name: f"{queue.ready:,} waiting, and neither its consumers nor a watcher tell since when"
+            for queue in waiting
+            if queue.consumers and self.ages[queue.name].at_most >= limit
+        }
+
+    @property
+    def unrecorded(self) -> dict[str, str]:
+        """{measure that applies: why the record in Redis does not have it}."""
+        app, work = self.stack.app, Work.of(self.stack.app, self.evidence)
+        if app.task_outcomes and self.evidence.status["flow"] and not work.data:
+            return {"the tasks' outcomes": "Redis does not show their record"}
+        if not (app.beat and work.data) or self.evidence.is_developers(app):
+            return {}
+        if not work.schedule or work.schedule.is_stale(self.evidence.time):
+            return {"the schedule": f"`{app.beat.service}` has not recorded it"}
+        more = work.schedule.left_out
+        return {f"{more:,} entries of the schedule": "beat records only the first ones"} if more else {}
 
     @cached_property
     def surplus(self) -> list[Surplus]:

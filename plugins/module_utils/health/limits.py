@@ -13,6 +13,8 @@ CRASHES, SHORT_LIFE = 2, 20.0
 START_TIME = 20.0
 # Seconds beyond the longest task in which a busy worker must have ended one.
 TASK_MARGIN = 60.0
+# Seconds that a look of the watcher and the wait after it take at most, with servers that do not answer.
+LONGEST_GAP = 120.0
 # Seconds without a tick of a single beat, which sends one every five.
 TICK_AGE = 60.0
 # The default of `stack_dead_letter_limit`, and the seconds for which a dead letter counts as new.

@@ -13,6 +13,7 @@ from typing import TypedDict, cast
 from ..backup.shapes import Untaken
 from ..host.machine import Disk
 from ..in_application.fact_types import AppFacts, CelerySettings
+from ..outcomes.workers import Backlog
 from ..releases.history import HistoryAnswer
 from .facts_section import FactsSection, RunMark
 from .server_sections import BrokerAnswer, RedisAnswer
@@ -90,6 +91,16 @@ class QueueChanges(TypedDict, total=False):
     """{vhost: {queue: seconds of its oldest task}}."""
     new_dead_letters: dict[str, int]
     """By vhost."""
+    idle: dict[str, dict[str, float]]
+    """{vhost: {queue: seconds in which its workers hold tasks and have ended none}}."""
+
+
+class Attempt(TypedDict):
+    """What came of sending a message or requesting a page; `fault` is "" after a success."""
+
+    fault: str
+    is_sure: bool
+    """Whether the application's users meet that fault too."""
 
 
 class WorkRecord(TypedDict, total=False):
@@ -100,6 +111,8 @@ class WorkRecord(TypedDict, total=False):
     entries: Sequence[object]
     totals: Sequence[object]
     unfinished: object
+    ended: int
+    """How many tasks have ended in the last five minutes."""
 
 
 class RunningTask(TypedDict):
@@ -135,6 +148,10 @@ class FlowRecord(TypedDict, total=False):
     """What shows, beside the broker's figures, whether an application's work flows."""
 
     workers: list[WorkerLoad]
+    backlogs: dict[str, Backlog]
+    """By worker; one of Rabbitry 1.3.0 has none."""
+    oldest: dict[str, float]
+    """{queue in Redis: the age of its oldest task}, if the senders have said when they sent."""
     readers: int | None
     """How many workers wait for tasks, if Redis is the broker and tells."""
     strays: list[Stray]
@@ -158,7 +175,8 @@ class Status(TypedDict, total=False):
     flower: dict[str, FlowerAnswer]
     """By service."""
     idle: dict[str, dict[str, float]]
-    """{vhost: {queue: seconds in which its workers have ended no task}}."""
+    """That of `queue_history`."""
+    attempts: dict[str, Attempt]
     queue_history: QueueChanges
     work: dict[str, WorkRecord]
     """By application."""
@@ -283,15 +301,23 @@ NO_SERVICE: ServiceState = {
     "release": "", "linked": "",
 }  # fmt: skip
 NO_FLOWER: FlowerAnswer = {"healthy": True, "fault": ""}
-NO_QUEUE_CHANGES: QueueChanges = {"waits": {}, "new_dead_letters": {}}
-NO_WORK: WorkRecord = {"tasks": [], "schedule": None, "entries": [], "totals": [], "unfinished": {}}
+NO_QUEUE_CHANGES: QueueChanges = {"waits": {}, "new_dead_letters": {}, "idle": {}}
+NO_WORK: WorkRecord = {
+    "tasks": [],
+    "schedule": None,
+    "entries": [],
+    "totals": [],
+    "unfinished": {},
+    "ended": 0,
+}
 NO_FLOW: FlowRecord = {
     "workers": [], "readers": None, "strays": [], "is_starting": False, "shorter": [], "unseen": {},
+    "backlogs": {}, "oldest": {},
 }  # fmt: skip
 NO_STATUS: Status = {
     "time": 0.0, "broker": None, "backend": None, "flower": {}, "idle": {}, "queue_history": {}, "work": {},
     "in_use": {}, "maintenance": {}, "backup": None, "ticks": {}, "host": "", "services": {}, "versions": {},
-    "releases": {}, "run": {}, "gone": {}, "silent_for": 0, "flow": {},
+    "releases": {}, "run": {}, "gone": {}, "silent_for": 0, "flow": {}, "attempts": {},
 }  # fmt: skip
 NO_SYSTEM: System = {
     "clock": 0.0, "overcommit": "", "disks": [], "selinux": {"enforcing": False, "denials": []}, "flower": {},

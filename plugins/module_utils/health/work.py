@@ -14,7 +14,7 @@ from ..outcomes.summary import TaskSummary
 from ..outcomes.unfinished import Unfinished
 from ..redis.schedule import Schedule
 from .evidence import Evidence
-from .sections import NO_QUEUE_CHANGES, NO_WORK, QueueChanges, WorkRecord
+from .sections import NO_QUEUE_CHANGES, NO_WORK, WorkRecord
 
 
 @dataclass(frozen=True)
@@ -58,21 +58,12 @@ class Work:
         return {outcome.name: outcome for outcome in typing.cast(tuple[EntryOutcome, ...], found)}
 
 
-def waits(app: App, evidence: Evidence) -> Mapping[str, float]:
-    """The seconds that each queue's oldest task has waited at least, as the watcher measured them."""
-    return _history(evidence)["waits"].get(app.vhost, {})
-
-
 def new_dead_letters(app: App, evidence: Evidence) -> int:
     """How many dead letters the watcher has seen come in the last minutes."""
-    return _history(evidence)["new_dead_letters"].get(app.vhost, 0)
+    return (NO_QUEUE_CHANGES | evidence.status["queue_history"])["new_dead_letters"].get(app.vhost, 0)
 
 
 def releases(app: App, evidence: Evidence) -> dict[str, str]:
     """The application's release in use on each host that the evidence knows about, by host name."""
     in_use = evidence.status["in_use"]
     return {host: own[app.name] for host, own in in_use.items() if app.name in own}
-
-
-def _history(evidence: Evidence) -> QueueChanges:
-    return NO_QUEUE_CHANGES | evidence.status["queue_history"]

@@ -31,7 +31,7 @@ from .record_format import (
 # Seconds without a write after which the tasks of a process on another host count as lost.
 SILENCE = 3 * HEARTBEAT
 SILENT = "its worker or host has gone silent"
-# The first start after another delivery proves nothing: the message may only have been prefetched before.
+# One start of a redelivered message proves nothing: it may only have been prefetched before.
 REPEATED = 2
 MISFITS = (ValueError, KeyError, TypeError, AttributeError)
 

@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import NamedTuple
+from typing import NamedTuple, TypedDict
 
 from ..redis.keys import OUTCOMES
 from .record import Reader
@@ -59,6 +59,18 @@ class Runs(NamedTuple):
         return Runs(succeeded, failed, retried, self.running, self.latest)
 
 
+class Backlog(TypedDict):
+    """What a worker knows of the tasks that wait for it, in seconds. The queue "" is any of its queues."""
+
+    held: dict[str, float]
+    """{queue: the age of the oldest due task that waits inside the worker}."""
+    heads: dict[str, tuple[float, float]]
+    """{queue: the age of the task that came last from it, then and now}, if its sender has told."""
+    full_for: float
+    """For how long it has had no room for another task; it has `received` so many in that time."""
+    received: int
+
+
 @dataclass(frozen=True)
 class Worker:
     """A worker process's record of its runs by task, from its start (`started`) until `time`, by its host's
@@ -76,6 +88,7 @@ class Worker:
     """How many tasks it can run at once."""
     reserved: int = 0
     """How many due tasks wait in it."""
+    backlog: Backlog | None = None
 
     def is_alive(self, now: float) -> bool:
         return not self.has_stopped and self.time > now - 3 * HEARTBEAT
@@ -120,7 +133,8 @@ def _read(redis: Reader, pair: str) -> list[Worker]:
             times = float(document["started"]), float(document["time"])
             queues = tuple(map(str, document["queues"])) if "queues" in document else None
             sizes = int(document.get("processes", 0)), int(document.get("reserved", 0))
-            workers.append(Worker(name, *times, bool(document["stopped"]), tasks, queues, *sizes))
+            has_stopped, backlog = bool(document["stopped"]), document.get("backlog")
+            workers.append(Worker(name, *times, has_stopped, tasks, queues, *sizes, backlog))
     return workers
 
 

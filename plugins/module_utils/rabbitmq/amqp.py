@@ -12,10 +12,14 @@ from .. import tls
 TIMEOUT = 5.0
 Method = tuple[int, int]
 START, TUNE, OPEN_OK, CLOSE = (10, 10), (10, 30), (10, 41), (10, 50)
-CHANNEL_CLOSE = (20, 40)
+CHANNEL_CLOSE, BLOCKED, ACK = (20, 40), (10, 60), (60, 80)
+# The types of frames.
+METHOD, HEADER, BODY = 1, 2, 3
 # Codes of errors: of the login, of rights, of a missing object, and of one with other properties.
 REFUSED, NOT_FOUND, DIFFERENT = 403, 404, 406
 LAST = b"\xce"
+# RabbitMQ does not read from a blocked connection: only its own heartbeats show it that the client has left.
+HEARTBEAT = 60
 
 
 class AmqpError(Exception):
@@ -112,6 +116,23 @@ class Connection:
         names = (entry["destination"], entry["source"], entry["routing_key"])
         self.call((50, 50), b"\0\0" + b"".join(map(_short, names)) + _table(entry["arguments"]))
 
+    def publish_to_nobody(self) -> None:
+        """Publish four zero bytes that no queue gets, and wait for the broker's confirmation."""
+        self.call((85, 10), b"\0")
+        # No client can declare a queue whose name begins so.
+        self._write(1, (60, 40), b"\0\0" + _short("") + _short("amq.rabbitry.nobody") + b"\0")
+        self._write(1, (60, 0), struct.pack(">QH", 4, 0), HEADER)
+        self._write(1, (0, 0), b"", BODY)
+        try:
+            answer, rest = self._read()
+        finally:
+            # A broker that blocks does not answer the closing either.
+            self._socket.settimeout(0.2)
+        if answer == BLOCKED:
+            raise AmqpError(0, f"it blocks all senders ({rest[1:].decode(errors='replace')})")
+        if answer != ACK:
+            raise _error(rest) if answer == CHANNEL_CLOSE else AmqpError(0, "it rejects the message")
+
     def call(self, method: Method, arguments: bytes) -> bytes:
         """Send an AMQP `method`, (class id, method id), with its encoded `arguments` on the channel, and
         return the encoded arguments of the answer. Raises AmqpError.
@@ -133,26 +154,28 @@ class Connection:
         self._socket.sendall(b"AMQP\x00\x00\x09\x01")
         name, rest = self._read()
         if name == START:
-            # With this capability the broker gives the reason of a refused login before it hangs up.
-            properties = _table({"capabilities": {"authentication_failure_close": True}})
+            # With these the broker gives its reasons for refusing a login, and for blocking a sender.
+            capabilities = {"authentication_failure_close": True, "connection.blocked": True}
+            properties = _table({"capabilities": capabilities})
             plain = f"\0{username}\0{password}".encode()
             self._write(0, (10, 11), properties + _short("PLAIN") + _long(plain) + _short("en_US"))
             name, rest = self._read()
         if name == TUNE:
-            # No heartbeats: the connection is short.
-            self._write(0, (10, 31), rest[:6] + struct.pack(">H", 0))
+            self._write(0, (10, 31), rest[:6] + struct.pack(">H", HEARTBEAT))
             self._write(0, (10, 40), _short(vhost) + b"\0\0")
             name, rest = self._read()
         if name != OPEN_OK:
             raise AmqpError(-1, f"the answer was method {name[0]}.{name[1]}")
 
-    def _write(self, channel: int, method: Method, arguments: bytes) -> None:
+    def _write(self, channel: int, method: Method, arguments: bytes, frame: int = METHOD) -> None:
         payload = struct.pack(">HH", *method) + arguments
-        self._socket.sendall(struct.pack(">BHI", 1, channel, len(payload)) + payload + LAST)
+        self._socket.sendall(struct.pack(">BHI", frame, channel, len(payload)) + payload + LAST)
 
     def _read(self) -> tuple[Method, bytes]:
         _, _, size = struct.unpack(">BHI", self._exactly(7))
         payload = self._exactly(size + 1)[:-1]
+        if not payload:  # a heartbeat
+            return self._read()
         one, two = struct.unpack(">HH", payload[:4])
         if (one, two) == CLOSE:
             self._write(0, (10, 51), b"")

@@ -103,6 +103,19 @@ def _with_tasks(redis: Session, keys: Client) -> dict[str, int]:
     return lengths
 
 
+def oldest_age(redis: Session, lists: Iterable[str]) -> float | None:
+    """Seconds for which the next task of one of these lists has been due; None if a sender has not told."""
+    times = [time.time()]
+    try:
+        for text in filter(None, (redis.call("LINDEX", key, "-1") for key in lists)):
+            headers = json.loads(str(text))["headers"]
+            due = datetime.fromisoformat(headers["eta"]).timestamp() if headers.get("eta") else 0.0
+            times.append(max(float(headers["rabbitry_sent"]), due))
+    except (ValueError, KeyError, TypeError, AttributeError):
+        return None
+    return times[0] - min(times)
+
+
 def _waiting(redis: Session, database: int) -> list[Mapping[str, str]]:
     """The clients that wait for tasks in a database, or have a worker's name."""
     clients = _readers(database, map(_pairs, str(redis.call("CLIENT", "LIST")).splitlines()))

@@ -89,7 +89,8 @@ class Schedule:
         if (due := entry.due_by or entry.next_run) is None:
             return 0.0
         known = now if self.is_stale(now) else self.written
-        grace = GRACE_OF_TABLE if self.scheduler == TABLE else GRACE
+        is_postponed = (entry.next_run or 0) > self.written
+        grace = GRACE_OF_TABLE if self.scheduler == TABLE and not is_postponed else GRACE
         return max(0.0, now - due) if known - due > grace else 0.0
 
 

@@ -18,6 +18,16 @@ SECONDS = 2
 UNIX = "http://unix:"
 # As `ready.domain`: the one that the import of the release has found.
 OF_RELEASE = "*"
+# The options that set where servers listen; they get those that fit. Without them gunicorn would
+# listen on all addresses of the host.
+SERVERS = {
+    "gunicorn": ("--bind=$ADDRESS", "-b"),
+    "hypercorn": ("--bind=$ADDRESS", "-b"),
+    "uvicorn": ("--host=$BIND", "--port=$PORT", "--uds=$SOCKET", "--fd"),
+    "daphne": ("--bind=$BIND", "--port=$PORT", "--unix-socket=$SOCKET", "-b", "-p", "-u", "-e"),
+    "granian": ("--host=$BIND", "--port=$PORT", "--uds=$SOCKET"),
+    "waitress-serve": ("--listen=$ADDRESS", "--unix-socket=$SOCKET", "--host", "--port"),
+}
 REDIRECTS = (301, 302, 303, 307, 308)
 MOST_REDIRECTS = 5
 TITLE = re.compile(r"<title[^>]*>(.*?)</title>", re.IGNORECASE | re.DOTALL)
@@ -62,7 +72,7 @@ def domains(domain: str, working_dir: str) -> list[str]:
     return list(dict.fromkeys([*found, ""]))
 
 
-def ask(url: str, names: Sequence[str]) -> Answer:
+def ask(url: str, names: Sequence[str], seconds: float = SECONDS) -> Answer:
     """Request `url` with each of `names` as the Host header, and return the first response that is not 400,
     or else the very first. Raises OSError and HTTPException.
 
@@ -70,13 +80,13 @@ def ask(url: str, names: Sequence[str]) -> Answer:
     """
     answers = []
     for name in names:
-        answers.append(_follow_redirects(url, name))
+        answers.append(_follow_redirects(url, name, seconds))
         if answers[-1].status != http.client.BAD_REQUEST:
             return answers[-1]
     return answers[0]
 
 
-def _follow_redirects(url: str, name: str) -> Answer:
+def _follow_redirects(url: str, name: str, seconds: float) -> Answer:
     """Request `url` with the Host header `name`, follow redirects within the site, and return the last
     response. No other address is ever called.
     """
@@ -87,7 +97,7 @@ def _follow_redirects(url: str, name: str) -> Answer:
         place, slash, page = url.removeprefix("http://").partition("/")
         name, page = name or place, slash + page
     for _ in range(MOST_REDIRECTS):
-        answer = _get(place, name, page)
+        answer = _get(place, name, page, seconds)
         target = urlsplit(answer.location)
         following = target._replace(scheme="", netloc="", fragment="").geturl() or "/"
         # The same page again is the redirect to https of a site that does not heed X-Forwarded-Proto.
@@ -97,10 +107,10 @@ def _follow_redirects(url: str, name: str) -> Answer:
     return Answer(answer.url, answer.status, f"{answer.reason}, {MOST_REDIRECTS} times in a row,")
 
 
-def _get(place: str, name: str, page: str) -> Answer:
+def _get(place: str, name: str, page: str, seconds: float) -> Answer:
     is_socket = place.startswith("/")
     connection = (
-        UnixConnection(place, SECONDS) if is_socket else http.client.HTTPConnection(place, timeout=SECONDS)
+        UnixConnection(place, seconds) if is_socket else http.client.HTTPConnection(place, timeout=seconds)
     )
     headers = {"Host": name, "X-Forwarded-Proto": "https", "X-Forwarded-For": "127.0.0.1", "Accept": "*/*"}
     with contextlib.closing(connection):

@@ -9,7 +9,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ..health import work
-from ..model import App, Stack
+from ..health.flow import Flow
+from ..model import Stack
 from ..outcomes.record import BOUNDS, Total
 from ..services import supervisor
 from .findings import Alert
@@ -54,7 +55,7 @@ def text(stack: Stack, look: Look, findings: Iterable[Alert], seen: Mapping[str,
 
     Only the host that judges the whole stack has those of tasks, queues and the schedule.
     """
-    apps = stack.apps if stack.apps and look.evidence.speaks_for(stack) else ()
+    apps = stack.per_app() if stack.apps and look.evidence.speaks_for(stack) else ()
     samples = [*_of_host(look, findings, seen), *(sample for app in apps for sample in _of_app(app, look))]
     families: dict[str, list[str]] = {}
     for name, labels, value, part in samples:
@@ -84,8 +85,9 @@ def _of_host(look: Look, findings: Iterable[Alert], seen: Mapping[str, float]) -
     yield Sample("rabbitry_look_timestamp_seconds", {"host": host}, look.time)
 
 
-def _of_app(app: App, look: Look) -> Iterator[Sample]:
-    recorded, waits = work.Work.of(app, look.evidence), work.waits(app, look.evidence)
+def _of_app(stack: Stack, look: Look) -> Iterator[Sample]:
+    app = stack.app
+    recorded, waits = work.Work.of(app, look.evidence), Flow(stack, look.evidence).waits
     for total in recorded.totals:
         yield from _of_task({"app": app.name, "task": total.task}, total)
     for queue in dict.fromkeys([*app.queues, *waits]):

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from ..evidence import tasks
-from ..evidence.progress import was_interrupted
+from ..evidence.queue_history import was_interrupted
 from ..evidence.status import Memory
 from ..health.checks.catalog import judge_of
 from ..health.finding import Finding

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ...module_utils.services.site import OF_RELEASE
+from ...module_utils.services.site import OF_RELEASE, SERVERS
 from ..schema.stack_types import Program
 from .celery_settings import STOPPING
 from .celery_workers import memory_limit, watched
@@ -18,16 +18,6 @@ GROUP = "programs"
 # What a command may name. Other variables stay as they are, so that no secret gets into a command line.
 PLACES = "PORT|BIND|ADDRESS|SOCKET"
 NAMED = re.compile(rf"\$(?:\{{({PLACES})\}}|({PLACES})\b)")
-# The options that set where servers listen; they get those that fit. Without them gunicorn would
-# listen on all addresses of the host.
-SERVERS = {
-    "gunicorn": ("--bind=$ADDRESS", "-b"),
-    "hypercorn": ("--bind=$ADDRESS", "-b"),
-    "uvicorn": ("--host=$BIND", "--port=$PORT", "--uds=$SOCKET", "--fd"),
-    "daphne": ("--bind=$BIND", "--port=$PORT", "--unix-socket=$SOCKET", "-b", "-p", "-u", "-e"),
-    "granian": ("--host=$BIND", "--port=$PORT", "--uds=$SOCKET"),
-    "waitress-serve": ("--listen=$ADDRESS", "--unix-socket=$SOCKET", "--host", "--port"),
-}
 EVERYWHERE = ("0.0.0.0", "::")
 # Seconds for a program that listens to end its requests. Another one may be in the midst of a long task.
 REQUESTS = 30

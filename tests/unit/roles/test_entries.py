@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import importlib
+import json
 import sys
 import time
 from datetime import timedelta
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.redis.schedule import Schedule
+from ansible_collections.rabbitry.stack.plugins.module_utils.redis.schedule import TABLE, Schedule
 from celery import Celery
 from celery.beat import Scheduler
 from celery.schedules import BaseSchedule, crontab
@@ -75,3 +76,20 @@ def test_a_period_that_starts_again_and_again_becomes_overdue(record):
     assert 2990 < schedule.overdue(schedule.entries[0], schedule.written) < 3600
     # A changed entry begins a new period.
     assert "due_by" not in record.document(scheduler_with(900))["entries"][0]
+
+
+@pytest.mark.parametrize(
+    ("paused", "period", "is_overdue"), [(5, 600, True), (5, 900, False), (30000, 600, False)]
+)
+def test_a_restart_of_beat_begins_no_new_period(record, monkeypatch, paused, period, is_overdue):
+    before = record.document(scheduler_with(600)) | {"written": time.time() - paused}
+    before["entries"][0]["due_by"] = time.time() - 100
+    stored = [json.dumps(before)]
+    redis = SimpleNamespace(get=lambda _: stored[-1], set=lambda _, text, ex: stored.append(text))
+    monkeypatch.setattr("rabbitry_entries.records", lambda _: redis)
+    monkeypatch.setattr("rabbitry_entries.LEAST", 60)
+    for beat in (type(record)(), type(record)()):
+        beat.write(scheduler_with(period))
+        beat.writer.join()
+    schedule = Schedule.from_data(json.loads(stored[2]) | {"scheduler": TABLE})
+    assert bool(schedule.overdue(schedule.entries[0], schedule.written)) == is_overdue

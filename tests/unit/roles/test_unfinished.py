@@ -183,7 +183,7 @@ def test_tasks_cost_no_call_of_redis(one, monkeypatch):
             one.tally.add("shop.work", str(identifier), 0, "SUCCESS", 0.2, 0.2, None)
         one.write()
     # One transaction a write, however many tasks have run.
-    assert sent == [34, 34]
+    assert sent == [35, 35]
 
 
 @pytest.fixture
@@ -263,3 +263,17 @@ def test_the_record_begins_with_a_task_that_comes_before_the_worker_is_ready(sig
     assert collector.thread.ident
     collector.thread.join()
     signals.start()
+
+
+@pytest.mark.parametrize(("first", "starts"), [("SUCCESS", [2]), ("runs", [2]), ("RETRY", []), ("", [])])
+def test_a_second_start_on_another_worker_is_a_repeat_unless_the_task_asked_for_it(one, first, starts):
+    if first:
+        one.tally.note_running([request("7c1e", 5)])
+    if first.isupper():
+        one.tally.add("shop.work", "7c1e", 0, first, None, 5.0, None, True)
+    other = one.module.Tally("two@web2", {})
+    other.add("shop.work", "7c1e", 0, "STARTED", None, None, None)
+    one.writer.write(one.redis, other)
+    for _ in range(4):
+        one.write()
+    assert [run.starts for run in one.read().repeated] == starts

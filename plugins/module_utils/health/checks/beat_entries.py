@@ -15,6 +15,7 @@ from ..finding import ENTRY, Finding, not_checked, subject_of
 from ..limits import MOST_FINDINGS, RARE_ENTRY
 from ..work import Work
 
+POSTPONED = "./inv help beat/entry_overdue   # has the fix for each cause"
 UNDER_DEV = "./inv schedule   # the terminal of `dev` has the log of beat"
 
 
@@ -52,7 +53,8 @@ def entry_overdue(stack: Stack, evidence: Evidence) -> list[Finding]:
             wrong = f"the entry `{entry.name}` of the schedule ({entry.schedule}) is overdue{how}"
             subject = subject_of(stack, ENTRY, entry.name)
             lines = (entry.error, _postponed(entry, evidence.time))
-            found.append(Finding(wrong, lines, subject=subject, unless=tuple(services), command=command))
+            hint = POSTPONED if entry.due_by and not entry.error else command
+            found.append(Finding(wrong, lines, subject=subject, unless=tuple(services), command=hint))
         elif entry.fault:
             found.append(not_checked(f"the entry `{entry.name}` of `{name}`", entry.fault, logs))
     return sorted(found, key=lambda finding: finding.blind)[:MOST_FINDINGS]
@@ -62,7 +64,9 @@ def _postponed(entry: Entry, now: float) -> str:
     if entry.due_by is None or entry.next_run is None:
         return ""
     ahead = age(max(0.0, entry.next_run - now))
-    return f"the scheduler plans its next run in {ahead}: compare the time zone and the entry's last run"
+    causes = "restarts of beat and `USE_TZ = False` put a first run off"
+    cause = "compare the time zone and the entry's last run" if entry.last_run else causes
+    return f"the scheduler plans its next run in {ahead}: {cause}"
 
 
 def _gap(entry: Entry) -> float:

@@ -1,11 +1,10 @@
-"""Tasks that fail more often than they did, or wait too long."""
+"""Tasks that fail more often than they did."""
 
 from __future__ import annotations
 
 import shlex
 from collections.abc import Sequence
 
-from ...durations import age
 from ...model import Stack
 from ...outcomes.compare import CHANCE
 from ...outcomes.rise import rise
@@ -14,9 +13,8 @@ from ...outcomes.summary import OnWorker, TaskSummary
 from ...phrases import some_names
 from .. import work
 from ..evidence import Evidence
-from ..finding import QUEUE, TASK, Finding, subject_of
-from ..flow import Flow
-from ..limits import AT_ONCE, MOST_FINDINGS, SHORT
+from ..finding import TASK, Finding, subject_of
+from ..limits import MOST_FINDINGS
 from .beat_entries import runs_an_hour
 
 
@@ -83,28 +81,3 @@ def _failing(stack: Stack, task: TaskSummary, runs: str) -> Finding:
         subject=subject_of(stack, TASK, task.task),
         command=f"./inv tasks --failed {shlex.quote(task.task)}",
     )
-
-
-def tasks_waiting(stack: Stack, evidence: Evidence) -> list[Finding]:
-    """The oldest task of a queue has waited too long although the queue moves, as the watcher counted."""
-    if not evidence.speaks_for(stack):
-        return []
-    app, limits = stack.app, stack.alerts
-    queues = evidence.broker.queues_of(app.vhost)
-    stalled = {name for wait in Flow(stack, evidence).stalled for name in wait.queues}
-    busy = {
-        name: queue
-        for name, queue in queues.items()
-        if queue.ready and queue.consumers and not limits.ignores(name) and name not in stalled
-    }
-    return [
-        Finding(
-            f"tasks wait for {age(seconds // SHORT * SHORT or seconds)} or more in the queue `{name}` "
-            f"({busy[name].ready:,} waiting)",
-            subject=subject_of(stack, QUEUE, name),
-            unless=tuple(worker.service for worker in app.workers if name in worker.queues),
-            patience=AT_ONCE,
-        )
-        for name, seconds in sorted(work.waits(app, evidence).items())
-        if name in busy and seconds >= limits.wait_seconds
-    ][:MOST_FINDINGS]

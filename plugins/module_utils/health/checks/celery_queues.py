@@ -13,9 +13,21 @@ from ..evidence import Evidence
 from ..facts_section import NO_RUN
 from ..finding import DEFAULT_APP, QUEUE, Finding, not_checked, subject_of
 from ..flow import Flow
-from ..limits import INTERNAL_QUEUES, LARGE_QUEUE, LONG, MOST_FINDINGS, NEVER, STALLED, START_TIME
+from ..limits import (
+    AT_ONCE,
+    INTERNAL_QUEUES,
+    LARGE_QUEUE,
+    LONG,
+    MOST_FINDINGS,
+    NEVER,
+    SHORT,
+    STALLED,
+    START_TIME,
+)
 from .celery import LOG_LINES, is_settled, workers
 from .service import seconds_since_start
+
+MORE_PROCESSES = "./inv tasks   # what the workers run; then raise `-c` in the worker's command"
 
 
 def queue_not_consumed(stack: Stack, evidence: Evidence) -> list[Finding]:
@@ -86,11 +98,34 @@ def queue_stalled(stack: Stack, evidence: Evidence) -> list[Finding]:
                 command=command if wait.is_busy else restart,
             )
         )
-    for queue, reason in flow.unknown.items():
-        unknown = not_checked(f"the movement of the queue `{queue}`", reason, "./inv tasks")
-        services = (worker.service for worker in app.workers if queue in worker.queues)
-        found.append(replace(unknown, unless=(BACKEND, *services)))
     return found[:MOST_FINDINGS]
+
+
+def tasks_waiting(stack: Stack, evidence: Evidence) -> list[Finding]:
+    """The oldest task of a queue has waited too long, although the queue has a consumer."""
+    flow, found = Flow(stack, evidence), []
+    stalled = {name for wait in flow.stalled for name in wait.worker["queues"]}
+    for name, oldest in sorted(flow.ages.items()) if evidence.speaks_for(stack) else ():
+        if name in stalled or not (queue := flow.queues.get(name)):
+            continue
+        services = tuple(worker.service for worker in stack.app.workers if name in worker.queues)
+        if reason := flow.unknown.get(name):
+            unknown = not_checked(f"the wait in the queue `{name}`", reason, "./inv tasks")
+            found.append(replace(unknown, unless=(BACKEND, *services)))
+        elif (queue.consumers or flow.record["is_starting"]) and oldest.seconds >= stack.alerts.wait_seconds:
+            since = age(oldest.seconds // SHORT * SHORT or oldest.seconds)
+            count = f"{queue.ready:,} waiting" if queue.ready else "workers have reserved them"
+            found.append(
+                Finding(
+                    f"tasks wait for {since} or more in the queue `{name}` ({count})",
+                    ("estimated from the workers' pace",) if oldest.is_estimate else (),
+                    subject=subject_of(stack, QUEUE, name),
+                    unless=services,
+                    command=MORE_PROCESSES if evidence.is_developers(stack.app) else "",
+                    patience=AT_ONCE,
+                )
+            )
+    return sorted(found, key=lambda finding: finding.blind)[:MOST_FINDINGS]
 
 
 def outside_worker(stack: Stack, evidence: Evidence) -> list[Finding]:

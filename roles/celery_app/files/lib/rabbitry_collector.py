@@ -23,8 +23,10 @@ from typing import Any
 import rabbitry_call
 import rabbitry_record
 from celery import Celery
+from celery.worker import state
 from celery.worker.state import active_requests, reserved_requests
 from rabbitry_tally import Tally
+from rabbitry_waits import Waits
 
 PROBES = "rabbitry.probe."
 # The variable that tells children, forked or spawned, where the main process listens.
@@ -52,7 +54,7 @@ class Collector:
             worker, {queue.exchange.name: queue.exchange.type for queue in queues if queue.exchange}
         )
         self.events: deque[Any] = deque(maxlen=MOST_EVENTS)
-        self.has_failed = False
+        self.waits, self.has_failed = Waits(), False
         # Whether the next write may follow at once, since the last look found nothing to write.
         self.is_idle = False
         # When to look for the tasks of processes that are gone; None once none is in doubt.
@@ -81,6 +83,10 @@ class Collector:
         selector, due = selectors.DefaultSelector(), 0.0
         if self.listener:
             selector.register(self.listener, selectors.EVENT_READ)
+        # `write` reports a Redis that does not answer.
+        with suppress(Exception):
+            key = rabbitry_record.workers_key(self.tally)
+            self.waits.inherit(rabbitry_call.client(self.app).hget(key, self.tally.worker))
         while not self.stopping.is_set():
             # An idle worker wakes once a second, and a busy one reads many events at once.
             if selector.select(WRITING) or self.events:
@@ -105,7 +111,7 @@ class Collector:
     def note_running(self) -> None:
         try:
             requests = {*active_requests}
-            reserved = len({*reserved_requests} - requests)
+            reserved = {*reserved_requests} - requests
         except RuntimeError:
             # The set has changed while it was read: the last look stays.
             return
@@ -114,14 +120,22 @@ class Collector:
                 [one for one in requests if one.time_start and not one.name.startswith(PROBES)]
             )
             if self.controller:
-                self.tally.runs.note_consumer(self.queues(), self.processes(), reserved)
+                self.note_consumer(requests, reserved)
         except Exception as error:
             rabbitry_call.complain(error)
 
-    def queues(self) -> list[str]:
-        """The names of the queues that the worker consumes now; none while it has no connection."""
-        consumer = self.controller.consumer.task_consumer
-        return sorted(queue.name for queue in list(consumer.queues)) if consumer else []
+    def note_consumer(self, running: set[Any], reserved: set[Any]) -> None:
+        """Note the worker's queues, of which it has none without a connection, and what waits in it."""
+        consumer, runs = self.controller.consumer, self.tally.runs
+        queues = list(consumer.task_consumer.queues) if consumer.task_consumer else []
+        runs.note_consumer(sorted(queue.name for queue in queues), self.processes(), len(reserved))
+        if state.should_stop is not None or self.stopping.is_set():
+            return  # its free processes no longer show that the queues are empty
+        buckets = filter(None, list(consumer.task_buckets.values()))
+        limited = (request for bucket in buckets for request, _ in list(bucket.contents))
+        waiting = [request for request in (*reserved, *limited) if not request.name.startswith(PROBES)]
+        names = {**{one.routing_key: one.name for one in queues}, **{one.name: one.name for one in queues}}
+        runs.note_backlog(self.waits.look({one.id for one in running}, waiting, runs.processes, names))
 
     def processes(self) -> int:
         """How many tasks the worker can run at once."""

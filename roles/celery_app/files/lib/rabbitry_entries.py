@@ -12,7 +12,7 @@ import os
 import re
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from datetime import datetime, timezone
 from itertools import islice, takewhile
@@ -33,6 +33,8 @@ READING = rabbitry_redbeat.LOCK / 3
 USUAL, LEAST, LONGEST = 10.0, 1.0, 60.0
 # Beat pauses so many times as long as the last record took.
 PAUSES = 50
+# Seconds by which two calculations of a run's time may differ, and of a pause of beat that is no restart.
+ROUNDING, PAUSED = 2.0, 600.0
 DAY = 86400
 UNITS = ((DAY, "d"), (3600, "h"), (60, "min"))
 
@@ -112,7 +114,14 @@ def planned_entries(scheduler: Any) -> tuple[list[Planned], int]:
     """
     if has_standard_table(scheduler):
         rows = scheduler.Model.objects.select_related("interval", "crontab", "solar", "clocked")
-        return [of_row(row) for row in rows.order_by("-enabled", "name")[:MOST]], rows.count()
+        listed, count = [of_row(row) for row in rows.order_by("-enabled", "name")[:MOST]], rows.count()
+        # This scheduler only logs that it cannot add an entry of the settings.
+        names, error = {one.name for one in listed}, LookupError("the scheduler's table lacks this entry")
+        wanted = scheduler.app.conf.beat_schedule.items() if count <= MOST else ()
+        lacking = [
+            Planned(name, one.get("task"), error, None, False) for name, one in wanted if name not in names
+        ]
+        return listed + lacking, count + len(lacking)
     if kind(scheduler) == "redbeat":
         entries, count = rabbitry_redbeat.entries(scheduler), rabbitry_redbeat.count(scheduler)
     else:
@@ -199,6 +208,8 @@ class Record:
         self.sent: dict[str, tuple[float, str]] = {}
         # {entry: (how it is planned, since when this beat knows it so)}
         self.known: dict[str, tuple[object, float]] = {}
+        # {(entry, its schedule in words): when the beat before this one had it due}; None until that is read.
+        self.inherited: dict[tuple[str, str], float] | None = None
         # By the monotonic clock: when the next record is due, and when it is after a task was sent.
         self.due = self.earliest = 0.0
         self.writer: Thread | None = None
@@ -233,9 +244,16 @@ class Record:
             form = (text, one.begins, planned is None)
             known_form, since = self.known.get(one.name, (None, now))
             since = min(since, now) if known_form == form else now
+            due = (self.inherited or {}).pop((one.name, text), None)
+            if due and type(one.schedule) is schedules.schedule:
+                since = min(since, due - one.schedule.seconds)
             self.known[one.name] = form, since
             own = planned and own_next_run(one, max(since, sent), now)
-            if planned and own and own < planned - LONGEST:
+            if (
+                planned
+                and own
+                and own < planned - (ROUNDING if type(one.schedule) is schedules.schedule else LONGEST)
+            ):
                 when["due_by"] = own
             return {**facts, **when, "timezone": zone_name(one.schedule.tz), "error": error}
         except Exception as fault:
@@ -264,6 +282,14 @@ class Record:
         began = time.monotonic()
         if began < self.due or (self.writer and self.writer.is_alive()):
             return
+        if self.inherited is None:
+            self.writer = Thread(target=self._inherit, args=(scheduler.app,), daemon=True)
+            self.writer.start()
+            self.writer.join(LEAST)
+            self.earliest = self.due = began + USUAL / 2
+            if self.inherited is None:
+                return
+            began = time.monotonic()
         try:
             text = json.dumps(self.document(scheduler))
             # A Redis that does not answer must not hold up beat.
@@ -273,6 +299,26 @@ class Record:
             self._log(error)
         pause = min(LONGEST, PAUSES * (time.monotonic() - began))
         self.earliest, self.due = began + max(LEAST, pause), began + max(USUAL, pause)
+
+    def _inherit(self, app: Any) -> None:
+        """Read when the beat before this one had each entry due: a scheduler may begin the periods anew."""
+        try:
+            redis, found = records(app), {}
+            text = (
+                None
+                if redis is None
+                else redis.get(of_project(SCHEDULE, os.environ.get("RABBITRY_RECORDS", "")))
+            )
+        except Exception as error:
+            self._log(error)
+            return
+        with suppress(ValueError, KeyError, TypeError):
+            before, now = json.loads(text), time.time()
+            for entry in before["entries"]:
+                due = entry.get("due_by") or entry["next_run"]
+                if due and (due > now or now - before["written"] < PAUSED):
+                    found[entry["name"], entry["schedule"]] = float(due)
+        self.inherited = found
 
     def _store(self, app: Any, text: str) -> None:
         try:

@@ -24,6 +24,7 @@ from celery.exceptions import Reject
 from rabbitry_collector import PROBES, WRITING, Channel, Collector
 from rabbitry_loader import SENT, records_outcomes
 from rabbitry_tally import OTHER, Held
+from rabbitry_unfinished import is_redelivered
 
 LONGEST_MESSAGE, LONGEST_TRACEBACK = 2000, 12_000
 # The files of Python's library, and of the packages that run a task.
@@ -110,10 +111,6 @@ def begin(sender: Any, **_: object) -> None:
             post(sender.name, request.id, request.retries, states.STARTED, None, None, None)
 
 
-def is_redelivered(request: Any) -> bool:
-    return bool(request.delivery_info and request.delivery_info.get("redelivered"))
-
-
 def end(sender: Any, task_id: str, retval: Any = None, state: str | None = None, **_: object) -> None:
     request = sender.request
     if not hasattr(request, "rabbitry_began"):
@@ -137,7 +134,7 @@ def end(sender: Any, task_id: str, retval: Any = None, state: str | None = None,
             cause = {**cause_of(sender.name, error), "exception": "TimeLimitExceeded"}
             post(sender.name, task_id, request.retries, states.FAILURE, waited, ran, cause)
         return
-    post(sender.name, task_id, request.retries, state, waited, ran, cause)
+    post(sender.name, task_id, request.retries, state, waited, ran, cause, not is_redelivered(request))
 
 
 def fail(sender: Any, task_id: str, exception: BaseException, **_: object) -> None:
@@ -177,8 +174,10 @@ def receive(request: Any, **_: object) -> None:
         collector.wake()
     if ended_by_pool and request.id in ended_by_pool:
         ended_by_pool.remove(request.id)
-    is_needed = collector and (collector.tally.keeps_arguments or rabbitry_call.ENTRY in request.request_dict)
-    if is_needed and not request.task.name.startswith(PROBES):
+    if not collector or request.task.name.startswith(PROBES):
+        return
+    collector.waits.receive(request)
+    if collector.tally.keeps_arguments or rabbitry_call.ENTRY in request.request_dict:
         retries = request.request_dict.get("retries") or 0
         hold(collector, request.task.name, request.id, retries, request.message)
 

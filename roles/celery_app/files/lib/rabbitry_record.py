@@ -25,6 +25,7 @@ from rabbitry_record_format import (
     KEPT,
     LOST,
     MESSAGES,
+    MINUTE,
     RELEASES,
     RESULT,
     RETRIES,
@@ -88,22 +89,28 @@ def write(client: Any, tally: Tally) -> None:
     if tally.finished:
         commands.hdel(OUTCOMES + MESSAGES, *tally.finished)
         commands.zrem(f"{OUTCOMES}{MESSAGES}:times", *tally.finished)
-    workers = f"{OUTCOMES}{WORKERS}:{tally.release}:{tally.venv}"
+    workers = workers_key(tally)
     commands.hset(workers, tally.worker, tally.runs.as_json())
     commands.expire(workers, KEPT[DAY] * DAY)
     commands.zadd(OUTCOMES + RELEASES, {f"{tally.release}:{tally.venv}": time.time()})
     commands.expire(OUTCOMES + RELEASES, KEPT[DAY] * DAY)
     for name in grown:
         _expire(commands, name)
+    commands.zrangebyscore(f"{OUTCOMES}{STARTS}:times", time.time() - MINUTE, "+inf")
     # When one command fails the others have run, and must not be repeated.
-    totals = commands.hlen(OUTCOMES + TOTAL).execute(raise_on_error=False)[-1]
+    again, totals = commands.hlen(OUTCOMES + TOTAL).execute(raise_on_error=False)[-2:]
     tally.clear()
     tally.finished.clear()
     tally.runs.mark_written()
+    tally.begun.count_first_starts(again)
     if totals > MOST_TOTALS:
         client.delete(OUTCOMES + TOTAL)
     for name in grown:
         _trim(client, name)
+
+
+def workers_key(tally: Tally) -> str:
+    return f"{OUTCOMES}{WORKERS}:{tally.release}:{tally.venv}"
 
 
 def stop_mark(field: str | bytes) -> Path:

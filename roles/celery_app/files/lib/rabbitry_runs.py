@@ -43,6 +43,7 @@ class WorkerRuns:
         self.queues: list[str] = []
         self.processes = self.reserved = 0
         self.has_changed = False
+        self.backlog: dict[str, object] = {}
 
     def note_consumer(self, queues: list[str], processes: int, reserved: int) -> None:
         if (queues, processes, reserved) != (self.queues, self.processes, self.reserved):
@@ -67,6 +68,12 @@ class WorkerRuns:
         """
         is_silent = self.has_stopped or time.time() - self.written >= HEARTBEAT
         return bool(self.running or self.had_running or self.has_changed or is_silent)
+
+    def note_backlog(self, backlog: dict[str, object]) -> None:
+        has_ended = self.backlog.get("full_for") and not backlog["full_for"]
+        if has_ended or backlog["held"] or self.backlog.get("held"):
+            self.has_changed = True
+        self.backlog = backlog
 
     def mark_written(self) -> None:
         self.written, self.had_running, self.has_changed = time.time(), bool(self.running), False
@@ -96,4 +103,4 @@ class WorkerRuns:
             }
         consumer = {"queues": self.queues, "processes": self.processes, "reserved": self.reserved}
         times = {"started": self.started, "time": now, "stopped": self.has_stopped}
-        return json.dumps({**times, **consumer, "tasks": tasks})
+        return json.dumps({**times, **consumer, "backlog": self.backlog, "tasks": tasks})

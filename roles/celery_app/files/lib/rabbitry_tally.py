@@ -163,12 +163,13 @@ class Tally:
         waited: float | None,
         ran: float | None,
         cause: dict[str, str] | None,
+        is_first: bool = False,
     ) -> None:
         """Count one run of a task that ended in the Celery `state`. `waited` and `ran` are its seconds in the
         queue and at work, and `cause` describes its exception; each is None if unknown.
 
         STARTED is no end, but the start of a message that the broker has delivered again. REJECTED takes such
-        a start back: the task itself has asked for another delivery.
+        a start back: the task itself has asked for another delivery. `is_first` marks a first delivery.
         """
         now, name = time.time(), self.names.get(task) or self.new_name(task)
         if state in (states.STARTED, states.REJECTED):
@@ -180,6 +181,8 @@ class Tally:
         elif not cause and len(self.discarded) < MOST_WAITING:
             self.discarded.add(str(identifier))
         self.begun.ended.append((identifier, retries, now))
+        if is_first:
+            self.begun.note_first(name, identifier, retries, counts=state != states.RETRY)
         # The pool reports this one, without a run time; a task may pass on that of another task.
         if state == states.FAILURE and cause and ran is None and cause["exception"] == "WorkerLostError":
             self.begun.lose(name, identifier, "its process was killed")

@@ -8,8 +8,8 @@ from __future__ import annotations
 import json
 import os
 import time
-from collections import deque
-from collections.abc import Mapping
+from collections import OrderedDict, deque
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from typing import Any, TypedDict
 
@@ -40,6 +40,10 @@ def plain(name: str) -> str:
     return "".join(character if character.isprintable() else "?" for character in name[:LONGEST_NAME])
 
 
+def is_redelivered(request: Any) -> bool:
+    return bool(request.delivery_info and request.delivery_info.get("redelivered"))
+
+
 class Begun:
     """The runs of this process: `running` at the last look, `lost` and `starts` since the last write."""
 
@@ -51,6 +55,8 @@ class Begun:
         self.running: list[Run] = []
         # (identifier, retries, time) of the latest ends: Celery learns of an end later than the record.
         self.ended: deque[tuple[str, int | None, float]] = deque(maxlen=MOST)
+        # {field of `starts`: whether it may still be counted} of the latest runs of first deliveries.
+        self.first: OrderedDict[str, bool] = OrderedDict()
         self.clear()
 
     def clear(self) -> None:
@@ -71,6 +77,23 @@ class Begun:
             )
             for name, request in self.requests
         ]
+        for name, request in self.requests:
+            if not is_redelivered(request):
+                self.note_first(name, request.id, request.request_dict.get("retries"))
+
+    def note_first(self, task: str, identifier: str, retries: int | None, *, counts: bool = True) -> None:
+        """Remember a start at a first delivery; a run that asks for another delivery does not count."""
+        field = f"{task}\t{identifier}\t{retries or 0}"
+        self.first[field] = counts and self.first.get(field, True)
+        if len(self.first) > 10 * MOST:
+            self.first.popitem(last=False)
+
+    def count_first_starts(self, again: Iterable[str | bytes]) -> None:
+        """Count the first start of each message that began here, and has begun `again` on any worker."""
+        for field in (one.decode(errors="replace") if isinstance(one, bytes) else one for one in again):
+            if self.first.get(field):
+                self.first[field] = False
+                self.count_start(*field.split("\t"), 1)
 
     def lose_running(self, why: str) -> None:
         """Record as lost each run without an end, when this process ends."""
@@ -90,7 +113,7 @@ class Begun:
                 Run(task=task, id=identifier, worker=self.worker, start=start, time=now, why=why)
             )
 
-    def count_start(self, task: str, identifier: str, retries: int | None, number: int) -> None:
+    def count_start(self, task: str, identifier: str, retries: int | str | None, number: int) -> None:
         """Add `number` to the starts of a message that the broker has delivered again."""
         identifier, now = plain(str(identifier)), time.time()
         field = f"{task}\t{identifier}\t{plain(str(retries or 0))}"

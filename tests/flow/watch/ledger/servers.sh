@@ -10,4 +10,4 @@ rabbitmqctl -q eval '
     rabbit_vhost:exists(Name) andalso rabbit_vhost:delete(Name, <<"test">>),
     rabbit_vhost:add(Name, <<"test">>),
     rabbit_auth_backend_internal:set_permissions(<<"ledger">>, Name, <<".*">>, <<".*">>, <<".*">>, <<"test">>)
-  end || Number <- lists:seq(0, 29)], ok.'
+  end || Number <- lists:seq(0, 39)], ok.'

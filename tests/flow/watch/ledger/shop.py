@@ -4,6 +4,7 @@ import fcntl
 import json
 import socket
 import time
+from importlib import import_module
 from pathlib import Path
 from threading import Event
 
@@ -11,14 +12,33 @@ from celery import Celery, signals
 
 HERE = Path(__file__).parent
 app = Celery("shop")
-app.conf.update(json.loads((HERE / "settings.json").read_text()))
+SETTINGS = json.loads((HERE / "settings.json").read_text())
+LEDGER = Path(SETTINGS.pop("ledger"))
+if zone := SETTINGS.pop("time_zone"):
+    import_module("table").set_up(LEDGER, zone)
+app.conf.update(SETTINGS)
+
+
+def note(name, number):
+    with (LEDGER / name).open("a") as lines:
+        lines.write(f"{number} {time.time()}\n")
+
+
+def page(_, respond):
+    respond((LEDGER / "page").read_text(), [])
+    return []
 
 
 @app.task
 def work(number, seconds=0):
+    note("starts", number)
     Event().wait(seconds)
-    with (HERE / "effects").open("a") as effects:
-        effects.write(f"{number} {time.time()}\n")
+    note("effects", number)
+
+
+@app.task
+def periodic():
+    note("periodic", 0)
 
 
 @app.task(rate_limit="4/m")
@@ -28,6 +48,7 @@ def limited(number):
 
 @app.task(bind=True, default_retry_delay=1)
 def flaky(self, number):
+    note("starts", number)
     if self.request.retries < 2:
         raise self.retry()
     work(number)
@@ -46,7 +67,7 @@ def fetch():
 
 @app.task
 def lock_twice():
-    with (HERE / "lock").open("w") as first, (HERE / "lock").open("w") as second:
+    with (LEDGER / "lock").open("w") as first, (LEDGER / "lock").open("w") as second:
         fcntl.flock(first, fcntl.LOCK_EX)
         fcntl.flock(second, fcntl.LOCK_EX)
 
@@ -58,5 +79,5 @@ def wait_for_subtask():
 
 @signals.task_prerun.connect
 def report_to_a_server_that_hangs(**_):
-    if (HERE / "handler-hangs").exists():
+    if (LEDGER / "handler-hangs").exists():
         Event().wait()

@@ -3,7 +3,7 @@
 import os
 import signal
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 
 @dataclass(frozen=True)
@@ -14,6 +14,12 @@ class Situation:
     processes: int = 1
     # Seconds from what has happened to the look; more than the thresholds.
     before_look: float = 20
+    settings: dict = field(default_factory=dict)
+    has_page: bool = False
+    # With one, the schedule is in the table of django-celery-beat.
+    time_zone: str = ""
+    # Whether it happens to the whole broker.
+    is_alone: bool = False
 
 
 SITUATIONS = {}
@@ -163,3 +169,91 @@ def a_hanging_worker_keeps_what_it_has_reserved(project):
 def a_forgotten_worker_of_another_project(project):
     project.start_stranger()
     project.send(20)
+
+
+@situation(before_look=0)
+def quick_tasks_behind_long_ones(project):
+    project.send(14, seconds=7)
+    for _ in range(15):
+        project.send(1)
+        project.pause(2)
+
+
+@situation()
+def thousands_of_quick_tasks(project):
+    project.send(3000, seconds=0.03)
+
+
+@situation(before_look=0, is_alone=True)
+def the_broker_blocks_senders(project):
+    project.send(1)
+    project.block_senders()
+    project.pause(3)
+    project.send(1)
+
+
+@situation(
+    workers=("-Q celery", "-Q celery"),
+    pools=("prefork",),
+    settings={"broker_transport_options": {"visibility_timeout": 5}},
+    before_look=0,
+)
+def a_countdown_beyond_the_visibility_timeout(project):
+    # kombu looks for such tasks every 100 s.
+    project.send(3, countdown=115)
+    project.pause(125)
+
+
+def in_table(seconds, **more):
+    schedule = {"cleanup": {"task": "shop.periodic", "schedule": seconds}}
+    return {
+        "beat_schedule": schedule,
+        "beat_scheduler": "django_celery_beat.schedulers:DatabaseScheduler",
+        **more,
+    }
+
+
+@situation(settings=in_table(40), time_zone="UTC", before_look=10)
+def beat_restarts_more_often_than_an_interval(project):
+    for _ in range(6):
+        project.restart_beat()
+        project.pause(22)
+    project.restart_beat()
+
+
+@situation(settings=in_table(10), time_zone="UTC", before_look=90)
+def beat_restarts_once(project):
+    project.pause(25)
+    project.restart_beat()
+
+
+@situation(settings=in_table(15, timezone="Asia/Shanghai"), time_zone="Asia/Shanghai", before_look=120)
+def a_table_without_time_zones(project):
+    pass
+
+
+@situation(
+    settings={
+        **in_table(5),
+        "beat_schedule": {"cleanup": {"task": "shop.periodic", "schedule": 5, "note": ""}},
+    },
+    time_zone="UTC",
+    before_look=40,
+)
+def the_table_refuses_an_entry(project):
+    pass
+
+
+@situation(has_page=True, before_look=10)
+def each_page_fails(project):
+    """The application misses a file, at which gunicorn hangs up."""
+
+
+@situation(has_page=True, before_look=10)
+def each_page_answers_500(project):
+    (project.folder / "page").write_text("500 Internal Server Error")
+
+
+@situation(has_page=True, before_look=10)
+def a_site_without_a_front_page(project):
+    (project.folder / "page").write_text("404 Not Found")

@@ -46,7 +46,10 @@ def test_findings_come_first_then_tasks_and_queues_then_services(printed):
 
 def test_a_healthy_stack_has_no_mark(printed):
     lines = printed(work=work({TASK: USUAL}))
-    assert lines[:2] == ["local: nothing wrong", "1,500 tasks in the last hour, 30 failed (2.0 %)."]
+    assert lines[:2] == [
+        "local: nothing wrong; 0 tasks in 5 min, no task waits",
+        "1,500 tasks in the last hour, 30 failed (2.0 %).",
+    ]
     assert not any(line.startswith("!") for line in lines)
 
 
@@ -67,7 +70,7 @@ def test_it_fits_120_columns_and_obeys_no_name(printed):
 def test_the_screen_does_not_grow_with_the_project(printed, count):
     tasks = {f"documents.indexing.rebuild_{number}": USUAL for number in range(count)}
     lines = printed(work=work(tasks, [entry(name, every=900) for name in tasks]))
-    assert lines[0] == "local: nothing wrong" and len(lines) <= 40
+    assert lines[0] == "local: nothing wrong; 0 tasks in 5 min, no task waits" and len(lines) <= 40
     assert any(line.endswith(" more: ./inv schedule") for line in lines)
 
 

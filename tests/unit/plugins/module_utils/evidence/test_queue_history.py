@@ -57,6 +57,7 @@ def test_a_search_is_no_work_done(tmp_path, held):
             "vhost": "app",
             "name": "default",
             "type": "",
+            "consumers": 1,
             "ready": ready,
             "unacknowledged": unacknowledged,
         }

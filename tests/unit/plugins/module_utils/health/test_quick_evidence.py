@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import progress
+from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import queue_history
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import catalog
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence, with_broker
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
@@ -190,15 +190,16 @@ def test_of_several_brokers_the_first_that_runs_names_the_missing_one() -> None:
 def test_a_worker_that_holds_tasks_and_ends_none_is_seen_after_the_longest_task(tmp_path: Path) -> None:
     """It answers, and the broker counts its consumers: only the number of ended tasks shows it."""
     file = tmp_path / "idle.json"
-    counter, first = progress.Progress(file), {}
+    counter, first = queue_history.QueueHistory(file), {}
     for second in range(0, 900, 15):
         # Its last task ended after a minute.
-        idle = counter.idle({("app", "default"): min(second // 15, 4)}, second)
-        assert progress.read(second + 10, file) == idle, "`status` and `doctor` read the watcher's count"
+        sample = queue_history.Flow(second, 5, 9, min(second // 15, 4), is_held=True)
+        counter.update({("app", "default"): sample}, {}, second)
+        idle = queue_history.read(second + 10, file).get("idle", {})
         if said := slugs(seconds=second, answer=broker(5, 1), idle=idle):
             first.setdefault(said[0], second)
     assert list(first) == ["celery/no_answer"]
     assert 60 + 300 + 60 < first["celery/no_answer"] <= 60 + 300 + 60 + 30
-    assert progress.read(2000, file) == {}, "the count of a watcher that has ended says nothing"
+    assert queue_history.read(2000, file) == {}, "the count of a watcher that has ended says nothing"
     # Where nothing waits, nothing has to end.
-    assert counter.idle({}, 900) == {} and not file.exists()
+    assert counter.update({}, {}, 900)["idle"] == {} and not file.exists()

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.progress import Progress
+from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.queue_history import Flow, QueueHistory
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import (
     delivery,
     metrics,
@@ -78,10 +78,12 @@ def test_a_frozen_worker_is_told_within_three_minutes_once_and_its_end(
 
 def test_a_night_s_sleep_blames_nobody(tmp_path: Path, sent: list[str]) -> None:
     """A Mac wakes for a moment each hour; the first look then finds old ready files and no task ended."""
-    one, progress = watcher(tmp_path, restart=True), Progress(tmp_path / "idle.json")
+    one, history = watcher(tmp_path, restart=True), QueueHistory(tmp_path / "idle.json")
     old = {WORKER: {"state": "unhealthy", "reason": "`ready` was not touched for 3600 s"}}
     for second in range(0, 8 * 3600, 3600):
-        idle = progress.idle({("app", "default"): 4}, NOW + second)
+        idle = history.update({("app", "default"): Flow(NOW + second, 5, 9, 4, True)}, {}, NOW + second)[
+            "idle"
+        ]
         one.step(look(second, answer=broker(5, 1), idle=idle))
     for second in range(8 * 3600, 16 * 3600, 3600):
         one.step(look(second, old))

@@ -28,6 +28,7 @@ def worker(*running, name="default@web1", quiet=None, **more):
 def seen(*workers, answer=None, alerts=None, app=None, flow=None, **parts):
     plan = document() | {"alerts": alerts or {}}
     plan["apps"][0] |= {"longest_task": 300, **(app or {})}
+    parts.setdefault("work", work({}, [entry(last=-5)]))
     record = {"app": {"workers": list(workers), **(flow or {})}}
     return Overview(Stack.from_data(plan), {"localhost": quick(answer=answer, flow=record, **parts)})
 
@@ -87,14 +88,16 @@ def test_each_standstill_is_a_finding_whatever_its_cause(workers, answer):
     ],
 )
 def test_healthy_work_is_no_finding_and_is_checked(workers, parts):
-    overview = seen(*workers, **parts)
+    overview = seen(*workers, **parts, queue_history={"waits": {"app": {"default": 15.0}}})
     assert (overview.findings, overview.not_checked) == ([], [])
 
 
 def test_of_a_long_task_status_says_what_is_known(capsys):
-    text = " ".join(shown(seen(worker(130, 120, reserved=2), answer=broker(10)), capsys).split())
+    overview = seen(worker(130, 120, reserved=2), answer=broker(10), flow=behind(held={"default": 90}))
+    text = " ".join(shown(overview, capsys).split())
     assert text.startswith(
-        "local: nothing wrong note: 12 tasks wait in `default` for `default@web1`, "
+        "local: nothing wrong; 0 tasks in 5 min, longest wait 90 s "
+        "note: 12 tasks wait in `default` for `default@web1`, "
         "which has run `shop.fetch` and 1 more for 2 min"
     )
 
@@ -104,14 +107,13 @@ def test_of_a_long_task_status_says_what_is_known(capsys):
 )
 def test_a_queue_that_cannot_be_judged_is_in_the_first_line(workers, capsys):
     text = shown(seen(*workers, answer=HOLDS), capsys)
-    assert text.startswith("local: no findings; not checked: the movement of the queue `default`\n")
+    assert text.startswith("local: no findings; not checked: the wait in the queue `default`;")
     assert "nothing wrong" not in text
 
 
 def test_without_the_record_of_tasks_the_first_line_says_so(capsys):
     text = shown(seen(app={"task_outcomes": False}, answer={**broker(), "left_out": "no API"}), capsys)
-    assert text.startswith("local: no findings; not checked: RabbitMQ's memory, ")
-    assert text.partition("\nnote:")[0].endswith(" and 1 more")
+    assert text.startswith("local: no findings; not checked: the tasks' outcomes and 1 more; no task waits\n")
 
 
 def test_a_known_cause_and_the_watchers_count_add_no_second_finding():
@@ -128,7 +130,7 @@ def test_under_dev_a_queue_without_a_worker_is_a_finding():
 def test_while_dev_starts_the_workers_a_backlog_is_not_checked():
     overview = seen(answer=broker(9, 0), flow={"is_starting": True}, app=DEV)
     assert not overview.findings and overview.document()["unseen"] == {
-        "the movement of the queue `default`": "`dev` is starting the workers"
+        "the wait in the queue `default`": "`dev` is starting the workers"
     }
 
 
@@ -179,3 +181,45 @@ def test_in_redis_the_clients_that_wait_are_compared_with_the_workers():
 def test_an_overdue_entry_of_the_schedule_is_a_finding(app):
     assert slugs(worker(), app=app, work=work({}, [entry(last=-600)])) == ["beat/entry_overdue"]
     assert slugs(worker(), app=app, work=work({}, [entry(last=-5)])) == []
+
+
+def behind(**fields):
+    return {"backlogs": {"default@web1": {"held": {}, "heads": {}, "full_for": 0, "received": 0, **fields}}}
+
+
+@pytest.mark.parametrize("app", [{}, DEV], ids=["on servers", "under dev"])
+@pytest.mark.parametrize(
+    ("ready", "flow", "line"),
+    [
+        (0, behind(), "nothing wrong; 0 tasks in 5 min, no task waits"),
+        (87, behind(held={"default": 360}), "1 finding; 0 tasks in 5 min, longest wait 6 min"),
+        (0, behind(held={"": 360}), "1 finding"),
+        (87, behind(heads={"default": (360, 361)}), "1 finding"),
+        (0, behind(heads={"default": (360, 361)}), "nothing wrong"),
+        (87, behind(heads={"default": (20, 21)}, full_for=9000, received=9), "nothing wrong"),
+        (87, behind(heads={"default": (1, 400)}), "no findings; not checked: the wait"),
+        (87, {**behind(heads={"default": (1, 2)}), "oldest": {"default": 400}}, "1 finding"),
+        (99828, behind(full_for=400, received=4000), "1 finding; 0 tasks in 5 min, longest wait 7 min"),
+        (99828, behind(full_for=40, received=400), "nothing wrong; 0 tasks in 5 min, longest wait 40 s"),
+        (9, behind(full_for=400, received=4000), "no findings; not checked: the wait"),
+    ],
+)
+def test_the_oldest_task_of_a_queue_that_moves_is_judged_without_the_watcher(app, ready, flow, line):
+    overview = seen(worker(1, 2), answer=broker(ready), flow=flow, app=app)
+    assert terminal.verdict(overview, status.faults_of(overview)).startswith(line)
+    assert {finding.slug for finding in overview.findings} <= {"celery/tasks_waiting"}
+
+
+@pytest.mark.parametrize("app", [{}, DEV], ids=["on servers", "under dev"])
+@pytest.mark.parametrize(
+    ("key", "slug"), [("send app", "celery/cannot_send"), ("page app/web", "celery/page_failing")]
+)
+def test_a_failed_attempt_is_a_finding_and_a_doubtful_one_is_not_checked(app, key, slug):
+    assert slugs(app=app, attempts={key: {"fault": "no", "is_sure": True}}) == [slug]
+    overview = seen(app=app, attempts={key: {"fault": "no", "is_sure": False}})
+    assert not overview.findings and len(overview.unseen) == 1
+
+
+def test_a_measure_that_the_record_lacks_is_not_checked():
+    assert list(seen(work={}).unseen) == ["the tasks' outcomes"]
+    assert list(seen(work={"app": {"schedule": None}}).unseen) == ["the schedule"]

@@ -1,0 +1,95 @@
+"""Tries what an application's users do: sends a message to its broker, and requests its pages.
+
+The message reaches no queue, and Redis stores nothing.
+"""
+
+from __future__ import annotations
+
+import http.client
+import time
+from collections.abc import Callable, Mapping
+from functools import partial
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from .. import tls
+from ..health.limits import START_TIME
+from ..health.sections import Attempt, ServiceState
+from ..model import BROKER
+from ..rabbitmq.amqp import REFUSED, AmqpError, Connection
+from ..redis.client import NotReady, Refused
+from ..redis.keys import CHECK
+from ..services import site, supervisor
+from ..waiting import in_time
+from . import redis
+from .question import Question
+
+# Seconds for an answer; a web program may import the application at its first request.
+SECONDS = 8.0
+DONE = Attempt(fault="", is_sure=True)
+
+
+def collect(question: Question, states: Mapping[str, ServiceState], *, sends: bool) -> dict[str, Attempt]:
+    """Return the attempts by `send APPLICATION` and `page PROGRAM`; `states` are those of the services."""
+    acts: dict[str, Callable[[], Attempt]] = {
+        f"send {own.app.name}": partial(send, own) for own in question.per_app() if sends
+    }
+    acts |= {f"page {name}": partial(request, url, [""]) for name, url in question.pages.items()}
+    names = [one.service for app in question.stack.apps for one in app.programs if one.service in states]
+    for name, entry in supervisor.recorded(names, question.ledgers).items() if names else ():
+        service = supervisor.service_of_entry(entry)
+        ready = service.ready
+        if states[name]["running"] and (ready.http or ready.tcp or ready.file):
+            url = ready.http or (f"http://{ready.tcp}/" if ready.tcp else f"{site.UNIX}{ready.file}:/")
+            is_web = bool(ready.http) or any(Path(word).name in site.SERVERS for word in service.command)
+            domains = site.domains(ready.domain or site.OF_RELEASE, service.working_dir)
+            is_settled = (states[name]["since"] or 0) < time.time() - START_TIME
+            acts[f"page {name}"] = partial(request, url, domains, is_web=is_web, is_settled=is_settled)
+    acts = {key: act for key, act in acts.items() if not question.stack.alerts.ignores(key.partition(" ")[2])}
+    answers = in_time(acts, SECONDS + 1)
+    return {
+        key: answers.get(key, Attempt(fault=f"no answer in {SECONDS:g} s", is_sure=False)) for key in acts
+    }
+
+
+def send(question: Question) -> Attempt:
+    """Give a message to the broker of the question's only application, with that application's login."""
+    end = (question.own_broker or question.stack.endpoints).amqp
+    try:
+        if end and question.chosen_by(question.app).database is None:
+            login = (*question.login("app"), question.app.vhost)
+            with Connection(end.host, end.port, *login, SECONDS, question.context(end)) as broker:
+                broker.publish_to_nobody()
+        else:
+            with redis.master(question) as session:
+                # Redis refuses this as it refuses any write; with XX it makes no key.
+                session.call("SET", CHECK, "", "XX")
+    except AmqpError as error:
+        # The account of a managed broker may write to the application's own exchanges only.
+        return Attempt(
+            fault=str(error), is_sure=error.code != REFUSED or BROKER not in question.stack.managed
+        )
+    except Refused as error:
+        return Attempt(fault=str(error), is_sure=error.code != "NOPERM")
+    except (OSError, NotReady) as error:
+        return Attempt(fault=str(error), is_sure=True)
+    return DONE
+
+
+def request(url: str, domains: list[str], *, is_web: bool = True, is_settled: bool = False) -> Attempt:
+    """Request a page; a status from 500 on is a fault.
+
+    Unless the program `is_web`, it may speak another protocol. Unless it `is_settled`, it may be silent
+    because it is starting, or stands at a breakpoint.
+    """
+    try:
+        answer = site.ask(url, domains, SECONDS)
+    except (http.client.HTTPException, ConnectionResetError):
+        if not is_web:
+            return DONE
+        place = urlsplit(url)
+        has_tls = place.port and tls.served_certificate(str(place.hostname), place.port, 1)
+        return Attempt(fault=f"gives no page for {url}, and hangs up", is_sure=not has_tls)
+    except (OSError, ValueError) as error:
+        return Attempt(fault=f"does not answer at {url}: {error}", is_sure=is_web and is_settled)
+    return Attempt(fault=f"answers {answer}", is_sure=True) if answer.status >= 500 else DONE

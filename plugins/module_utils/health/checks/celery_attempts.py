@@ -1,0 +1,41 @@
+"""A broker that takes no message, and a page that fails, whatever the cause."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ...model import BACKEND, BROKER, Stack
+from ..evidence import Evidence
+from ..finding import Finding, not_checked
+from ..limits import STALLED
+from .service import reason_line
+
+
+def cannot_send(stack: Stack, evidence: Evidence) -> Finding | None:
+    """The broker answers, and does not take a message of the application."""
+    name, servers = stack.app.name, (BROKER, BACKEND) if stack.app.servers_only else (stack.broker.service,)
+    attempt = evidence.status["attempts"].get(f"send {name}")
+    if not (attempt and attempt["fault"] and evidence.speaks_for(stack)):
+        return None
+    if not attempt["is_sure"]:
+        return replace(not_checked("the sending of tasks", attempt["fault"], "./inv smoke"), unless=servers)
+    wrong = f"the broker at {stack.broker_endpoint} takes no task of `{name}`: {attempt['fault']}"
+    return Finding(wrong, subject=name, unless=servers, patience=STALLED)
+
+
+def page_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
+    """A web program runs, and answers with a server error or not at all."""
+    found = []
+    for key, attempt in evidence.status["attempts"].items():
+        kind, _, name = key.partition(" ")
+        service = name if name in stack.app.services else ""
+        if kind != "page" or not attempt["fault"] or not (service or name.startswith(f"{stack.app.name}/")):
+            continue
+        command = f"./inv logs {name}" if service else "./inv dev   # its terminal shows the traceback"
+        if attempt["is_sure"]:
+            wrong, lines = f"`{name}` {attempt['fault']}", (reason_line(evidence, name),)
+            finding = Finding(wrong, lines, subject=name, command=command, patience=STALLED)
+        else:
+            finding = not_checked(f"the page of `{name}`", attempt["fault"], command)
+        found.append(replace(finding, unless=(name,)))
+    return found

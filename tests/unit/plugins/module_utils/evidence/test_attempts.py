@@ -1,0 +1,78 @@
+"""What comes of sending a message and of requesting a page."""
+
+from __future__ import annotations
+
+import socket
+import struct
+import threading
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import attempts
+from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.model import BROKER, Endpoint, Endpoints
+
+from tests.unit.stack_document import SECRETS, stack
+
+
+@contextmanager
+def answering(answer):
+    """The port of a server that sends these bytes, whatever it is asked."""
+
+    def serve():
+        with suppress(OSError), server.accept()[0] as client:
+            client.sendall(answer)
+            while client.recv(4096):
+                pass
+
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        threading.Thread(target=serve, daemon=True).start()
+        yield server.getsockname()[1]
+
+
+def frame(one, two, rest=b""):
+    return struct.pack(">BHIHH", 1, 0, 4 + len(rest), one, two) + rest + b"\xce"
+
+
+AMQP = frame(10, 10) + frame(10, 30, bytes(8)) + frame(10, 41) + frame(20, 11) + frame(85, 11)
+HEARTBEAT, REDIS = b"\x08" + bytes(6) + b"\xce", b"+OK\r\n+PONG\r\n"
+
+
+@pytest.mark.parametrize(
+    ("answer", "fault", "is_sure"),
+    [
+        (AMQP + HEARTBEAT + frame(60, 80), "", True),
+        (AMQP + frame(10, 60, b"\x0blow on disk"), "it blocks all senders (low on disk)", True),
+        (AMQP + frame(60, 120), "rejects", True),
+        (AMQP + frame(20, 40, b"\x01\x93\x0eACCESS_REFUSED"), "ACCESS_REFUSED", False),
+        (REDIS + b"$-1\r\n", "", True),
+        (REDIS + b"-READONLY a replica\r\n", "READONLY", True),
+        (REDIS + b"-NOPERM no such keys\r\n", "NOPERM", False),
+    ],
+    ids=range(7),
+)
+def test_the_answer_of_a_managed_broker(answer, fault, is_sure):
+    with answering(answer) as port:
+        end = Endpoint("127.0.0.1", port, "localhost")
+        ends = Endpoints(end if answer.startswith(AMQP) else None, None, end)
+        own = replace(stack(), endpoints=ends, brokers=(), managed=(BROKER,))
+        found = attempts.send(Question(own, SECRETS, "localhost"))
+    assert fault in found["fault"] and (bool(found["fault"]), found["is_sure"]) == (bool(fault), is_sure)
+
+
+@pytest.mark.parametrize(
+    ("line", "fails"),
+    [("HTTP/1.1 500 Oh", True), ("HTTP/1.1 503 Oh", True), ("HTTP/1.1 404 No", False), ("220 SMTP", False)],
+)
+def test_only_a_server_error_is_a_fault_of_a_page(line, fails):
+    with answering(f"{line}\r\nContent-Length: 0\r\n\r\n".encode()) as port:
+        assert bool(attempts.request(f"http://127.0.0.1:{port}/", [""], is_web=False)["fault"]) == fails
+
+
+@pytest.mark.parametrize("must_answer", [True, False])
+def test_silence_is_a_fault_only_of_a_web_server(monkeypatch, must_answer):
+    monkeypatch.setattr(attempts, "SECONDS", 0.01)
+    with answering(b"") as port:
+        found = attempts.request(f"http://127.0.0.1:{port}/", [""], is_web=must_answer, is_settled=True)
+    assert "does not answer" in found["fault"] and found["is_sure"] == must_answer
