@@ -43,9 +43,10 @@ from ..plugin_utils.preflight.containers import judge_contained
 from ..plugin_utils.preflight.deploy_record import Recorder
 from ..plugin_utils.preflight.facts import host_facts
 from ..plugin_utils.preflight.foreign_servers import ssh_command
-from ..plugin_utils.preflight.host import Wanted, judge, judge_disks
+from ..plugin_utils.preflight.host import judge, judge_disks
 from ..plugin_utils.preflight.managed import managed_logins
 from ..plugin_utils.preflight.probed_host import ProbedHost, unused_roles
+from ..plugin_utils.preflight.wanted import Wanted
 from ..plugin_utils.run_record import DeployRecord, HostRecord
 from ..plugin_utils.schema.app_types import App
 from ..plugin_utils.schema.option import Option

@@ -29,12 +29,9 @@ TYPES_HEAD = '''"""The types of the settings. Written by `./inv render` from the
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, NotRequired, Required, TypedDict
+from typing import NotRequired, Required, TypedDict
 
-from .value_types import Command, Definition, Directory, Environment
-
-if TYPE_CHECKING:
-    from .app_types import AppEntry, Worker
+from .value_types import AppExtras, AppNames, Command, Definition, Directory, Environment, WorkerExtras
 '''
 TABLE_HEAD = """\
 # Hands the settings and the plan to the roles; an inventory may override any of these variables.
@@ -86,17 +83,19 @@ def defaults() -> str:
 def types() -> str:
     """Return the source of the types of the settings' mappings, of an application and of the stack."""
     text = TYPES_HEAD
-    for name, variable in (
-        ("Backup", "stack_backup"),
-        ("WorkerKeys", "stack_workers"),
-        ("Program", "stack_programs"),
-        ("SmokeTaskEntry", "stack_app_smoke_tasks"),
+    for name, base, variable in (
+        ("Backup", "TypedDict", "stack_backup"),
+        ("Worker", "WorkerExtras", "stack_workers"),
+        ("Program", "TypedDict", "stack_programs"),
+        ("SmokeTaskEntry", "TypedDict", "stack_app_smoke_tasks"),
     ):
         setting = STACK[variable]
         about = f"{'An entry' if setting.elements else 'The keys'} of `{variable}`."
-        text += _class(f"{name}(TypedDict, total=False)", about, (setting.elements or setting).options or {})
-    about = "The settings that each application has, by their keys in `stack_apps`."
-    text += _class("AppKeys(TypedDict, total=False)", about, APP_KEYS)
+        text += _class(f"{name}({base}, total=False)", about, (setting.elements or setting).options or {})
+    about = "The settings that the inventory can give an application, by their keys in `stack_apps`."
+    text += _class("AppSettings(AppExtras, total=False)", about, APP_KEYS)
+    about = "An application as `stack_apps` declares it, or the settings of a project that shares the stack."
+    text += _class("AppEntry(AppSettings, AppNames)", about, {}).removesuffix("\n")
     about = "The `stack_*` variables of a host in their types; None for one that is invalid or has no value."
     text += _class("StackVariables(TypedDict)", about, STACK, " | None")
     text += "    # The labels of the applications that have only the servers.\n"

@@ -42,10 +42,10 @@ def files_by_name() -> dict[str, Path]:
     return {name_of(path): path for path in python_files("")}
 
 
-def loads(path: Path, functions: bool = True) -> set[Path]:
+def loads(path: Path, functions: bool = True, types: bool = False) -> set[Path]:
     """Return the project's files that a file itself imports, or imports something from."""
     known = files_by_name()
-    names = imports(path, types=False, functions=functions)
+    names = imports(path, types=types, functions=functions)
     found = {known.get(name) or known.get(name.rpartition(".")[0]) for name in names}
     return {one for one in found if one and one != path}
 

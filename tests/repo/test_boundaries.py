@@ -209,7 +209,8 @@ def circle(graph: Mapping[Path, Iterable[Path]]) -> list[str]:
 def test_no_files_import_each_other() -> None:
     # Imports in functions count: they hide a circle, and the next reader who moves one up meets it.
     paths = python_files("tasks.py", "rabbitry/", "plugins/", "tests/support/")
-    graph = {path: loads(path) for path in paths}
+    # In the source, so do imports that only types need.
+    graph = {path: loads(path, types=path.parts[0] != "tests") for path in paths}
     advice = "each is imported by the next: move what two of them use into a third"
     assert not circle(graph), "\n".join([advice, *circle(graph)])
 

@@ -10,8 +10,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.layout import LINUX
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import variables
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import questions
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import Wanted
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ports import WantedPort
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.wanted import Wanted
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import APP_KEYS
 
 from tests.support.repository import load

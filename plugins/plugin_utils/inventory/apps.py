@@ -9,9 +9,9 @@ from typing import Literal, TypeVar
 
 from ..fault import Fault
 from ..schema.app_keys import DECISIONS, only_app_settings
-from ..schema.app_types import App, Worker
+from ..schema.app_types import App
 from ..schema.option import MODEL
-from ..schema.stack_types import StackVariables
+from ..schema.stack_types import StackVariables, Worker
 from ..stack import application_facts
 from ..stack.apps import app_service, apps, servers_only, variable_of
 from ..stack.celery_workers import misfits, parse_autoscale

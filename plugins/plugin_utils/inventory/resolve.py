@@ -8,8 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..fault import Fault
-from ..schema.app_types import Worker
-from ..schema.stack_types import StackVariables
+from ..schema.stack_types import StackVariables, Worker
 from .apps import applications
 from .variables import as_stack, read_model
 

@@ -34,10 +34,9 @@ from ..inventory import variable_files, variables
 from ..inventory.resolve import Resolver, Vars
 from ..inventory.unasked import clear_unasked
 from ..schema import written
-from ..schema.app_types import AppEntry
 from ..schema.option import Option
 from ..schema.stack import STACK
-from ..schema.stack_types import StackVariables
+from ..schema.stack_types import AppEntry, StackVariables
 from ..stack import application_facts, apps, layout, rabbitmq_entries
 from ..stack.managed_addresses import managed_ca
 from . import projects

@@ -8,8 +8,7 @@ from pathlib import PurePath
 from typing import Any
 
 from ..schema.app_keys import only_app_settings
-from ..schema.app_types import AppSettings
-from ..schema.stack_types import StackValues
+from ..schema.stack_types import AppSettings, StackValues
 from ..stack.application_facts import AppFacts
 
 

@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, fields, is_dataclass
 from typing import Any
 
-from ..schema.app_types import App, AppSettings
+from ..schema.app_types import App
+from ..schema.stack_types import AppSettings
 from ..stack import apps as applications
 from ..stack.description import DescribedHost, DescribedStack
 from . import described, host_roles, projects, server_roles

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from ..schema.app_types import AppEntry
-from ..schema.stack_types import StackVariables
+from ..schema.stack_types import AppEntry, StackVariables
 from ..stack.managed_addresses import managed_server
 
 

@@ -16,10 +16,10 @@ from ..fault import Fault
 from ..inventory.resolve import Resolver
 from ..inventory.variables import PREFIX
 from ..schema.app_keys import DECISIONS
-from ..schema.app_types import App, AppEntry
+from ..schema.app_types import App
 from ..schema.option import read, unknown
 from ..schema.stack import STACK
-from ..schema.stack_types import Program, StackVariables
+from ..schema.stack_types import AppEntry, Program, StackVariables
 from .inputs import Inputs
 
 Vars = dict[str, Any]

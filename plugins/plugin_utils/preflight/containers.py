@@ -14,8 +14,8 @@ from ..schema.app_types import App
 from ..stack.apps import variable_of
 from .application import existing_directory
 from .derivatives import base_distribution
-from .host import Wanted
 from .ports import WantedPort, held_port_fault, overlap
+from .wanted import Wanted
 
 # The first version of compose that knows `include`, which compose.yaml uses.
 COMPOSE = (2, 20)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from ...module_utils.host.ports import Listener
@@ -14,9 +13,7 @@ from ..fault import Fault
 from ..schema.stack import PORTS
 from .macos import is_mac
 from .ports import ANY, held_port_fault, is_loopback, judge_ports
-
-if TYPE_CHECKING:
-    from .host import Wanted
+from .wanted import Wanted
 
 GROUPS = {"rabbitmq": "brokers", "redis": "backends"}
 GUEST = "guest"

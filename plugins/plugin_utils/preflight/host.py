@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass
 
 from ...module_utils.probe.answer import HostFacts
 from ..fault import Fault
@@ -18,8 +17,9 @@ from .macos import (
     layout_of,
     package_and_data_directories,
 )
-from .ports import WantedPort, firewall_notes, judge_ports
+from .ports import firewall_notes, judge_ports
 from .python import judge_python
+from .wanted import Wanted
 
 
 def judge_trust(seen: HostFacts, ports: Collection[int], host: str) -> Iterator[Fault]:
@@ -32,47 +32,6 @@ def judge_trust(seen: HostFacts, ports: Collection[int], host: str) -> Iterator[
     for finding in (*seen["suspicions"], *seen["by_hand"]):
         if finding.get("pid", 0) not in holders:
             yield Fault(f"host {host}: {finding['message']}", finding["hint"])
-
-
-@dataclass(frozen=True, kw_only=True)
-class Wanted:
-    """What the stack needs of one host, such as free ports, disk space and memory; preflight compares it with
-    the host's probed facts.
-
-    `home` is the applications' directory ("": the platform's default), `apps` their number. `vendor_version`
-    is the release from RabbitMQ's vendor ("": the distribution's). `rebuilds` says whether the broker is set
-    up anew, `upgrades` whether packages are upgraded. `disk_limit` is the broker's free-space alarm in bytes,
-    `processes` the number of all workers' processes (0: one for each processor).
-    """
-
-    host: str
-    env: str
-    groups: tuple[str, ...]
-    ports: tuple[WantedPort, ...] = ()
-    home: str = ""
-    apps: int = 1
-    vendor_version: str = ""
-    rebuilds: bool = False
-    upgrades: bool = False
-    disk_limit: int = 0
-    processes: int = 0
-    # Bytes of the release that `deploy` brings without the playbook.
-    releases: int = 0
-    # Brokers in containers.
-    nodes: int = 1
-    # The Erlang cookie of a cluster; "" when there is none to compare.
-    cookie: str = ""
-    # The workers and programs with a `memory_limit`, as messages name them.
-    limited: tuple[tuple[str, str], ...] = ()
-    # The same for `unit_options`.
-    with_units: tuple[tuple[str, str], ...] = ()
-    # For hints: the command that adds `{line}` to the stack's variables ("": there is none), the folder of
-    # the passwords, the command that runs another one on the host ("": it is this machine), and the address
-    # by which other hosts of the stack reach it ("": there are none).
-    add_variable: str = ""
-    secrets: str = ""
-    ssh: str = ""
-    address: str = ""
 
 
 def judge(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault], list[str]]:

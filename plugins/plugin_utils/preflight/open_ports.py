@@ -1,4 +1,4 @@
-"""Names the ports without a login or without TLS on which a host listens beyond its loopback address."""
+"""Checks what other machines can reach: warns of ports without a login or TLS, refuses default logins."""
 
 from __future__ import annotations
 
@@ -9,6 +9,8 @@ from ..fault import Fault
 from ..inventory.apps import applications
 from ..schema.ports import FLOWER, PORTS, SENTINEL, WATCHER, Port
 from ..schema.stack_types import StackVariables
+from ..stack import brokers
+from ..stack.description import stack_hosts
 from . import encryption
 from .ports import is_loopback
 
@@ -84,3 +86,32 @@ def _keeps_open_ports(stack: StackVariables, roles: Mapping[str, object], groups
         has_flower and not roles.get("flower_metrics_login")
     )
     return bool(is_open and not stack["stack_ports"] and not is_loopback(stack["stack_bind"] or "::1"))
+
+
+def check_default_logins(
+    stack: StackVariables, roles: Mapping[str, object], groups: Mapping[str, Sequence[str]], host: str
+) -> Iterator[Fault]:
+    """Yield faults when `stack_default_logins` is set and the stack is not private to one machine: it needs a
+    single host, no managed server, and servers that listen only on loopback.
+
+    `roles` are the variables of the roles, by which an inventory may let one server listen elsewhere.
+    """
+    if not stack["stack_default_logins"]:
+        return
+    rule = "`stack_default_logins` lets in clients without a secret, so it needs"
+    hint = "./inv up --no-default-logins"
+    if len(hosts := stack_hosts(groups)) > 1:
+        # One fault is enough for all hosts.
+        if host == hosts[0]:
+            yield Fault(f"{rule} a stack of one host, and this one has {', '.join(hosts)}", hint)
+        return
+    if brokers.managed_groups(stack):
+        yield Fault(f"{rule} the stack's own servers, and host {host} uses a managed one", hint)
+    binds: dict[str, object] = {"stack_bind": stack["stack_bind"]}
+    # In a container a server listens on all addresses, and Docker publishes its port at `stack_bind`.
+    if stack["stack_runs_on"] != "compose":
+        binds |= {name: roles.get(name) for name in ("rabbitmq_bind", "redis_bind")}
+    for name, bind in binds.items():
+        if not all(map(is_loopback, str(bind or "").split())):
+            yield Fault(f"{rule} servers on loopback, and `{name}` is `{bind}` on host {host}", hint)
+            return

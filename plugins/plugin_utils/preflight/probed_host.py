@@ -28,7 +28,6 @@ from . import (
     broker,
     broker_change,
     database,
-    default_logins,
     deploy,
     encryption,
     no_longer_declared,
@@ -37,9 +36,9 @@ from . import (
     roles,
 )
 from .facts import Work
-from .host import Wanted
 from .managed import managed_logins
 from .system import judge_valkey
+from .wanted import Wanted
 
 CODE = ("roles", "plugins", "playbooks")
 SERVED = ("rabbitmq_certificate", "redis_certificate", "flower_certificate")
@@ -77,7 +76,7 @@ class ProbedHost:
         """
         facts, stack, host, groups = self.facts, self.stack, self.target.host, self.target.own_groups
         faults = list(between_hosts.judge_peers(facts["peers"], host))
-        faults += default_logins.check(stack, self.role_variables[0], self.target.groups, host)
+        faults += open_ports.check_default_logins(stack, self.role_variables[0], self.target.groups, host)
         faults += encryption.judge_plain(facts, stack, host)
         faults += encryption.judge_nodes(facts, stack, host, self.target.groups.get("brokers", []))
         faults += self._of_handshake[0]

@@ -16,10 +16,10 @@ from ..inventory.apps import applications, check_apps, processes
 from ..inventory.broker import check_broker
 from ..inventory.broker_kind import check_broker_kind
 from ..inventory.programs import check_programs, port_variable, valid_programs
-from ..schema.app_types import App, Worker
+from ..schema.app_types import App
 from ..schema.option import Option
 from ..schema.stack import DISTRIBUTION_PORT, EPMD_PORT, GROUPS, METRICS_PORT, PORTS, STACK
-from ..schema.stack_types import StackVariables
+from ..schema.stack_types import StackVariables, Worker
 from ..sizes import size
 from ..source.application import Application
 from ..stack import brokers, celery_programs
@@ -27,9 +27,9 @@ from ..stack.apps import of_project, variable_of
 from ..stack.rabbitmq_vendor import uses_vendor_packages, vendor_fault
 from . import application, between_hosts, broker_change, database, deploy, encryption
 from .between_hosts import check_reach
-from .host import Wanted
 from .managed import managed_logins
 from .ports import WantedPort
+from .wanted import Wanted
 
 VENDOR = "stack_rabbitmq"
 PACKAGES = ("rabbitmq-server", "redis-server", "erlang-base")

@@ -19,8 +19,9 @@ from .. import reads, run_record
 from ..locked_folder import locked
 from ..run_record import HostRecord, RunRecord
 from . import between_hosts
-from .host import Wanted, judge
+from .host import judge
 from .ports import WantedPort
+from .wanted import Wanted
 
 if TYPE_CHECKING:
     from ..source.application import Application

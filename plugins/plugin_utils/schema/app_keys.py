@@ -6,10 +6,10 @@ from collections.abc import Mapping
 from copy import deepcopy
 from typing import cast
 
-from .app_types import AppSettings
 from .setting import Change, Setting
 from .stack import DECISIONS as DECISIONS
 from .stack import STACK
+from .stack_types import AppSettings
 
 APP_KEYS = {key: STACK[variable] for key, variable in DECISIONS.items()}
 

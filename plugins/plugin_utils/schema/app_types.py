@@ -2,37 +2,9 @@
 
 from __future__ import annotations
 
-from typing import Any, Required, TypedDict
+from typing import Any, TypedDict
 
-from .stack_types import AppKeys, WorkerKeys
-
-
-class Worker(WorkerKeys, total=False):
-    """One Celery worker: an entry of `stack_workers`."""
-
-    # The plan adds these: further queues, and whether the application sets `broker_heartbeat` itself.
-    also: list[str]
-    keeps_heartbeat: bool
-
-
-class AppSettings(AppKeys, total=False):
-    """The settings that the inventory can give an application."""
-
-    db: int
-    # The stack's `stack_broker_database`.
-    broker_database: str | None
-    # Only in the settings of a project that shares the stack.
-    project: bool
-
-
-class AppEntry(AppSettings, total=False):
-    """One application as it is declared: in `stack_apps`, or in the settings of a project that shares the
-    stack.
-    """
-
-    name: Required[str]
-    secret: str
-    """The name of its password in `./inv secrets`; no inventory sets it."""
+from .stack_types import AppEntry
 
 
 class DeclaredApp(AppEntry):

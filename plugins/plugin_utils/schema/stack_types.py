@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, NotRequired, Required, TypedDict
+from typing import NotRequired, Required, TypedDict
 
-from .value_types import Command, Definition, Directory, Environment
-
-if TYPE_CHECKING:
-    from .app_types import AppEntry, Worker
+from .value_types import AppExtras, AppNames, Command, Definition, Directory, Environment, WorkerExtras
 
 
 class Backup(TypedDict, total=False):
@@ -23,7 +20,7 @@ class Backup(TypedDict, total=False):
     command: str
 
 
-class WorkerKeys(TypedDict, total=False):
+class Worker(WorkerExtras, total=False):
     """An entry of `stack_workers`."""
 
     name: Required[str]
@@ -67,8 +64,8 @@ class SmokeTaskEntry(TypedDict, total=False):
     timeout: int
 
 
-class AppKeys(TypedDict, total=False):
-    """The settings that each application has, by their keys in `stack_apps`."""
+class AppSettings(AppExtras, total=False):
+    """The settings that the inventory can give an application, by their keys in `stack_apps`."""
 
     flower_port: int
     vhost: str
@@ -120,6 +117,10 @@ class AppKeys(TypedDict, total=False):
     flower_url_prefix: str
     password: str
     secret_key: str
+
+
+class AppEntry(AppSettings, AppNames):
+    """An application as `stack_apps` declares it, or the settings of a project that shares the stack."""
 
 
 class StackVariables(TypedDict):

@@ -1,4 +1,4 @@
-"""The types of values for which a setting's declaration has no keys; `shape` names them."""
+"""The parts of the settings' types that no declaration has; stack_types.py is built on them."""
 
 from __future__ import annotations
 
@@ -18,3 +18,27 @@ class Directory(TypedDict, total=False):
 
     path: Required[str]
     mode: str
+
+
+class WorkerExtras(TypedDict, total=False):
+    """What the plan adds to a worker: further queues, and whether the application sets `broker_heartbeat`."""
+
+    also: list[str]
+    keeps_heartbeat: bool
+
+
+class AppExtras(TypedDict, total=False):
+    """The keys of an application that have no variable of their own."""
+
+    db: int
+    # The stack's `stack_broker_database`.
+    broker_database: str | None
+    # Only in the settings of a project that shares the stack.
+    project: bool
+
+
+class AppNames(TypedDict, total=False):
+    """The name of an application, and that of its password in `./inv secrets`, which no inventory sets."""
+
+    name: Required[str]
+    secret: str

@@ -10,7 +10,8 @@ from typing import Literal, TypeVar, cast
 from ...module_utils.health.limits import KEPT_DEAD_LETTERS
 from ...module_utils.probe.request import BrokerLogin
 from ..schema.app_keys import DECISIONS, entry_defaults
-from ..schema.app_types import App, AppEntry, AppSettings, DeclaredApp
+from ..schema.app_types import App, DeclaredApp
+from ..schema.stack_types import AppEntry, AppSettings
 from ..schema.value_types import Definition, Environment
 from . import rabbitmq_entries
 from .application_facts import AppFacts

@@ -10,8 +10,7 @@ from urllib.parse import quote
 from ...module_utils.model_settings import POOLS_WITH
 from ...module_utils.services.description import unit_problems
 from ..fault import Fault
-from ..schema.app_types import Worker
-from ..schema.stack_types import Program
+from ..schema.stack_types import Program, Worker
 from ..sizes import is_size, size
 from . import library
 from .celery_settings import STOPPING, soft_limit

@@ -9,8 +9,8 @@ from ...module_utils import model
 from ...module_utils.from_json import as_data
 from ...module_utils.groups import STACK_GROUPS
 from ...module_utils.model_settings import Change, Client, SmokeTask
-from ..schema.app_types import App, Worker
-from ..schema.stack_types import Program
+from ..schema.app_types import App
+from ..schema.stack_types import Program, Worker
 from .apps import app_service, apps_consumer_timeout, dead_letter_limit, with_optional_keys
 from .brokers import BROKERS, RABBITMQ, BrokerKind
 from .celery_programs import processes

@@ -12,7 +12,8 @@ from typing import cast
 
 from ...module_utils.model_settings import is_own_backend, replaced_backend
 from ...module_utils.releases.shell_environment import OPEN_FILES
-from ..schema.app_types import App, DeclaredApp, Worker
+from ..schema.app_types import App, DeclaredApp
+from ..schema.stack_types import Worker
 from ..schema.value_types import Definition
 from .application_facts import AppFacts, limits_dead_letters
 from .application_report import Binding, Queue, Report

@@ -11,7 +11,8 @@ from typing import TypedDict, cast
 
 from ...module_utils.releases.installed import InstalledApplication
 from ..schema.app_keys import entry_defaults
-from ..schema.app_types import AppSettings, DeclaredApp, Worker
+from ..schema.app_types import DeclaredApp
+from ..schema.stack_types import AppSettings, Worker
 from .application_facts import AppFacts, limits_dead_letters
 from .fitting import LONGEST_TASK, Surroundings, fit_app
 from .loader_variables import CELERY, STACK

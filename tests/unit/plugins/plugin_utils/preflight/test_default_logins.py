@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.variables import as_stack
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.default_logins import check
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.open_ports import check_default_logins
 
 ON = as_stack({"stack_default_logins": True, "stack_bind": "127.0.0.1"})
 ONE = {"all": ["a", "b"], "brokers": ["a"], "backends": ["a"], "workers": ["a"]}
@@ -20,11 +20,13 @@ ONE = {"all": ["a", "b"], "brokers": ["a"], "backends": ["a"], "workers": ["a"]}
     ],
 )
 def test_a_stack_that_others_reach_is_refused(stack: dict, roles: dict, groups: dict, named: str) -> None:
-    (fault,) = check(ON | stack, roles, groups, "a")
+    (fault,) = check_default_logins(ON | stack, roles, groups, "a")
     assert named in fault.message
-    assert not list(check(ON | stack | {"stack_default_logins": False}, roles, groups, "a"))
+    assert not list(check_default_logins(ON | stack | {"stack_default_logins": False}, roles, groups, "a"))
 
 
 def test_loopback_is_taken_and_a_container_may_listen_on_all_its_addresses() -> None:
-    assert not list(check(ON, {"redis_bind": "127.0.0.1 ::1"}, ONE, "a"))
-    assert not list(check(ON | {"stack_runs_on": "compose"}, {"redis_bind": "0.0.0.0"}, ONE, "a"))
+    assert not list(check_default_logins(ON, {"redis_bind": "127.0.0.1 ::1"}, ONE, "a"))
+    assert not list(
+        check_default_logins(ON | {"stack_runs_on": "compose"}, {"redis_bind": "0.0.0.0"}, ONE, "a")
+    )
