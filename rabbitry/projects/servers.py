@@ -8,6 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema import ports
+
 from rabbitry.detect.yaml_text import scalar
 from rabbitry.errors import Fault, StackError
 from rabbitry.installation import for_this_installation
@@ -122,7 +124,8 @@ def summary(servers: Sequence[Server]) -> Iterator[tuple[str, str]]:
     further = f"; {', '.join(server.name for server in others)}: workers" * bool(others)
     yield "hosts", f"{first.name}: the broker, Redis, workers, beat and Flower{further}"
     if others:
-        yield "firewall", f"let only these hosts reach ports 5671, 15671, 6380 and 5555 of {first.name}"
+        tls = ", ".join(str(port.tls_number) for port in (ports.AMQP, ports.MANAGEMENT, ports.REDIS))
+        yield "firewall", f"let only these hosts reach ports {tls} and {ports.FLOWER.number} of {first.name}"
         yield (
             "",
             "Services listen on every address, with TLS; a web server too, without: docs/reference/ports.md",

@@ -76,6 +76,8 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/contributing/settings.py": ("rabbitry", *PURE, "yaml"),
     "rabbitry/contributing/inventory_variables.py": ("rabbitry", *PURE, "yaml"),
     "rabbitry/contributing/ports.py": ("rabbitry", *PURE),
+    # It names the ports that a firewall must guard.
+    "rabbitry/projects/servers.py": ("rabbitry", f"{COLLECTION}.plugins.plugin_utils.schema.ports"),
     # It notes the deleted passwords as the playbooks do.
     "rabbitry/projects/leftovers.py": ("rabbitry", *PURE),
     # It asks the schema which variables are an application's, and reads the user's lists.

@@ -9,7 +9,7 @@ from ...module_utils.groups import APPLICATION_GROUPS
 from ...module_utils.probe.answer import NO_PACKAGE, PackageVersions, UnreachablePeer
 from ...module_utils.probe.request import Peer
 from ..fault import Fault
-from ..schema.stack import DISTRIBUTION_PORT, EPMD_PORT
+from ..schema.ports import DISTRIBUTION, EPMD
 from ..schema.stack_types import StackVariables
 from .encryption import client_port
 from .ports import is_loopback
@@ -54,7 +54,7 @@ def peers(host: str, groups: Groups, addresses: Mapping[str, str], stack: StackV
     is_client = any(host in groups.get(group, ()) for group in APPLICATION_GROUPS)
     for other in groups.get("brokers", ()):
         if host in groups.get("brokers", ()):
-            wanted.setdefault(other, []).extend((EPMD_PORT, DISTRIBUTION_PORT))
+            wanted.setdefault(other, []).extend((EPMD.number, DISTRIBUTION.number))
         if is_client:
             wanted.setdefault(other, []).append(int(client_port(stack, "stack_amqp_port") or AMQP_PORT))
     for other in groups.get("backends", ()) if is_client else ():

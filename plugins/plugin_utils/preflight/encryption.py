@@ -7,19 +7,12 @@ from collections.abc import Mapping, Sequence
 
 from ...module_utils.probe.answer import HostFacts
 from ..fault import Fault
+from ..schema.ports import TLS_VARIABLES
 from ..schema.stack import GROUPS
 from ..schema.stack_types import StackVariables
 from ..stack import cluster_nodes
 
 Groups = Mapping[str, Sequence[str]]
-# Each plain port with the one that speaks TLS in its place.
-PORTS = {
-    "stack_amqp_port": "stack_amqp_tls_port",
-    "stack_management_port": "stack_management_tls_port",
-    "stack_redis_port": "stack_redis_tls_port",
-    "stack_sentinel_port": "stack_sentinel_tls_port",
-}
-
 # The groups whose hosts show a certificate.
 SERVING = ("brokers", "backends", "dashboard")
 
@@ -35,7 +28,7 @@ def closed_port_variables(stack: StackVariables) -> set[str]:
     """Return the port variables that `stack_tls` leaves unused: the TLS ports when it is `off`, the plain
     ports when it is `only`.
     """
-    return {"off": set(PORTS.values()), "only": set(PORTS)}.get(mode(stack), set())
+    return {"off": set(TLS_VARIABLES.values()), "only": set(TLS_VARIABLES)}.get(mode(stack), set())
 
 
 def port_number(stack: StackVariables, variable: str) -> int | None:
@@ -54,14 +47,14 @@ def ports_to_close(stack: StackVariables, groups: Groups) -> list[int]:
         return []
     # Until then, replicas and sentinels use them themselves.
     own = ("stack_redis_port", "stack_sentinel_port") if len(groups.get("backends", [])) > 1 else ()
-    return [int(number) for name in PORTS if (number := port_number(stack, name)) and name not in own]
+    return [int(number) for name in TLS_VARIABLES if (number := port_number(stack, name)) and name not in own]
 
 
 def client_port(stack: StackVariables, plain: str) -> int | None:
     """Return the port that clients connect to: the value of the variable `plain`, or with TLS that of the
     matching TLS port.
     """
-    return port_number(stack, plain if mode(stack) == "off" else PORTS[plain])
+    return port_number(stack, plain if mode(stack) == "off" else TLS_VARIABLES[plain])
 
 
 def refuse_contained(stack: StackVariables) -> list[Fault]:
@@ -85,7 +78,7 @@ def judge_plain(seen: HostFacts, stack: StackVariables, host: str) -> list[Fault
     if mode(stack) != "only":
         return []
     # Redis' port tells it of its Sentinel too.
-    asked = {name: tls for name, tls in PORTS.items() if name != "stack_sentinel_port"}
+    asked = {name: tls for name, tls in TLS_VARIABLES.items() if name != "stack_sentinel_port"}
     plain = [name for name, tls in asked.items() if stack.get(name) in ours and stack.get(tls) not in ours]
     if plain:
         port = port_number(stack, plain[0])

@@ -10,7 +10,7 @@ from urllib.parse import quote
 from ...module_utils.host.ports import Listener
 from ...module_utils.probe.answer import Contents, ForeignServer, HostFacts
 from ..fault import Fault
-from ..schema.stack import PORTS
+from ..schema.ports import SERVER_PORTS
 from .macos import is_mac
 from .ports import ANY, held_port_fault, is_loopback, judge_ports
 from .wanted import Wanted
@@ -68,7 +68,8 @@ def _listeners_of(server: ForeignServer, listeners: Sequence[Listener], wanted: 
     contents, pids = server.get("contents", {}), set(server.get("pids", ()))
     main = [one for one in listeners if contents.get("addresses") and one["port"] == contents["port"]]
     pids |= {holder["pid"] for one in main for holder in (one, *one["suspects"]) if holder["pid"]}
-    variables = {port.variable for port in PORTS if port.group == GROUPS[server["server"]]}
+    own = [port for port in SERVER_PORTS if port.group == GROUPS[server["server"]]]
+    variables = {name for port in own for name in (port.variable, port.tls_variable) if name}
     numbers = {port.number for port in wanted.ports if port.variable in variables}
     proxies = {one["program"] for one in main if "docker" in one["program"]}
     return [

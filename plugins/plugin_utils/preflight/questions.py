@@ -18,7 +18,8 @@ from ..inventory.broker_kind import check_broker_kind
 from ..inventory.programs import check_programs, port_variable, valid_programs
 from ..schema.app_types import App
 from ..schema.option import Option
-from ..schema.stack import DISTRIBUTION_PORT, EPMD_PORT, GROUPS, METRICS_PORT, PORTS, STACK
+from ..schema.ports import DISTRIBUTION, EPMD, METRICS, SENTINEL, SERVER_PORTS, WATCHER
+from ..schema.stack import GROUPS, STACK
 from ..schema.stack_types import StackVariables, Worker
 from ..sizes import size
 from ..source.application import Application
@@ -121,20 +122,22 @@ def check(stack: StackVariables, target: TargetHost) -> list[Fault]:
 def ports(stack: StackVariables, role_values: Mapping[str, Any], target: TargetHost) -> list[WantedPort]:
     """The ports on which this host's services will listen."""
     bind = str(stack["stack_bind"] or "0.0.0.0")
-    groups = target.own_groups
+    groups, closed = target.own_groups, encryption.closed_port_variables(stack)
     wanted: list[WantedPort] = []
 
     def want(number: Any, purpose: str, variable: str = "", at: str = bind) -> None:
         wanted.append(WantedPort(number=int(number), bind=at, purpose=purpose, variable=variable))
 
-    for variable, group, purpose in (
-        port for port in PORTS if port.variable not in encryption.closed_port_variables(stack)
-    ):
+    plain = [(port, port.variable, port.what) for port in SERVER_PORTS]
+    tls = [(port, port.tls_variable, f"{port.what} with TLS") for port in SERVER_PORTS if port.tls_variable]
+    for port, variable, purpose in plain + tls:
+        is_single_sentinel = port is SENTINEL and len(target.groups.get(port.group, [])) < 2
+        if port.group not in groups or is_single_sentinel or variable in closed:
+            continue
         number = stack.get(variable, role_values.get(variable))
-        if variable == "rabbitmq_distribution_port" and number is None:
-            number = DISTRIBUTION_PORT
-        is_single_sentinel = purpose.startswith("Sentinel") and len(target.groups.get(group, [])) < 2
-        if group in groups and number is not None and not is_single_sentinel:
+        if port is DISTRIBUTION:
+            want(port.number if number is None else number, "the broker's command line tools", variable)
+        elif number is not None:
             want(number, purpose, variable)
     for app in applications(stack):
         # A Flower whose switch is missing or invalid is checked like a running one.
@@ -147,17 +150,15 @@ def ports(stack: StackVariables, role_values: Mapping[str, Any], target: TargetH
                 for process in celery_programs.processes(program):
                     want(process.port, f"the program `{program['name']}`", port_variable(app, program))
     if stack["stack_watch"] and stack["stack_watch_port"] is not None:
-        want(stack["stack_watch_port"], "the watcher's metrics", "stack_watch_port", "127.0.0.1")
+        want(stack["stack_watch_port"], WATCHER.what, WATCHER.variable, "127.0.0.1")
     if "monitoring" in groups and role_values.get("monitoring_port"):
         want(role_values["monitoring_port"], "Prometheus", "monitoring_port", "127.0.0.1")
     if stack["stack_metrics"] and "brokers" in groups:
-        want(METRICS_PORT, "RabbitMQ's metrics")
+        want(METRICS.number, METRICS.what)
     if "brokers" in groups:
         shared = ("epmd", "systemd")
         # Whatever its address is, epmd listens on loopback too.
-        wanted.append(
-            WantedPort(number=EPMD_PORT, bind="0.0.0.0", purpose="Erlang's port mapper", shared_with=shared)
-        )
+        wanted.append(WantedPort(number=EPMD.number, bind="0.0.0.0", purpose=EPMD.what, shared_with=shared))
     return wanted
 
 

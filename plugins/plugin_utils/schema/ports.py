@@ -1,10 +1,8 @@
-"""Every port of a stack with its login and TLS, for docs/reference/ports.md and the notes of `up`."""
+"""Every port of a stack with its default number, login and TLS, for the settings, preflight and the manual."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
-
-from .stack import DISTRIBUTION_PORT, EPMD_PORT, METRICS_PORT
 
 PASSWORD = "password"
 BIND = "`stack_bind`"
@@ -36,6 +34,71 @@ class Port:
     needed_by: str
 
 
+AMQP = Port(
+    what="AMQP",
+    number=5672,
+    variable="stack_amqp_port",
+    tls_number=5671,
+    tls_variable="stack_amqp_tls_port",
+    group="brokers",
+    bind="rabbitmq_bind",
+    is_published=True,
+    needed_by="workers, beat, Flower, senders of tasks",
+)
+MANAGEMENT = Port(
+    what="the management API",
+    number=15672,
+    variable="stack_management_port",
+    tls_number=15671,
+    tls_variable="stack_management_tls_port",
+    group="brokers",
+    bind="rabbitmq_bind",
+    is_published=True,
+    needed_by="the stack's hosts, administrators",
+)
+EPMD = Port(
+    what="Erlang's port mapper",
+    number=4369,
+    group="brokers",
+    bind="rabbitmq_distribution_bind",
+    at=f"loopback. In a cluster, also {GUARDED}",
+    login="",
+    needed_by="the other brokers",
+)
+DISTRIBUTION = Port(
+    what="Erlang distribution, where whoever has the cookie can run code",
+    number=25672,
+    variable="rabbitmq_distribution_port",
+    encrypted_by=("stack_cluster_tls", True),
+    group="brokers",
+    bind="rabbitmq_distribution_bind",
+    at=f"loopback. In a cluster: {GUARDED}",
+    login="the cookie",
+    needed_by="the other brokers",
+)
+METRICS = Port(
+    what="RabbitMQ's metrics",
+    number=15692,
+    tls_number=15691,
+    group="brokers",
+    needs="stack_metrics",
+    bind="rabbitmq_metrics_bind",
+    at=GUARDED,
+    login="",
+    needed_by="Prometheus",
+)
+REDIS = Port(
+    what="Redis",
+    number=6379,
+    variable="stack_redis_port",
+    tls_number=6380,
+    tls_variable="stack_redis_tls_port",
+    group="backends",
+    bind="redis_bind",
+    login="one password for all applications, with all rights",
+    is_published=True,
+    needed_by="the stack's hosts, readers of results",
+)
 SENTINEL = Port(
     what="Sentinel",
     number=26379,
@@ -68,73 +131,8 @@ WATCHER = Port(
     login="",
     needed_by="Prometheus",
 )
-PORTS = (
-    Port(
-        what="AMQP",
-        number=5672,
-        variable="stack_amqp_port",
-        tls_number=5671,
-        tls_variable="stack_amqp_tls_port",
-        group="brokers",
-        bind="rabbitmq_bind",
-        is_published=True,
-        needed_by="workers, beat, Flower, senders of tasks",
-    ),
-    Port(
-        what="the management API",
-        number=15672,
-        variable="stack_management_port",
-        tls_number=15671,
-        tls_variable="stack_management_tls_port",
-        group="brokers",
-        bind="rabbitmq_bind",
-        is_published=True,
-        needed_by="the stack's hosts, administrators",
-    ),
-    Port(
-        what="Erlang's port mapper",
-        number=EPMD_PORT,
-        group="brokers",
-        bind="rabbitmq_distribution_bind",
-        at=f"loopback. In a cluster, also {GUARDED}",
-        login="",
-        needed_by="the other brokers",
-    ),
-    Port(
-        what="Erlang distribution, where whoever has the cookie can run code",
-        number=DISTRIBUTION_PORT,
-        variable="rabbitmq_distribution_port",
-        encrypted_by=("stack_cluster_tls", True),
-        group="brokers",
-        bind="rabbitmq_distribution_bind",
-        at=f"loopback. In a cluster: {GUARDED}",
-        login="the cookie",
-        needed_by="the other brokers",
-    ),
-    Port(
-        what="RabbitMQ's metrics",
-        number=METRICS_PORT,
-        tls_number=15691,
-        group="brokers",
-        needs="stack_metrics",
-        bind="rabbitmq_metrics_bind",
-        at=GUARDED,
-        login="",
-        needed_by="Prometheus",
-    ),
-    Port(
-        what="Redis",
-        number=6379,
-        variable="stack_redis_port",
-        tls_number=6380,
-        tls_variable="stack_redis_tls_port",
-        group="backends",
-        bind="redis_bind",
-        login="one password for all applications, with all rights",
-        is_published=True,
-        needed_by="the stack's hosts, readers of results",
-    ),
-    SENTINEL,
-    FLOWER,
-    WATCHER,
-)
+PORTS = (AMQP, MANAGEMENT, EPMD, DISTRIBUTION, METRICS, REDIS, SENTINEL, FLOWER, WATCHER)
+# The variable of each plain port, with that of the port that speaks TLS in its place.
+TLS_VARIABLES = {port.variable: port.tls_variable for port in PORTS if port.tls_variable}
+# The ports of RabbitMQ and Redis that a variable decides.
+SERVER_PORTS = [port for port in PORTS if port.variable and port.group in ("brokers", "backends")]

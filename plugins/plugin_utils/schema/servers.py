@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from . import ports
 from .broker import RABBITMQ, REDIS
 from .option import Option
 from .setting import Setting, port_setting
@@ -86,11 +87,15 @@ ADDRESSES = {
         "/metrics asks for the password; RabbitMQ offers no anonymous login. `open`: none of these. "
         "Empty: a service keeps what it has.",
     ),
-    "stack_amqp_port": port_setting("the broker's port for AMQP", 5672),
-    "stack_management_port": port_setting("the broker's port for the management API", 15672),
-    "stack_redis_port": port_setting("the port of Redis", 6379),
-    "stack_sentinel_port": port_setting("the port of Sentinel, where several hosts run Redis", 26379),
-    "stack_flower_port": port_setting("the port of Flower", 5555, scope="app"),
+    "stack_amqp_port": port_setting("the broker's port for AMQP", ports.AMQP.number),
+    "stack_management_port": port_setting(
+        "the broker's port for the management API", ports.MANAGEMENT.number
+    ),
+    "stack_redis_port": port_setting("the port of Redis", ports.REDIS.number),
+    "stack_sentinel_port": port_setting(
+        "the port of Sentinel, where several hosts run Redis", ports.SENTINEL.number
+    ),
+    "stack_flower_port": port_setting("the port of Flower", ports.FLOWER.number, scope="app"),
 }
 
 ENCRYPTION = {
@@ -105,10 +110,12 @@ ENCRYPTION = {
         " name. An existing stack goes from `off` to `both` to `only`. Empty is `off`, with a note "
         "where there are several hosts.",
     ),
-    "stack_amqp_tls_port": port_setting("the broker's port for AMQP with TLS", 5671),
-    "stack_management_tls_port": port_setting("the port of the management API with TLS", 15671),
-    "stack_redis_tls_port": port_setting("the port of Redis with TLS", 6380),
-    "stack_sentinel_tls_port": port_setting("the port of Sentinel with TLS", 26380),
+    "stack_amqp_tls_port": port_setting("the broker's port for AMQP with TLS", ports.AMQP.tls_number),
+    "stack_management_tls_port": port_setting(
+        "the port of the management API with TLS", ports.MANAGEMENT.tls_number
+    ),
+    "stack_redis_tls_port": port_setting("the port of Redis with TLS", ports.REDIS.tls_number),
+    "stack_sentinel_tls_port": port_setting("the port of Sentinel with TLS", ports.SENTINEL.tls_number),
     "stack_tls_source": Setting(
         "your own certificate files, on your machine; if empty, Rabbitry issues the certificates",
         {},

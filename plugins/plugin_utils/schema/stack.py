@@ -1,39 +1,11 @@
-"""All settings of a stack in their chapters, and the ports and groups that they refer to."""
+"""All settings of a stack in their chapters, and the groups that they refer to."""
 
 from __future__ import annotations
-
-from typing import NamedTuple
 
 from ...module_utils.groups import PURPOSES
 from . import application, broker, environment, servers, watch, workers
 from .option import Option, number
 from .setting import Chapter, Setting
-
-
-class Port(NamedTuple):
-    """A port of the stack: the variable that decides it, the group whose hosts listen on it, and for what."""
-
-    variable: str
-    group: str
-    purpose: str
-
-
-# The number is the default where a role, not the model, decides.
-PORTS = (
-    Port("stack_amqp_port", "brokers", "AMQP"),
-    Port("stack_management_port", "brokers", "the management API"),
-    Port("rabbitmq_distribution_port", "brokers", "the broker's command line tools"),
-    Port("stack_redis_port", "backends", "Redis"),
-    Port("stack_sentinel_port", "backends", "Sentinel"),
-    Port("stack_amqp_tls_port", "brokers", "AMQP with TLS"),
-    Port("stack_management_tls_port", "brokers", "the management API with TLS"),
-    Port("stack_redis_tls_port", "backends", "Redis with TLS"),
-    Port("stack_sentinel_tls_port", "backends", "Sentinel with TLS"),
-)
-DISTRIBUTION_PORT = 25672
-EPMD_PORT = 4369
-# Of RabbitMQ's plugin for Prometheus; plugin_utils/stack/prometheus.py names it as a target.
-METRICS_PORT = 15692
 
 GROUPS = PURPOSES
 # When Rabbitry is installed, the defaults belong to this parent group of the stack's groups.

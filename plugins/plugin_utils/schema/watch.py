@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from .option import Option, list_of, number
+from .ports import WATCHER
 from .setting import Setting, port_setting
 
 ALERTS = {
@@ -108,7 +109,9 @@ WATCH = {
         example="true",
         more="By default it runs if a variable above needs it.",
     ),
-    "stack_watch_port": port_setting("the port on which the alerting service serves its metrics", 9672),
+    "stack_watch_port": port_setting(
+        "the port on which the alerting service serves its metrics", WATCHER.number
+    ),
 }
 
 BACKUPS = {

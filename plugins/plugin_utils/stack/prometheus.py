@@ -9,11 +9,10 @@ from typing import Any
 from ...module_utils import hints
 from ...module_utils.health import limits
 from ...module_utils.model import Stack
+from ..schema.ports import METRICS
 from .grafana import DEAD, IDLE, dashboard
 
 FOLDER = "prometheus"
-# Of RabbitMQ's plugin, without and with TLS.
-RABBITMQ_PORT, RABBITMQ_TLS_PORT = 15692, 15691
 # Figures of single queues, which RabbitMQ gives at a path of their own.
 FAMILIES = ("queue_coarse_metrics", "queue_consumer_count")
 DEAD_LETTERS = "celery/dead_letters"
@@ -83,7 +82,7 @@ def targets(stack: Stack) -> list[Data]:
     found = []
     for broker in stack.brokers:
         end = broker.amqp
-        address = f"{end.host}:{RABBITMQ_TLS_PORT if end.tls else RABBITMQ_PORT}"
+        address = f"{end.host}:{METRICS.tls_number if end.tls else METRICS.number}"
         secure = {"__scheme__": "https"} if end.tls else {}
         found.append(_target(stack, address, "rabbitmq", end.on, **secure))
         for family in FAMILIES:

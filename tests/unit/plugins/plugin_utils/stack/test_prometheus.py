@@ -8,7 +8,6 @@ from typing import Any
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
 from ansible_collections.rabbitry.stack.plugins.module_utils.model import Stack
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.metrics import HELP
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import METRICS_PORT
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import prometheus
 
 from tests.unit.stack_document import document
@@ -40,7 +39,7 @@ def by_job(data: dict[str, Any]) -> dict[str, Any]:
 
 def test_targets_are_brokers_their_queues_and_watchers() -> None:
     found = by_job(stack())
-    assert found["rabbitmq"]["targets"] == [f"127.0.0.1:{METRICS_PORT}"]
+    assert found["rabbitmq"]["targets"] == ["127.0.0.1:15692"]
     assert found["rabbitry"]["targets"] == ["127.0.0.1:9700"]
     assert found["rabbitmq_queue_consumer_count"]["labels"]["__param_family"] == "queue_consumer_count"
     assert by_job(stack(watch_address="10.0.0.5"))["rabbitry"]["targets"] == ["10.0.0.5:9700"]
