@@ -32,8 +32,7 @@ HEAD = f"""# Variables
 <!-- Written by `./inv render` from plugins/plugin_utils/schema/; edit that. -->
 
 You configure a stack with the YAML variables on this page. After you change one, run `rabbitry up`. If a
-value is invalid, `up` stops before it changes anything. The last column of each table says which file the
-variable belongs in:
+value is invalid, `up` stops before it changes anything. The last column names the variable's file:
 
 | file | where to set the variable |
 | --- | --- |
@@ -43,8 +42,7 @@ variable belongs in:
 
 If you use a [team's folder](../team.md), set all variables in `inventory/group_vars/` instead.
 
-A row that begins with a dot describes an option inside the variable above it. For example, `.pool` is the
-option `pool` in an entry of `stack_workers`. Options in bold are required.
+A row that begins with a dot describes an option inside the variable above it. Options in bold are required.
 
 Where a default is "computed", [stack.yml](../../{MODEL}) shows how Rabbitry computes it.
 
@@ -83,7 +81,7 @@ def _row(name: str, about: str, *more: str) -> str:
 def _keys_inline(option: Option) -> str:
     """List an option's keys in one line: required ones in bold, each with its type unless that is text."""
     keys = []
-    for key, inner in ((option.elements or option).options or {}).items():
+    for key, inner in option.key_options.items():
         kind = _keys_inline(inner) or _type(inner)
         keys.append(
             (f"**`{key}`**" if inner.required else f"`{key}`") + f" ({kind})" * (kind != TYPES["str"])
@@ -93,8 +91,10 @@ def _keys_inline(option: Option) -> str:
 
 def _key_rows(above: str, option: Option) -> Iterator[str]:
     """Yield a table row for each key that a mapping, or each entry of a list, may have."""
-    for key, inner in ((option.elements or option).options or {}).items():
-        yield _row(f"{above}.{key}", inner.description, _type(inner), *["required"] * inner.required)
+    for key, inner in option.key_options.items():
+        default = [] if inner.default in (None, ()) else [_default(inner.default)]
+        last = ["required"] if inner.required else default
+        yield _row(f"{above}.{key}", inner.description, _type(inner), *last)
         yield from _key_rows(f"{above}.{key}", inner)
 
 

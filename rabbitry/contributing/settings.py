@@ -76,6 +76,8 @@ def defaults() -> str:
         for name, setting in chapter.settings.items():
             choices = ", ".join(f"`{choice}`" for choice in setting.choices)
             text += _comment(sentences(setting) + (f" One of {choices}." if setting.choices[1:] else ""))
+            if keys := [f"{key}: {one.default}" for key, one in setting.key_options.items() if one.default]:
+                text += _comment(f"Defaults of its keys: {', '.join(keys)}.")
             text += as_yaml({name: setting.default})
     return text
 
@@ -91,7 +93,7 @@ def types() -> str:
     ):
         setting = STACK[variable]
         about = f"{'An entry' if setting.elements else 'The keys'} of `{variable}`."
-        text += _class(f"{name}({base}, total=False)", about, (setting.elements or setting).options or {})
+        text += _class(f"{name}({base}, total=False)", about, setting.key_options)
     about = "The settings that the inventory can give an application, by their keys in `stack_apps`."
     text += _class("AppSettings(AppExtras, total=False)", about, APP_KEYS)
     about = "An application as `stack_apps` declares it, or the settings of a project that shares the stack."

@@ -11,6 +11,7 @@ from ...module_utils.backup.owner import Owner
 from ...module_utils.layout import stable_path
 from ...module_utils.projects import project_of
 from ..schema.app_types import App
+from ..schema.watch import BACKUP
 from .accounts import Accounts
 from .servers import Servers
 
@@ -118,11 +119,11 @@ def backup(servers: Servers, apps: Sequence[App]) -> Backup:
         owners=[asdict(owner) for owner in owners] if enabled else [],
         only_data=only_data,
         app_hosts=sorted(servers.applications_on, key=str.lower) if enabled else [],
-        at=wanted.get("at", "03:15"),
-        directory=wanted.get("directory", f"{inputs.host.layout['prefix']}/var/backups/rabbitry"),
-        days=wanted.get("days", 7),
-        weeks=wanted.get("weeks", 4),
-        months=wanted.get("months", 6),
+        at=wanted.get("at", BACKUP["at"].default),
+        directory=wanted.get("directory", inputs.host.layout["prefix"] + BACKUP["directory"].default),
+        days=wanted.get("days", BACKUP["days"].default),
+        weeks=wanted.get("weeks", BACKUP["weeks"].default),
+        months=wanted.get("months", BACKUP["months"].default),
         key_files=[wanted["key"]] if wanted.get("key") else [],
         command=wanted.get("command", ""),
         inventory=os.path.relpath(inventory, project_of(inventory.parent) or inputs.controller.root),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from ...module_utils.model_settings import SmokeTask
 from .option import Option, number
 from .setting import Setting
 
@@ -211,7 +212,7 @@ APPLICATION = {
                 "args": Option("the task's positional arguments", type="list", empty=True, example="[2, 3]"),
                 "kwargs": Option("the task's keyword arguments", type="dict", example="{quick: true}"),
                 "queue": Option("the task's queue, if not its usual one", form="queue", example="default"),
-                "timeout": number("seconds in which the task must succeed", 30, maximum=3600),
+                "timeout": number("seconds in which the task must succeed", SmokeTask.timeout, maximum=3600),
             },
             example="{name: shop.tasks.check_database}",
             shape="SmokeTaskEntry",
@@ -219,8 +220,8 @@ APPLICATION = {
         scope="app",
         in_role="internal",
         change="deploy",
-        more="Example: `[{name: shop.tasks.check_database}]`. The default `timeout` is 30 seconds. "
-        "Arguments are no place for secrets.",
+        more="Example: `[{name: shop.tasks.check_database}]`. "
+        f"The default `timeout` is {SmokeTask.timeout} seconds. Arguments are no place for secrets.",
     ),
     "stack_app_django_settings": Setting(
         "Django's settings module; leave it empty if you do not use Django",

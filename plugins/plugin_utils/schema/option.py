@@ -33,10 +33,11 @@ KINDS = {
 @dataclass(frozen=True)
 class Option:
     """The schema of one variable or one key of a mapping: its type and allowed values. `minimum` and
-    `maximum` bound numbers, and `form` names a format in FORMS.
+    `maximum` bound numbers, and `form` names a format in FORMS. `read` does not fill in the `default`.
     """
 
     description: str
+    default: Any = None
     _: KW_ONLY
     type: str = "str"
     choices: tuple[Any, ...] = ()
@@ -53,6 +54,11 @@ class Option:
     scalars: bool = False
     # Its type in Python, where `type` does not say it. For a mapping with `options` it names their TypedDict.
     shape: str = ""
+
+    @property
+    def key_options(self) -> Mapping[str, Option]:
+        """The keys of a mapping, or of each entry of a list."""
+        return (self.elements or self).options or {}
 
     @classmethod
     def from_argument_spec(cls, spec: Mapping[str, Any]) -> Option:
@@ -74,9 +80,12 @@ class Option:
         )
 
 
-def number(description: str, example: int, minimum: int = 1, maximum: int | None = None) -> Option:
-    """Return the Option for a whole number within bounds."""
-    return Option(description, type="int", minimum=minimum, maximum=maximum, example=str(example))
+def number(
+    about: str, default: int | None = None, *, example: int = 0, minimum: int = 1, maximum: int | None = None
+) -> Option:
+    """Return the Option for a whole number within bounds; without an `example`, hints show the default."""
+    shown = str(example or default)
+    return Option(about, default, type="int", minimum=minimum, maximum=maximum, example=shown)
 
 
 def list_of(description: str, element: Option) -> Option:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import KW_ONLY, dataclass
-from typing import Literal, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from .option import Option
 
@@ -28,7 +28,7 @@ class Setting(Option):
     A default that is a value also gives the type and the example, and says whether the value may be empty.
     """
 
-    default: object
+    default: Any
     _: KW_ONLY
     scope: Scope = "stack"
     change: Change = "up"

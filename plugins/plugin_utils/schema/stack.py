@@ -55,7 +55,7 @@ APP = {
         "the application's name, used for its services", form="application", required=True, example="shop"
     ),
     **{key: STACK[variable] for key, variable in DECISIONS.items()},
-    "db": number("the application's Redis database number", 1, minimum=0, maximum=15),
+    "db": number("the application's Redis database number", example=1, minimum=0, maximum=15),
 }
 STACK["stack_apps"] = SEVERAL["stack_apps"] = Setting(
     "the list of applications, if the stack runs more than one",

@@ -2,56 +2,65 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
+from ...module_utils.alert_limits import AlertLimits
 from .option import Option, list_of, number
 from .ports import WATCHER
 from .setting import Setting, port_setting
 
+# Hosts need the defaults and have no schema, so the numbers are in module_utils/alert_limits.py.
 ALERTS = {
     "failure_rise_percent": number(
-        "by how many percentage points a task's failure rate must rise to cause an alert", 25, 10, 100
+        "by how many percentage points a task's failure rate must rise to cause an alert",
+        example=25,
+        minimum=10,
+        maximum=100,
     ),
     "wait_seconds": number(
-        "how many seconds a task may wait in its queue before you get an alert", 900, minimum=30
+        "how many seconds a task may wait in its queue before you get an alert", example=900, minimum=30
     ),
     "schedule_late_seconds": number(
-        "how many seconds a periodic task may be late before you get an alert", 300, minimum=60
+        "how many seconds a periodic task may be late before you get an alert", example=300, minimum=60
     ),
     "schedule_failures": number(
-        "how many times in a row a frequent periodic task must fail to cause an alert", 5
+        "how many times in a row a frequent periodic task must fail to cause an alert", example=5
     ),
-    "new_dead_letters": number("how many new dead letters within ten minutes cause an alert", 20),
-    "dead_letters": number("how many dead letters in total cause an alert", 1000),
+    "new_dead_letters": number("how many new dead letters within ten minutes cause an alert", example=20),
+    "dead_letters": number("how many dead letters in total cause an alert", example=1000),
     "backup_copy_seconds": number(
-        "how many seconds copying a backup may take before you get an alert", 7200, minimum=60
+        "how many seconds copying a backup may take before you get an alert", example=7200, minimum=60
     ),
     "host_silence_seconds": number(
-        "how many seconds a host may be unreachable before you get an alert", 300, minimum=30
+        "how many seconds a host may be unreachable before you get an alert", example=300, minimum=30
     ),
     "releases_differ_seconds": number(
-        "how many seconds hosts may run different releases before you get an alert", 600, minimum=30
+        "how many seconds hosts may run different releases before you get an alert", example=600, minimum=30
     ),
     "outside_workers": number(
-        "how many workers that are not the stack's may consume each of its queues", 2, minimum=0
+        "how many workers that are not the stack's may consume each of its queues", example=2, minimum=0
     ),
     "ignore": list_of(
         "tasks, queues, schedule entries and checks that never cause an alert",
         Option("a name, in which `*` stands for any text", example="shop.import_*"),
     ),
 }
+DIRECTORY = "/var/backups/rabbitry"
 BACKUP = {
     "at": Option(
         "the time of day at which the backup is made",
+        default="03:15",
         type="raw",
         form="time of day",
         shape="str",
         example='"03:15"',
     ),
     "directory": Option(
-        "the host's directory for backups", form="absolute path", example="/var/backups/rabbitry"
+        "the host's directory for backups", default=DIRECTORY, form="absolute path", example=DIRECTORY
     ),
-    "days": number("how many daily backups to keep", 7),
-    "weeks": number("how many weekly backups to keep", 4, minimum=0),
-    "months": number("how many monthly backups to keep", 6, minimum=0),
+    "days": number("how many daily backups to keep", default=7),
+    "weeks": number("how many weekly backups to keep", default=4, minimum=0),
+    "months": number("how many monthly backups to keep", default=6, minimum=0),
     "key": Option("a file on your machine with the encryption key", type="path", example="~/backup.key"),
     "command": Option(
         "a shell command that copies the backup directory, `$1`, off the host",
@@ -73,7 +82,7 @@ WATCH = {
     "stack_alerts": Setting(
         "your own thresholds for alerts",
         {},
-        options=ALERTS,
+        options={key: replace(option, default=getattr(AlertLimits, key)) for key, option in ALERTS.items()},
         example="{wait_seconds: 900}",
         shape="dict[str, int]",
         more="Example: `{wait_seconds: 900, ignore: [shop.import_*]}`.",
@@ -121,7 +130,6 @@ BACKUPS = {
         options=BACKUP,
         example='{at: "03:15"}',
         shape="Backup",
-        more='The first broker\'s host makes them, of RabbitMQ and Redis. `{at: "03:15"}` is enough: the '
-        "directory is then /var/backups/rabbitry, and 7 daily, 4 weekly and 6 monthly backups stay.",
+        more='The first broker\'s host makes them, of RabbitMQ and Redis. `{at: "03:15"}` is enough.',
     ),
 }

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from ...module_utils.health.limits import KEPT_DEAD_LETTERS
 from .option import Option, list_of, number
 from .setting import Setting
 
@@ -23,7 +24,7 @@ WORKER = {
     ),
     "concurrency": number(
         "how many tasks the worker runs at the same time; with 0, your Celery settings decide",
-        2,
+        example=2,
         minimum=0,
         maximum=10000,
     ),
@@ -35,22 +36,24 @@ WORKER = {
         empty=True,
         example='"8,2"',
     ),
-    "time_limit": number("seconds after which a task is killed", 300, minimum=0, maximum=WEEK),
+    "time_limit": number("seconds after which a task is killed", example=300, minimum=0, maximum=WEEK),
     "soft_time_limit": number(
-        "seconds after which a task gets SoftTimeLimitExceeded", 270, minimum=0, maximum=WEEK
+        "seconds after which a task gets SoftTimeLimitExceeded", example=270, minimum=0, maximum=WEEK
     ),
     "max_tasks_per_child": number(
-        "how many tasks a child process runs before it is replaced", 1000, minimum=0
+        "how many tasks a child process runs before it is replaced", example=1000, minimum=0
     ),
     "max_memory_per_child": number(
-        "the memory use, in KiB, above which a child process is replaced after its task", 200000, minimum=0
+        "the memory use, in KiB, above which a child process is replaced after its task",
+        example=200000,
+        minimum=0,
     ),
     "memory_limit": Option(
         "the memory limit for all processes of the worker together, such as `2GB`",
         form="memory limit",
         example="2GB",
     ),
-    "log_level": Option("the worker's log level", choices=LEVELS, example="INFO"),
+    "log_level": Option("the worker's log level", default="INFO", choices=LEVELS, example="INFO"),
     "quiet": Option("whether the worker omits heartbeats, gossip and mingle", type="bool", example="true"),
     "arguments": list_of(
         "further arguments of `celery worker`, each one word; no shell reads them",
@@ -79,7 +82,7 @@ PROGRAM = {
         required=True,
         example="gunicorn shop.wsgi --workers 2",
     ),
-    "port": number("the port that the program listens on", 8000, minimum=1024, maximum=65535),
+    "port": number("the port that the program listens on", example=8000, minimum=1024, maximum=65535),
     "socket": Option("whether the program listens on a Unix socket, not a port", type="bool", example="true"),
     "health": Option(
         "the URL path that the health check requests; it must answer with status 200",
@@ -89,7 +92,9 @@ PROGRAM = {
     "domain": Option(
         "the host name that the health check sends in its request", form="address", example="shop.example.org"
     ),
-    "replicas": number("how many instances run on each host; they use consecutive ports", 2, maximum=32),
+    "replicas": number(
+        "how many instances run on each host; they use consecutive ports", example=2, maximum=32
+    ),
     "memory_limit": Option(
         "the memory limit for each instance of the program", form="memory limit", example="2GB"
     ),
@@ -126,11 +131,11 @@ WORKERS = {
     ),
     "stack_dead_letter_limit": Setting(
         "how many dead letters RabbitMQ keeps",
-        "{{ 100000 | rabbitry.stack.unasked }}",
+        f"{{{{ {KEPT_DEAD_LETTERS} | rabbitry.stack.unasked }}}}",
         type="int",
         minimum=1,
         maximum=10**9,
-        example="100000",
+        example=str(KEPT_DEAD_LETTERS),
         more="The limit is for each application; beyond it the oldest are deleted. A stack that was set up"
         " without a limit keeps all until you set one.",
     ),

@@ -11,6 +11,7 @@ from ...module_utils.model_settings import POOLS_WITH
 from ...module_utils.services.description import unit_problems
 from ..fault import Fault
 from ..schema.stack_types import Program, Worker
+from ..schema.workers import WORKER
 from ..sizes import is_size, size
 from . import library
 from .celery_settings import STOPPING, soft_limit
@@ -232,7 +233,8 @@ def arguments(worker: Worker, time_limit: int) -> list[str]:
     """The arguments after `celery worker`."""
     words = ["-n", f"{worker['name']}@%h", "-Q", ",".join(worker["queues"])]
     words += ["-P", worker["pool"]] if worker.get("pool") else []
-    words += ["-l", str(worker.get("log_level") or "INFO").upper(), "-I", "rabbitry_probe"]
+    level = worker.get("log_level") or WORKER["log_level"].default
+    words += ["-l", str(level).upper(), "-I", "rabbitry_probe"]
     words += [f"{option}={value}" for option, value in options(worker, time_limit).items() if value]
     words += QUIET if worker.get("quiet") else ()
     words += map(str, worker.get("arguments") or ())

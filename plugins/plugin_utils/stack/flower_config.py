@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from urllib.parse import quote, urlsplit
 
+from ..schema.workers import BEAT
+
 # Flower passes Tornado's HTTP client the URL of `broker_api`, with a percent-encoded login in it, and the
 # decoded login beside it. Tornado would send the encoded one, which RabbitMQ refuses.
 CLIENT = '''
@@ -52,7 +54,7 @@ def flower_config(
     broker_api: str = "",
     broker_api_user: str = "",
     broker_api_password: str = "",
-    url_prefix: str = "",
+    url_prefix: str = BEAT["stack_flower_url_prefix"].default,
     certificate: str = "",
     ca_file: str = "",
     task_events: bool = True,
