@@ -1,4 +1,4 @@
-"""A table, and its lines for a screen of some width."""
+"""A table, and its lines for a screen of some width. The columns of `status` are in status/work.py."""
 
 from __future__ import annotations
 

@@ -62,7 +62,7 @@ def render(check: bool = False, root: Path = ROOT) -> int:
             path.write_text(text, encoding="utf-8")
         report.line(f"{'outdated' if check else 'written'}: {path.relative_to(root)}")
     # Pages and the roles' table are made from a role's files.
-    if not check and root / settings.ROLE_SPECS in texts:
+    if not check and any(path.name == "argument_specs.yml" for path in texts):
         return render(check, root)
     return 1 if check and texts else 0
 

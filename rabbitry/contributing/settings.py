@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import textwrap
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -11,7 +12,7 @@ import yaml
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import role_options
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.application_roles import ApplicationRoles
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.make import Plan
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import APP_KEYS
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import APP_KEYS, DECISIONS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_types import App
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.option import MODEL, Option
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.setting import Setting
@@ -39,6 +40,8 @@ TABLE_HEAD = """\
 """
 ROLE_SPECS, ROLE_DEFAULTS = "roles/celery_app/meta/argument_specs.yml", "roles/celery_app/defaults/main.yml"
 ROLE_HEAD = "# `./inv render` writes the rest of this file from plugins/plugin_utils/schema/.\n"
+OVERRIDDEN = "# A stack overrides this with "
+COPIED = "  # `./inv render` copies from plugins/plugin_utils/schema/: "
 # The description of a role's variable begins with this word if only Rabbitry's own playbooks set it.
 INTERNAL = "Internal. "
 PYTHON_TYPES = {"path": "str", "raw": "object", "list": "list[object]", "dict": "dict[str, object]"}
@@ -50,16 +53,51 @@ def files(root: Path) -> dict[Path, str]:
 
 
 def role_files(root: Path) -> dict[Path, str]:
-    """Return the argument specs and the defaults of the role celery_app, which end with its settings."""
+    """Return the defaults and the argument specs of all roles, with what the settings add to them.
+
+    Those of celery_app end with its settings. A line that ends with COPIED and a setting's name gets that
+    setting's default. Above each default that table.yml overrides, a comment says what sets it in a stack.
+    """
+    paths = (*root.glob("roles/*/defaults/main.yml"), *root.glob("roles/*/meta/argument_specs.yml"))
+    texts = {path: path.read_text("utf-8") for path in sorted(paths)}
     own = {f"celery_app_{key}": setting for key, setting in APP_KEYS.items() if setting.in_role}
     specs = ROLE_HEAD + as_yaml({name: _role_spec(setting) for name, setting in own.items()})
     ends = {
         root / ROLE_SPECS: textwrap.indent(specs, " " * 6),
         root / ROLE_DEFAULTS: ROLE_HEAD + as_yaml({name: setting.default for name, setting in own.items()}),
     }
-    return {
-        path: path.read_text("utf-8").partition(ROLE_HEAD)[0].rstrip(" ") + end for path, end in ends.items()
-    }
+    texts |= {path: texts[path].partition(ROLE_HEAD)[0].rstrip(" ") + end for path, end in ends.items()}
+    entries = yaml.safe_load(table(root))
+    return {path: "".join(role_lines(text, entries)) for path, text in texts.items()}
+
+
+def role_lines(text: str, entries: Mapping[str, str]) -> Iterator[str]:
+    """Yield the lines of a role's file, with current copies and comments; `entries` are table.yml's."""
+    for line in text.splitlines(keepends=True):
+        name, copied = line.partition(":")[0], line.partition(COPIED)[2].strip()
+        if name in entries:
+            yield f"{OVERRIDDEN}{_origin(entries[name])}.\n"
+        if copied:
+            variable, _, key = copied.partition(".")
+            option = STACK[variable].key_options[key] if key else STACK[variable]
+            yield f"{name}: {json.dumps(option.default)}{COPIED}{copied}\n"
+        elif not line.startswith(OVERRIDDEN):
+            yield line
+
+
+def _origin(template: str) -> str:
+    """Say where an entry of table.yml gets its value."""
+    match template.strip("{ }").split("."):
+        case [name] if name in STACK:
+            return f"the setting `{name}`"
+        case ["wiring_app", key] if key in DECISIONS:
+            return f"the setting `{DECISIONS[key]}`"
+        case ["wiring_app", key]:
+            return f"the application's `{key}`, from plugins/plugin_utils/stack/apps.py and fitting.py"
+        case ["rabbitry_plan" | "wiring_app_roles", part, key]:
+            module = (get_type_hints(Plan) | get_type_hints(ApplicationRoles))[part].__module__
+            return f"`{key}` of {part} in plugins/plugin_utils/plan/{module.rpartition('.')[2]}.py"
+    return f"its line in {WIRING}"
 
 
 def sentences(setting: Setting) -> str:
@@ -124,7 +162,7 @@ def _role_spec(setting: Setting) -> dict[str, object]:
     elements = setting.elements and setting.elements.type
     optional = {"elements": elements, "choices": [*setting.choices], "no_log": setting.secret}
     return {
-        "description": INTERNAL * (setting.in_role == "internal") + sentences(setting),
+        "description": (INTERNAL if setting.in_role == "internal" else "") + sentences(setting),
         "type": setting.type,
         **{key: value for key, value in optional.items() if value},
         "default": setting.default,

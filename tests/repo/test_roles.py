@@ -78,7 +78,9 @@ def test_no_role_speaks_of_another(role: str) -> None:
     foreign = re.compile(rf"(?<![\w.\-/])_{{0,2}}(?:{others})_\w+")
     found = []
     for path in yaml_of(role, "tasks", "handlers", "templates", "defaults", "vars"):
-        body = re.sub(r"rabbitry\.stack\.\w+", "", text(path))
+        # The comments in the defaults say what a stack sets.
+        code = yaml.safe_dump(load(path)) if path.parent.name == "defaults" else text(path)
+        body = re.sub(r"rabbitry\.stack\.\w+", "", code)
         own = re.compile(rf"\b_{{0,2}}{role}_\w+")
         words = [*FOREIGN.findall(body), *foreign.findall(own.sub("", body))]
         found += [f"{path}: {word}" for word in words]

@@ -12,6 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.inputs import 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import DECISIONS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import STACK
 
+from rabbitry.contributing.settings import COPIED, ROLE_HEAD
 from tests.support.repository import files, load, options, python_files, roles, text
 from tests.unit.plans import planned
 
@@ -75,6 +76,18 @@ def test_the_table_gives_only_variables_that_roles_have() -> None:
     assert [name for name in load(TABLE) if name not in known and not name.startswith("wiring_")] == [
         "rabbitry_plan"
     ]
+
+
+def test_no_role_repeats_the_default_of_a_setting_by_hand() -> None:
+    table = {name: str(value).strip("{ }").removeprefix("wiring_app.") for name, value in load(TABLE).items()}
+    settings = {name: STACK.get(DECISIONS.get(source, source)) for name, source in table.items()}
+    repeated = []
+    for role in roles():
+        defaults = text(f"roles/{role}/defaults/main.yml").partition(ROLE_HEAD)[0]
+        assert defaults.count(COPIED) == text(f"roles/{role}/meta/argument_specs.yml").count(COPIED), role
+        by_hand = yaml.safe_load("\n".join(line for line in defaults.splitlines() if COPIED not in line))
+        repeated += [name for name in by_hand if (one := settings.get(name)) and one.default == by_hand[name]]
+    assert repeated == [], f"end each line, and that in the specs, with:{COPIED}SETTING"
 
 
 def test_another_clone_of_the_stack_finds_nothing_to_change() -> None:

@@ -1,4 +1,4 @@
-"""Runs services under systemd."""
+"""Runs services under systemd. Their defaults, such as the restart delay, are in description.py."""
 
 from __future__ import annotations
 

@@ -9,23 +9,23 @@ argument_specs:
       backup_at:
         description: The time of the day, as the host's clock has it.
         type: str
-        default: "03:15"
+        default: "03:15"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_backup.at
       backup_directory:
         description: Directory of the backups; only its owner can read it.
         type: path
         default: /var/backups/rabbitry
       backup_days:
-        description: Of how many last days with a backup the newest one stays.
+        description: How many daily backups to keep, each the newest of its day. Days without a backup do not count.
         type: int
-        default: 7
+        default: 7  # `./inv render` copies from plugins/plugin_utils/schema/: stack_backup.days
       backup_weeks:
-        description: Of how many last weeks the newest one stays.
+        description: How many weekly backups to keep, each the newest of its week.
         type: int
-        default: 4
+        default: 4  # `./inv render` copies from plugins/plugin_utils/schema/: stack_backup.weeks
       backup_months:
-        description: Of how many last months the newest one stays.
+        description: How many monthly backups to keep, each the newest of its month.
         type: int
-        default: 6
+        default: 6  # `./inv render` copies from plugins/plugin_utils/schema/: stack_backup.months
       backup_key:
         description: The key that backups are encrypted with; empty for none. With a key the package `age` is installed.
         type: str
@@ -69,11 +69,11 @@ argument_specs:
       backup_broker_port:
         description: Port of that API.
         type: int
-        default: 15672
+        default: 15672  # `./inv render` copies from plugins/plugin_utils/schema/: stack_management_port
       backup_broker_user:
         description: An administrator of the broker.
         type: str
-        default: admin
+        default: "admin"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_admin_user
       backup_broker_password:
         description: The administrator's password; needed with RabbitMQ.
         type: str
@@ -86,7 +86,7 @@ argument_specs:
       backup_redis_port:
         description: Port of Redis.
         type: int
-        default: 6379
+        default: 6379  # `./inv render` copies from plugins/plugin_utils/schema/: stack_redis_port
       backup_redis_password:
         description: The password of Redis.
         type: str

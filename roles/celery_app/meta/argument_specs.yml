@@ -21,13 +21,13 @@ argument_specs:
       celery_app_module:
         description: The Celery application, as `celery -A` takes it.
         type: str
-        default: sample
+        default: "sample"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_app_module
       celery_app_source:
         description: >-
           Where the application comes from: a directory or a wheel on the machine that runs Ansible, `git+https://…@ref`,
           a package like `shop==1.4.2`, or `existing:/srv/shop` on the host; empty for the sample application.
         type: str
-        default: ""
+        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_app_source
       celery_app_set:
         description: The pinned set of Celery packages.
         type: str
@@ -38,17 +38,17 @@ argument_specs:
           Requirements file with the application's own packages, on the machine that runs Ansible; empty for its uv.lock,
           poetry.lock, requirements.txt or pyproject.toml.
         type: str
-        default: ""
+        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_app_requirements
       celery_app_venv:
         description: An environment that the host has already, with Celery in it; nothing is installed then.
         type: str
-        default: ""
+        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_app_venv
       celery_app_python:
         description: >-
           Interpreter on the host, as `/usr/bin/python3.12` or `3.12`, at least Python 3.11; empty for what the project asks
           for, or else the system's. uv downloads a version that the host lacks.
         type: str
-        default: ""
+        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_app_python
       celery_app_index:
         description: Package index, with its login if it wants one; empty for what pip and uv use by themselves.
         type: str
@@ -118,7 +118,7 @@ argument_specs:
       celery_app_open_files:
         description: How many files each process of the application may have open, as far as the host allows it.
         type: int
-        default: 65536
+        default: 65536  # `./inv render` copies from plugins/plugin_utils/schema/: stack_open_files
       celery_app_programs:
         description: Internal. Commands of services beside the workers, `gunicorn shop.wsgi` say; a release that lacks their programs is refused.
         type: list
@@ -131,7 +131,7 @@ argument_specs:
       celery_app_database_url:
         description: Address of the application's database, as DATABASE_URL in its environment; left out when empty.
         type: str
-        default: ""
+        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_app_database_url
         no_log: true
       celery_app_directories:
         description: >-
@@ -139,12 +139,12 @@ argument_specs:
           and kept as long as anything is in them.
         type: list
         elements: raw
-        default: []
+        default: []  # `./inv render` copies from plugins/plugin_utils/schema/: stack_app_directories
       celery_app_writable:
         description: Folders of the release that the application writes to; each becomes a link into its data directory.
         type: list
         elements: str
-        default: []
+        default: []  # `./inv render` copies from plugins/plugin_utils/schema/: stack_app_writable
       celery_app_despite_failures:
         description: Internal. Whether a deployment keeps a release whose tasks fail.
         type: bool
@@ -166,7 +166,7 @@ argument_specs:
       celery_app_django_settings:
         description: Module of a Django project's settings, which becomes DJANGO_SETTINGS_MODULE; empty for another application.
         type: str
-        default: ""
+        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_app_django_settings
       celery_app_secret_key:
         description: What a Django project signs with, as SECRET_KEY in its environment; left out when empty.
         type: str

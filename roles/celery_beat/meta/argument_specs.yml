@@ -5,7 +5,7 @@ argument_specs:
       celery_beat_enabled:
         description: Whether beat runs; when not, its service is removed, and the file of its last runs stays.
         type: bool
-        default: true
+        default: true  # `./inv render` copies from plugins/plugin_utils/schema/: stack_beat_enabled
       celery_beat_app:
         description: Name of the application where a host has several (see the role celery_app); empty for the only one.
         type: str

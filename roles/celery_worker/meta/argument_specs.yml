@@ -123,7 +123,7 @@ argument_specs:
       celery_worker_bind:
         description: Address at which these programs listen.
         type: str
-        default: 127.0.0.1
+        default: "127.0.0.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_bind
       celery_worker_longest_task:
         description: >-
           Seconds that the longest task may run; a worker that is stopped gets so long to finish. With 0 no task is limited, and a worker

@@ -5,7 +5,7 @@ argument_specs:
       flower_enabled:
         description: Whether Flower runs; when not, its service is removed.
         type: bool
-        default: true
+        default: true  # `./inv render` copies from plugins/plugin_utils/schema/: stack_flower_enabled
       flower_app:
         description: Name of the application where a host has several (see the role celery_app); empty for the only one.
         type: str
@@ -32,11 +32,11 @@ argument_specs:
       flower_bind:
         description: Address to listen at. Whoever logs in can run tasks, so keep it local or put TLS before it.
         type: str
-        default: 127.0.0.1
+        default: "127.0.0.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_bind
       flower_port:
         description: Port to listen at.
         type: int
-        default: 5555
+        default: 5555  # `./inv render` copies from plugins/plugin_utils/schema/: stack_flower_port
       flower_reach:
         description: Internal. Where the role reaches Flower, if that is not the address that it listens on; a certificate may be for a name only.
         type: str
@@ -44,7 +44,7 @@ argument_specs:
       flower_url_prefix:
         description: Path that Flower is found at behind a proxy, as `/flower`; empty is the top.
         type: str
-        default: ""
+        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_flower_url_prefix
       flower_task_events:
         description: Whether Flower tells all workers to send events of tasks, without which it shows no task.
         type: bool
@@ -57,7 +57,7 @@ argument_specs:
       flower_user_name:
         description: Name to log in with.
         type: str
-        default: flower
+        default: "flower"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_flower_user
       flower_password:
         description: Password to log in with, of any ASCII characters; needed.
         type: str

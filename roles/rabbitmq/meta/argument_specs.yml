@@ -8,36 +8,36 @@ argument_specs:
     options:
       rabbitmq_package_source:
         type: str
-        default: distribution
+        default: "distribution"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_source
         choices: [distribution, vendor]
         description: Whose packages are installed; a broker with data moves to the vendor's only when that release opens its data, and never back.
       rabbitmq_vendor_url:
         type: str
-        default: ""
+        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_url
         description: Root of the vendor's repositories or of a mirror of them, without a login; needed for the source vendor.
       rabbitmq_vendor_version:
         type: str
-        default: 4.4.1
+        default: "4.4.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_version
         description: The vendor's release of RabbitMQ, with the package's revision or without.
       rabbitmq_vendor_erlang_version:
         type: str
-        default: 27.3.4
+        default: "27.3.4"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_erlang_version
         description: The release of Erlang that it runs on; a pair that RabbitMQ does not support is refused.
       rabbitmq_vendor_key:
         type: path
-        default: ""
+        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_key
         description: Armoured public key that signs the repositories, a file of the controller's; empty is the vendor's own.
       rabbitmq_bind:
         type: str
-        default: 127.0.0.1
+        default: "127.0.0.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_bind
         description: Address on which AMQP and the management API listen.
       rabbitmq_port:
         type: int
-        default: 5672
+        default: 5672  # `./inv render` copies from plugins/plugin_utils/schema/: stack_amqp_port
         description: Port of AMQP.
       rabbitmq_management_port:
         type: int
-        default: 15672
+        default: 15672  # `./inv render` copies from plugins/plugin_utils/schema/: stack_management_port
         description: Port of the management API and its pages.
       rabbitmq_tls:
         type: bool
@@ -87,7 +87,7 @@ argument_specs:
         description: Names of all nodes of the cluster that this one is in, the same on each of them; empty for a single node.
       rabbitmq_cluster_tls:
         type: bool
-        default: false
+        default: false  # `./inv render` copies from plugins/plugin_utils/schema/: stack_cluster_tls
         description: Whether the nodes of a cluster use TLS with each other, by `rabbitmq_certificate`. All of them must be stopped to change it.
       rabbitmq_cookie:
         type: str
@@ -104,7 +104,7 @@ argument_specs:
         description: Seconds after which nodes of a cluster take a silent one for gone, about.
       rabbitmq_quorum_group_size:
         type: int
-        default: 0
+        default: 0  # `./inv render` copies from plugins/plugin_utils/schema/: stack_quorum_group_size
         description: On how many nodes a quorum queue is; 0 is three, from five nodes on five.
       rabbitmq_former_node:
         type: str
@@ -122,7 +122,7 @@ argument_specs:
         description: Directory of the broker's own log file, the platform's own when empty.
       rabbitmq_open_files:
         type: int
-        default: 65536
+        default: 65536  # `./inv render` copies from plugins/plugin_utils/schema/: stack_open_files
         description: Limit of open files, which bounds the connections.
       rabbitmq_consumer_timeout:
         type: int
@@ -295,7 +295,7 @@ argument_specs:
         default: true
       rabbitmq_prune:
         type: bool
-        default: false
+        default: false  # `./inv render` copies from plugins/plugin_utils/schema/: stack_prune
         description: >-
           Whether undeclared objects are deleted; a queue with messages or consumers and a virtual host
           with such a queue or with clients are kept, with a warning.

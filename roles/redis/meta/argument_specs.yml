@@ -8,16 +8,16 @@ argument_specs:
     options:
       redis_package:
         type: str
-        default: ""
+        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_redis_package
         choices: ["", valkey]
         description: The server, the platform's own when empty; Debian and Ubuntu have Valkey beside Redis.
       redis_bind:
         type: str
-        default: 127.0.0.1
+        default: "127.0.0.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_bind
         description: Addresses on which Redis listens, separated by blanks.
       redis_port:
         type: int
-        default: 6379
+        default: 6379  # `./inv render` copies from plugins/plugin_utils/schema/: stack_redis_port
         description: Port on which Redis listens.
       redis_tls:
         type: bool
@@ -46,7 +46,7 @@ argument_specs:
           both until the entry point settings is run.
       redis_default_login:
         type: bool
-        default: false
+        default: false  # `./inv render` copies from plugins/plugin_utils/schema/: stack_default_logins
         description: >-
           Whether a single Redis takes clients without a password, for all but administrative commands.
           `redis_password` is then that of the user `rabbitry`.
@@ -92,7 +92,7 @@ argument_specs:
         description: This host's entry in `redis_nodes`, by which other hosts and clients reach it.
       redis_sentinel_port:
         type: int
-        default: 26379
+        default: 26379  # `./inv render` copies from plugins/plugin_utils/schema/: stack_sentinel_port
         description: Port on which Sentinel listens, with TLS if `redis_port` has TLS.
       redis_sentinel_tls_port:
         type: int

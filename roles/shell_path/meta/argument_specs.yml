@@ -15,7 +15,7 @@ argument_specs:
       shell_path_users:
         type: list
         elements: str
-        default: []
+        default: []  # `./inv render` copies from plugins/plugin_utils/schema/: stack_shell_path_users
         description: >-
           Users whose own startup files get a block (bash, zsh, sh); a user whose shell is another one is left out
           with a warning.

@@ -18,17 +18,17 @@ argument_specs:
         description: Where alerts go, as addresses that begin with `mailto:`, `https:`, `http:`, `slack:` or `apprise:`.
         type: list
         elements: str
-        default: []
+        default: []  # `./inv render` copies from plugins/plugin_utils/schema/: stack_watch_notify
         no_log: true
       watch_ping:
         description: Address that is called every minute, or its `/fail` while something is wrong; empty for none.
         type: str
-        default: ""
+        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_watch_ping
         no_log: true
       watch_restart:
         description: Whether stalled workers are restarted, at most three times an hour.
         type: bool
-        default: false
+        default: false  # `./inv render` copies from plugins/plugin_utils/schema/: stack_watch_restart
       watch_bind:
         description: Address at which the metrics for Prometheus are; everybody who reaches it may read them.
         type: str
@@ -36,7 +36,7 @@ argument_specs:
       watch_port:
         description: Port of the metrics for Prometheus.
         type: int
-        default: 9672
+        default: 9672  # `./inv render` copies from plugins/plugin_utils/schema/: stack_watch_port
       watch_program:
         description: Internal. The program that starts each command in an alert.
         type: str

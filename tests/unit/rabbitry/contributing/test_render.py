@@ -9,6 +9,7 @@ import pytest
 import yaml
 
 from rabbitry.contributing.render import END, START, block, outdated, render
+from rabbitry.contributing.settings import COPIED, OVERRIDDEN, role_lines
 from rabbitry.errors import StackError
 
 OPTIONS: dict[str, dict[str, Any]] = {
@@ -68,3 +69,25 @@ def test_a_readme_without_marks_is_named(role: Path) -> None:
     (role / "README.md").write_text("# redis\n")
     with pytest.raises(StackError, match=r"README\.md` has no lines"):
         outdated(role.parents[1])
+
+
+@pytest.mark.parametrize(
+    ("source", "named"),
+    [
+        ("stack_open_files", "`stack_open_files`"),
+        ("wiring_app.flower", "`stack_flower_enabled`"),
+        ("wiring_app.time_limit", "fitting.py"),
+        ("rabbitry_plan.backup.days", "plan/host_roles.py"),
+        ("wiring_app_roles.flower.bind", "plan/application_roles.py"),
+        ("rabbitry_run | default('')", "plan/wiring.yml"),
+    ],
+)
+def test_only_an_overridden_default_says_what_sets_it(source: str, named: str) -> None:
+    old = f"{OVERRIDDEN}old.\na: 1\n# By hand.\n{OVERRIDDEN}old.\nb: 2\n"
+    comment, *rest = role_lines(old, {"a": f"{{{{ {source} }}}}"})
+    assert named in comment and rest == ["a: 1\n", "# By hand.\n", "b: 2\n"]
+
+
+@pytest.mark.parametrize(("setting", "value"), [("stack_flower_port", 5555), ("stack_backup.at", '"03:15"')])
+def test_a_copied_default_follows_the_schema(setting: str, value: object) -> None:
+    assert [*role_lines(f"  default: 1{COPIED}{setting}\n", {})] == [f"  default: {value}{COPIED}{setting}\n"]
