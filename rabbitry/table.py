@@ -1,4 +1,4 @@
-"""A table, and its lines for a screen of some width. The columns of `status` are in status/work.py."""
+"""Lays a table out for a screen. The columns of `status` are in status/work.py and status/services.py."""
 
 from __future__ import annotations
 

@@ -31,7 +31,7 @@ HEAD = f"""# Variables
 
 <!-- Written by `./inv render` from plugins/plugin_utils/schema/; edit that. -->
 
-You configure a stack with the YAML variables on this page. After you change one, run `rabbitry up`. If a
+You configure a stack with these YAML variables. After you change one, run `rabbitry up`. If a
 value is invalid, `up` stops before it changes anything. The last column names the variable's file:
 
 | file | where to set the variable |
@@ -81,7 +81,7 @@ def _row(name: str, about: str, *more: str) -> str:
 def _keys_inline(option: Option) -> str:
     """List an option's keys in one line: required ones in bold, each with its type unless that is text."""
     keys = []
-    for key, inner in option.key_options.items():
+    for key, inner in ((option.elements or option).options or {}).items():
         kind = _keys_inline(inner) or _type(inner)
         keys.append(
             (f"**`{key}`**" if inner.required else f"`{key}`") + f" ({kind})" * (kind != TYPES["str"])
@@ -91,7 +91,7 @@ def _keys_inline(option: Option) -> str:
 
 def _key_rows(above: str, option: Option) -> Iterator[str]:
     """Yield a table row for each key that a mapping, or each entry of a list, may have."""
-    for key, inner in option.key_options.items():
+    for key, inner in ((option.elements or option).options or {}).items():
         default = [] if inner.default in (None, ()) else [_default(inner.default)]
         last = ["required"] if inner.required else default
         yield _row(f"{above}.{key}", inner.description, _type(inner), *last)

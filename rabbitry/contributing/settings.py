@@ -79,7 +79,7 @@ def role_lines(text: str, entries: Mapping[str, str]) -> Iterator[str]:
             yield f"{OVERRIDDEN}{_origin(entries[name])}.\n"
         if copied:
             variable, _, key = copied.partition(".")
-            option = STACK[variable].key_options[key] if key else STACK[variable]
+            option = (STACK[variable].options or {})[key] if key else STACK[variable]
             yield f"{name}: {json.dumps(option.default)}{COPIED}{copied}\n"
         elif not line.startswith(OVERRIDDEN):
             yield line
@@ -114,8 +114,8 @@ def defaults() -> str:
         for name, setting in chapter.settings.items():
             choices = ", ".join(f"`{choice}`" for choice in setting.choices)
             text += _comment(sentences(setting) + (f" One of {choices}." if setting.choices[1:] else ""))
-            if keys := [f"{key}: {one.default}" for key, one in setting.key_options.items() if one.default]:
-                text += _comment(f"Defaults of its keys: {', '.join(keys)}.")
+            keys = {key: one.default for key, one in (setting.options or {}).items() if one.default}
+            text += _comment(f"Defaults of its keys: {json.dumps(keys)}") if keys else ""
             text += as_yaml({name: setting.default})
     return text
 
@@ -131,7 +131,7 @@ def types() -> str:
     ):
         setting = STACK[variable]
         about = f"{'An entry' if setting.elements else 'The keys'} of `{variable}`."
-        text += _class(f"{name}({base}, total=False)", about, setting.key_options)
+        text += _class(f"{name}({base}, total=False)", about, (setting.elements or setting).options or {})
     about = "The settings that the inventory can give an application, by their keys in `stack_apps`."
     text += _class("AppSettings(AppExtras, total=False)", about, APP_KEYS)
     about = "An application as `stack_apps` declares it, or the settings of a project that shares the stack."

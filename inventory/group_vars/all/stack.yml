@@ -137,17 +137,6 @@ stack_rabbitmq_vendor_key: ""
 # application without `stack_app_`, `stack_` and `_enabled`. A key that is not about the code, such as `prefetch`, has the
 # variable's value unless the entry sets it. `vhost`, `user` and `module` are the entry's name. `db` of Redis and `flower_port`
 # count up, so a new entry goes to the end.
-# Defaults of its keys: flower_port: 5555, vhost: {{ (stack_broker_url | rabbitry.stack.managed_server).vhost or 'app' }}, user: {{
-# (stack_broker_url | rabbitry.stack.managed_server).user or 'app' }}, module: sample, install: auto, keep_releases: 3,
-# deploy_deadline: 60, collectstatic: True, release_commands: {{ ['python -m django migrate --noinput'] if stack_app_django_settings
-# else [] }}, results: auto, queue_type: {{ {'5.7': 'quorum', '5.6': 'classic'}[stack_celery_set] | default('') |
-# rabbitry.stack.unasked }}, exchange: tasks, queues: {{ ['default', 'math'] if stack_app_source == '' else [] }}, workers:
-# [{'name': 'default', 'queues': '{{ stack_queues }}', 'concurrency': "{{ 2 if stack_app_source == '' else 0 }}"}], prefetch: 4,
-# task_records: ['flower', 'log'], task_outcomes: True, keep_failed_in_deploy: True, longest_task: {{ 300 | rabbitry.stack.unasked
-# }}, longest_countdown: 3600, beat: True, flower: True, password: {{ (stack_broker_url | rabbitry.stack.managed_server).password
-# or lookup('ansible.builtin.password', stack_state_dir ~ '/secrets/app length=32 chars=ascii_letters,digits') }}, secret_key: {{
-# lookup('ansible.builtin.password', stack_state_dir ~ '/secrets/secret_key length=50 chars=ascii_letters,digits') if
-# stack_app_django_settings else '' }}.
 stack_apps: []
 
 ## The application
@@ -209,7 +198,6 @@ stack_app_keep_releases: 3
 stack_app_deploy_deadline: 60
 # Your own tasks that `deploy` and `smoke` send as a test, and that must succeed. Example: `[{name: shop.tasks.check_database}]`.
 # The default `timeout` is 30 seconds. Arguments are no place for secrets.
-# Defaults of its keys: timeout: 30.
 stack_app_smoke_tasks: []
 # Django's settings module; leave it empty if you do not use Django. The project's SECRET_KEY is generated like the passwords.
 stack_app_django_settings: ""
@@ -246,7 +234,6 @@ stack_dead_letter_limit: "{{ 100000 | rabbitry.stack.unasked }}"
 # The application's queues; if empty, Rabbitry finds them in your code.
 stack_queues: "{{ ['default', 'math'] if stack_app_source == '' else [] }}"
 # The workers and their queues. A worker without `queues` consumes all queues that no other worker names.
-# Defaults of its keys: log_level: INFO.
 stack_workers:
   - name: default
     queues: "{{ stack_queues }}"
@@ -292,8 +279,9 @@ stack_flower_url_prefix: ""
 # with `slack:` or `apprise:` before the URL. Secret addresses belong in a vault.
 stack_watch_notify: []
 # Your own thresholds for alerts. Example: `{wait_seconds: 900, ignore: [shop.import_*]}`.
-# Defaults of its keys: failure_rise_percent: 10, wait_seconds: 300, schedule_late_seconds: 60, schedule_failures: 3,
-# new_dead_letters: 1, dead_letters: 100, backup_copy_seconds: 3600, host_silence_seconds: 90, releases_differ_seconds: 60.
+# Defaults of its keys: {"failure_rise_percent": 10, "wait_seconds": 300, "schedule_late_seconds": 60, "schedule_failures": 3,
+# "new_dead_letters": 1, "dead_letters": 100, "backup_copy_seconds": 3600, "host_silence_seconds": 90, "releases_differ_seconds":
+# 60}
 stack_alerts: {}
 # A URL that each host requests every minute, so that an outside service notices a dead host. While something is wrong the host
 # requests its /fail. Each host needs its own: `"https://hc-ping.com/KEY/{{ inventory_hostname }}?create=1"`.
@@ -312,7 +300,7 @@ stack_watch_port: 9672
 ## Backups
 # The settings for daily backups; if empty, no daily backups are made. The first broker's host makes them, of RabbitMQ and Redis.
 # `{at: "03:15"}` is enough.
-# Defaults of its keys: at: 03:15, directory: /var/backups/rabbitry, days: 7, weeks: 4, months: 6.
+# Defaults of its keys: {"at": "03:15", "directory": "/var/backups/rabbitry", "days": 7, "weeks": 4, "months": 6}
 stack_backup: {}
 
 ## Shells of users

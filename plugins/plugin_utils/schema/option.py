@@ -55,11 +55,6 @@ class Option:
     # Its type in Python, where `type` does not say it. For a mapping with `options` it names their TypedDict.
     shape: str = ""
 
-    @property
-    def key_options(self) -> Mapping[str, Option]:
-        """The keys of a mapping, or of each entry of a list."""
-        return (self.elements or self).options or {}
-
     @classmethod
     def from_argument_spec(cls, spec: Mapping[str, Any]) -> Option:
         """Build an Option from one option of a role's meta/argument_specs.yml, which has no bounds or

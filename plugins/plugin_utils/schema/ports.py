@@ -1,4 +1,4 @@
-"""Every port of a stack with its default number, login and TLS, for the settings, preflight and the manual."""
+"""Each port of a stack with its default number, login and TLS, for the settings, preflight and the manual."""
 
 from __future__ import annotations
 
