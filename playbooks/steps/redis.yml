@@ -6,7 +6,11 @@
   become: true
   vars: &vars
     # site.yml waits for Redis later. To repair changed settings, and to take a renewed certificate, Redis must run.
-    redis_wait: "{{ 'redis' in ansible_facts.rabbitry.drifting or rabbitry_plan.redis.certificate | length > 0 }}"
+    # A run that has failed may have left a single Redis with other logins than the services will start with.
+    redis_wait: >-
+      {{ 'redis' in ansible_facts.rabbitry.drifting or rabbitry_plan.redis.certificate | length > 0 or redis_default_login | bool
+      or (groups['backends'] | length == 1 and (stack_state_dir ~ '/stack.json') is exists) }}
+    __redis_clients_left_out: "{{ ansible_facts.rabbitry.keeps_former | default(false) }}"
   tasks:
     - name: Find the master, to change it last
       ansible.builtin.include_role:

@@ -54,7 +54,7 @@ argument_specs:
         type: bool
         default: false
         description: >-
-          Internal. Whether `redis_default_login` had the other value in the last run; both logins then work until the entry point `settings` runs.
+          Internal. Whether `redis_default_login` had the other value in the last run; the user `rabbitry` stays until the entry point `settings` runs.
       redis_data_dir:
         type: str
         default: ""
