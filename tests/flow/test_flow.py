@@ -26,6 +26,23 @@ PORTS = {5672, 15672, 6379, 5555}
 BOOT_COMMAND = "/opt/rabbitry/libexec/supervisor-start"
 # ./inv up, with a first preparation of .venv in it, on two busy cores.
 UP, SMOKE, QUICK = 300, 60, 60
+# The busy stack has a moving backlog in `default`, and long tasks in the whole prefetch of the other worker.
+BUSY = {
+    "stack_workers": [
+        {"name": "default", "queues": ["default"], "concurrency": 2},
+        {"name": "long", "queues": ["math"], "concurrency": 1},
+    ]
+}
+TASKS = f"{CLONE}/roles/celery_app/files/sample/sample/tasks.py"
+LONG_TASK = '''
+
+@shared_task(bind=True)
+def hold(self):
+    """Outlasts each command, and ends when its worker stops consuming, so that no test waits for it."""
+    worker = self.app.control.inspect([self.request.hostname], timeout=2, limit=1)
+    while any((worker.active_queues() or {}).values()):
+        slow.run(0.5)
+'''
 
 
 @dataclass
@@ -43,6 +60,20 @@ class Flow:
 
     def service(self, name: str) -> HostService:
         return HostService(self.host, name)
+
+    def send(self, task: str, *args: float, queue: str, count: int) -> None:
+        program = "from celery.app.utils import find_app; app = find_app('sample')\n"
+        program += f"for _ in range({count}): app.send_task('sample.tasks.{task}', {args}, queue='{queue}')"
+        self.checkout.inv("run", "--", "python", "-c", program)
+
+    def while_busy(self, *command: str) -> str:
+        """Run a command that must succeed and name both backlogs; returns its words."""
+        said = " ".join(self.checkout.inv(*command, seconds=UP).text.split())
+        assert "the workers of queue default" in said and "the workers of queue math" in said, said
+        return said
+
+    def runs_the_fix(self) -> bool:
+        return "y + x" in self.host.read("/opt/rabbitry/current/sample/tasks.py")
 
     def boot(self) -> None:
         self.host.reboot()
@@ -178,6 +209,38 @@ class Steps:
         flow.checkout.inv("up", seconds=UP)
         assert keepsake.find(flow.host) == keepsake.ALL_THERE
         flow.checkout.inv("smoke", seconds=SMOKE)
+
+    def test_up_changes_the_workers_of_a_busy_stack(self, flow: Flow) -> None:
+        flow.send("slow", 0.5, queue="default", count=3000)
+        flow.host.write(TASKS, flow.host.read(TASKS) + LONG_TASK)
+        flow.host.write(f"{CLONE}/inventory/group_vars/local.yml", json.dumps(BUSY))
+        assert "a test task waits for its turn" in flow.checkout.inv("up", seconds=UP).err
+        flow.send("hold", queue="math", count=100)
+        flow.while_busy("up")
+
+    def test_a_busy_stack_keeps_a_deployment_and_rolls_back(self, flow: Flow) -> None:
+        flow.host.write(TASKS, flow.host.read(TASKS).replace("x + y", "y + x"))
+        assert "./inv call sample.tasks.add x=X y=Y" in flow.while_busy("deploy")
+        assert flow.runs_the_fix()
+        flow.while_busy("rollback")
+        assert not flow.runs_the_fix()
+
+    def test_a_busy_stack_is_restarted_saved_and_maintained(self, flow: Flow) -> None:
+        flow.while_busy("restart", "worker")
+        flow.checkout.inv("backup", seconds=UP)
+        flow.checkout.inv("maintenance", "localhost", "--yes", seconds=UP)
+        flow.while_busy("maintenance", "--end")
+
+    @pytest.mark.long
+    def test_a_frozen_worker_fails_in_a_busy_stack(self, flow: Flow) -> None:
+        assert "checks left out: the workers of queue" in flow.checkout.inv("smoke", seconds=UP).out
+        worker = flow.service("stack-worker-long")
+        worker.signal("STOP")
+        try:
+            said = flow.checkout.inv("restart", "flower", seconds=UP, check=False)
+        finally:
+            worker.signal("CONT")
+        assert said.rc == 1 and "error: stack-worker-long" in said.err
 
     def test_destroy_leaves_nothing(self, flow: Flow) -> None:
         flow.checkout.inv("destroy", "--yes", seconds=180)
