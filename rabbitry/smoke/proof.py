@@ -61,6 +61,9 @@ def prove(
                     prove_queues(Clients(part, passwords, there.addresses), DEADLINE, trusts_long_tasks)
                     for part in stack.per_app()
                 ]
+            except Broken as broken:
+                lines = services.last_lines(environment, stack, broken.service) if broken.service else ()
+                raise StackError(broken.cause, broken.hint, lines) from broken
             finally:
                 warnings += broker_effect.faults(stack, passwords, there.addresses)
             seconds = [each for proof in proofs for each in proof.seconds]
@@ -76,9 +79,6 @@ def prove(
                 phase.is_unproven = not backlogs[0].is_moving
                 reasons = "; ".join(shortened(map(str, backlogs), 2))
                 warnings.append(Fault(f"a test task waits for its turn: {reasons}", "./inv tasks"))
-    except Broken as broken:
-        lines = services.last_lines(environment, stack, broken.service) if broken.service else ()
-        raise StackError(broken.cause, broken.hint, lines) from broken
     finally:
         report.warnings(warnings)
 
