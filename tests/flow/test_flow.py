@@ -240,7 +240,7 @@ class Steps:
             said = flow.checkout.inv("restart", "flower", seconds=UP, check=False)
         finally:
             worker.signal("CONT")
-        assert said.rc == 1 and "error: stack-worker-long" in said.err
+        assert said.rc == 1 and "x Test tasks" in said.text and "error: stack-worker-long" in said.err
 
     def test_destroy_leaves_nothing(self, flow: Flow) -> None:
         flow.checkout.inv("destroy", "--yes", seconds=180)
