@@ -113,10 +113,14 @@ def family(pid: int, known: Mapping[int, Process]) -> list[int]:
     return [process for process in known if pid in ancestors(process, known)] if pid else []
 
 
+def is_frozen(pid: int) -> bool:
+    """Whether a signal has stopped the process."""
+    return (process := find(pid)) is not None and process.state == "T"
+
+
 def thaw(pid: int) -> None:
-    """Let a process that a signal has stopped go on, and its descendants; any other is left alone."""
-    process = find(pid)
-    for member in family(pid, table()) if process and process.state == "T" else ():
+    """Let a frozen process and its descendants go on."""
+    for member in family(pid, table()):
         with suppress(OSError):
             os.kill(member, signal.SIGCONT)
 

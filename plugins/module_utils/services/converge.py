@@ -190,8 +190,10 @@ class Converge:
         """
         texts = {service.name: self.control.files(service) for service in services}
         before = self.describe(services, shared, prune)
-        for state in () if self.check else before.values():
-            processes.thaw(state.pid)
+        for name in [name for name, state in before.items() if processes.is_frozen(state.pid)]:
+            self.outcome.started.append(name)
+            if not self.check:
+                processes.thaw(before[name].pid)
         due = [s for s in services if restart or self._needs_start(s, texts[s.name], before[s.name])]
         due = _awake(due)
         self.outcome.started += [s.name for s in due if not before[s.name].pid]

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import os
-import signal
 import threading
 from collections.abc import Iterable, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, field
 
+from ..host import processes
 from ..services import supervisor
 from ..services.control import SupervisorError
 from .findings import Alert
@@ -62,9 +60,7 @@ def restart(service: str, frozen: int = 0) -> None:
     """Restart a service through its supervisor. `frozen` is the pid of its process if a signal has stopped
     it; that process is continued first.
     """
-    if frozen:
-        with suppress(OSError):
-            os.kill(frozen, signal.SIGCONT)
+    processes.thaw(frozen)
     entry = supervisor.recorded([service])[service]
     try:
         supervisor.control(str(entry["supervisor"])).start([supervisor.service_of_entry(entry)])

@@ -94,6 +94,14 @@ def test_a_process_is_ended(child: subprocess.Popen[bytes]) -> None:
     assert not processes.end(process)
 
 
+def test_a_frozen_process_goes_on(child: subprocess.Popen[bytes]) -> None:
+    child.send_signal(signal.SIGSTOP)
+    os.waitpid(child.pid, os.WUNTRACED)
+    assert processes.is_frozen(child.pid)
+    processes.thaw(child.pid)
+    assert not processes.is_frozen(child.pid)
+
+
 def test_another_process_with_the_same_id_is_spared(child: subprocess.Popen[bytes]) -> None:
     stale = Process(pid=child.pid, uid=0, name="x", arguments=(), service="", started="1")
     assert not processes.end(stale)
