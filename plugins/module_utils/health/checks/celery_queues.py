@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import shlex
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ...durations import age
@@ -37,7 +37,7 @@ def queue_not_consumed(stack: Stack, evidence: Evidence) -> list[Finding]:
     names = sorted(_queues_without_consumer(stack, evidence) | _not_consumed(stack, evidence))[:MOST_FINDINGS]
     listed = {queue for worker in stack.app.workers for queue in worker.queues}
     unlisted = [name for name in names if name not in listed]
-    lines = _with_queues(stack, unlisted) if unlisted and stack.app.workers else ""
+    addition = _addition(stack, unlisted) if unlisted and stack.app.workers else ""
     command = "./inv dev   # with a worker that takes this queue" if is_developers else ""
     found = list(_idle_workers(stack, evidence))
     for name in names:
@@ -48,9 +48,8 @@ def queue_not_consumed(stack: Stack, evidence: Evidence) -> list[Finding]:
                 subject=subject_of(stack, QUEUE, name),
                 unless=tuple(worker.service for worker in stack.app.workers if name in worker.queues),
                 own=bool(waiting) and name not in listed,
-                lines="" if name in listed else lines,
-                command=command,
-                by_hand=is_developers,
+                command=command if name in listed else addition or command,
+                by_hand=is_developers or name not in listed,
                 # A developer's workers come and go.
                 patience=STALLED if waiting and not is_developers else NEVER,
             )
@@ -258,26 +257,14 @@ def _not_consumed(stack: Stack, evidence: Evidence) -> set[str]:
     return {*stack.app.queues, *app["sends_to"]} - taken
 
 
-def _with_queues(stack: Stack, queues: Sequence[str]) -> str:
-    """The inventory's YAML lines that make the application's first worker also consume `queues`."""
+def _addition(stack: Stack, queues: Sequence[str]) -> str:
+    """The hint that makes a worker consume `queues`. It prints no list of workers, since the model lacks most
+    of what the user has written there.
+    """
     app = stack.app
-    first = app.workers[0].name
-    # A worker that runs on several hosts is one entry of the inventory.
-    workers = {
-        worker.name: {
-            "name": worker.name,
-            "queues": [*worker.queues, *(queues if worker.name == first else ())],
-            **({"concurrency": worker.concurrency} if worker.concurrency else {}),
-        }
-        for worker in app.workers
-    }
-    declared = [*app.queues, *(queue for queue in queues if queue not in app.queues)]
-    values = {"queues": declared, "workers": [*workers.values()]}
-    if app.name == DEFAULT_APP:
-        return _yaml({f"stack_{key}": value for key, value in values.items()})
-    return f"# in the entry `{app.name}` of stack_apps\n{_yaml(values)}"
-
-
-def _yaml(values: Mapping[str, object]) -> str:
-    """Write `key: value` lines of YAML with the values as JSON, because Python on the hosts has no YAML."""
-    return "\n".join(f"{key}: {json.dumps(value, ensure_ascii=False)}" for key, value in values.items())
+    names = json.dumps([*dict.fromkeys((*app.queues, *queues))], ensure_ascii=False)
+    of_app = "" if app.name == DEFAULT_APP else f" for `{app.name}` (`queues` in `stack_apps`)"
+    return (
+        f"write `stack_queues: {names}`{of_app} in your group_vars; "
+        f"if every worker has `queues`, add {', '.join(queues)} to one; then: ./inv up"
+    )

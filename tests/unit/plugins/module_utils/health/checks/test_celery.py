@@ -269,19 +269,14 @@ def test_other_queues_without_a_worker_are_left_in_peace(other: dict[str, Any]) 
 def test_the_hint_has_the_lines_by_which_a_worker_consumes_the_queue() -> None:
     found = judge("queue_not_consumed", evidence(app=application(sends_to=["celery"])))
     assert found is not None
-    lines, model = yaml.safe_load(found.lines), STACK.app
-    assert lines["stack_queues"] == [*model.queues, "celery"]
-    workers = [
-        {"name": one.name, "queues": [*one.queues], "concurrency": one.concurrency} for one in model.workers
-    ]
-    workers[0]["queues"].append("celery")
-    assert lines["stack_workers"] == workers
+    assert yaml.safe_load(found.command.split("`")[1]) == {"stack_queues": [*STACK.app.queues, "celery"]}
+    assert found.by_hand and "stack_workers:" not in found.command
 
 
 def test_a_queue_that_a_worker_has_and_does_not_take_is_fixed_by_the_fix() -> None:
     nodes = {name: queues[1:] for name, queues in application()["nodes"].items()}
     found = judge("queue_not_consumed", evidence(app=application(nodes=nodes)))
-    assert found is not None and found.lines == ""
+    assert found is not None and not found.by_hand
 
 
 @pytest.mark.parametrize(
@@ -323,3 +318,14 @@ def test_a_result_backend_that_the_inventory_gives_hides_no_setting(url: str, to
     variables = {"CELERY_RESULT_BACKEND": {"url": url, "unquoted": []}}
     seen = evidence(app=application(ignored=[one["message"] for one in said], variables=variables))
     assert bool(judge("ignored_settings", seen)) is told
+
+
+def test_a_silent_worker_has_stalled_only_if_it_has_lost_redis_as_its_broker() -> None:
+    lost = "consumer: Connection to broker lost. Trying to re-establish the connection..."
+    check, silent = checks()["celery/redis_reconnect_stall"], application(nodes={})
+    on_redis = replace(STACK, brokers=(), endpoints=replace(STACK.endpoints, amqp=None))
+    (found,) = check(on_redis, evidence(lost, app=silent))
+    assert found.command.startswith(f"./inv restart {SERVICE} ")
+    assert not check(STACK, evidence(lost, app=silent))
+    assert not check(on_redis, evidence(app=silent))
+    assert not check(on_redis, evidence(lost, app=application()))
