@@ -15,7 +15,6 @@ from .written import spellings, written
 
 MODEL = "inventory/group_vars/all/stack.yml"
 NOTHING = "has nothing behind it"
-QUOTED = ", in quotes"
 NOT_DECIMAL = re.compile(r"[-+]?(?:0[\dxb]|\d+:)")
 TRUE = {"yes", "on", "true", "1", "y", "t"}
 FALSE = {"no", "off", "false", "0", "n", "f"}
@@ -28,6 +27,10 @@ KINDS = {
     "list": "a list",
     "dict": "a mapping",
 }
+
+
+class UnquotedError(ValueError):
+    """A text lacks its quotes, so YAML has read a number, a boolean or a date."""
 
 
 @dataclass(frozen=True)
@@ -100,7 +103,7 @@ def read(name: str, value: Any, option: Option) -> tuple[Any, list[Fault]]:
         if option.type == "int" and any(map(NOT_DECIMAL.match, spellings(value, name.rpartition(".")[2]))):
             raise ValueError(f"must be a whole number in digits, no zero first: YAML reads `{value}`")
     except ValueError as error:
-        return None, [refuse(name, value, option, str(error))]
+        return None, [refuse(name, value, option, error)]
     if option.type == "list" and option.elements:
         pairs = [read(f"{name}[{place}]", item, option.elements) for place, item in enumerate(plain)]
         return [item for item, _ in pairs], [fault for _, found in pairs for fault in found]
@@ -169,9 +172,9 @@ def convert(value: Any, option: Option) -> Any:
 def _scalar(value: Any, option: Option) -> str:
     if option.scalars and isinstance(value, int | float):
         return str(value)
-    # Numbers, truths and dates were a text until YAML read them.
-    quoted = "" if isinstance(value, list | tuple | Mapping) else QUOTED
-    raise ValueError(f"must be {KINDS[option.type]}{quoted}")
+    if isinstance(value, list | tuple | Mapping):
+        raise ValueError(f"must be {KINDS[option.type]}")
+    raise UnquotedError(f"must be {KINDS[option.type]}, in quotes")
 
 
 def _number_or_truth(value: Any, kind: str) -> int | float | bool:
@@ -186,7 +189,7 @@ def _number_or_truth(value: Any, kind: str) -> int | float | bool:
     raise ValueError(f"must be {KINDS[kind]}")
 
 
-def refuse(name: str, value: Any, option: Option, reason: str) -> Fault:
+def refuse(name: str, value: Any, option: Option, reason: ValueError) -> Fault:
     """The fault of one wrong value; a secret's value is not shown."""
     key = name.rpartition(".")[2]
     given = written(value, key)
@@ -202,7 +205,7 @@ def refuse(name: str, value: Any, option: Option, reason: str) -> Fault:
     before, after = ("write `", "` in its place") if is_entry else (f"write `{key}: ", "`")
     if option.example:
         hint = f"{before}{option.example}{after} in {MODEL}"
-    if reason.endswith(QUOTED):
+    if isinstance(reason, UnquotedError):
         hint = f'{before}"{given if given and not option.secret else "…"}"{after}, in quotes'
     if value is None and not is_entry:
         # What stands in an inventory counts, also when it is nothing.
