@@ -93,7 +93,7 @@ PROGRAM = {
         "the host name that the health check sends in its request", form="address", example="shop.example.org"
     ),
     "replicas": number(
-        "how many instances run on each host; they use consecutive ports", example=2, maximum=32
+        "how many instances run on each host; they use consecutive ports", default=1, example=2, maximum=32
     ),
     "memory_limit": Option(
         "the memory limit for each instance of the program", form="memory limit", example="2GB"

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from ...module_utils.services.site import OF_RELEASE, SERVERS
 from ..schema.stack_types import Program
+from ..schema.workers import PROGRAM
 from .celery_settings import STOPPING
 from .celery_workers import memory_limit, watched
 
@@ -36,7 +37,7 @@ def processes(program: Program, app: str = "") -> list[Process]:
     port = int(program.get("port") or 0)
     return [
         Process(first if number == 0 else f"{first}-{number + 1}", port and port + number)
-        for number in range(int(program.get("replicas") or 1))
+        for number in range(int(program.get("replicas") or PROGRAM["replicas"].default))
     ]
 
 
