@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import Fault as Fault
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import Kind as Kind
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import not_reached as not_reached
 
 
 def listed(names: Iterable[str]) -> str:
@@ -26,6 +29,7 @@ class StackError(HintedError):
         exit_code: int = 1,
     ) -> None:
         super().__init__(message, hint, log)
+        self._first = Fault(message)
         self.more = tuple(more)
         self.exit_code = exit_code
 
@@ -33,12 +37,14 @@ class StackError(HintedError):
     def of(cls, faults: Iterable[Fault], exit_code: int = 1) -> StackError:
         """The error that reports all `faults`, of which there must be at least one."""
         first, *rest = faults
-        return cls(first.message, first.hint, first.log, more=rest, exit_code=exit_code)
+        error = cls(first.message, first.hint, first.log, more=rest, exit_code=exit_code)
+        error._first = first
+        return error
 
     @property
     def faults(self) -> tuple[Fault, ...]:
         """All faults, the error's own message first."""
-        return (*super().faults, *self.more)
+        return (replace(self._first, message=self.message, hint=self.hint, log=tuple(self.log)), *self.more)
 
 
 class NoStack(StackError):

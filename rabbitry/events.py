@@ -10,10 +10,10 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, Literal
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import NOT_REACHED, shortened
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
 from ansible_collections.rabbitry.stack.plugins.module_utils.tracebacks import essentials
 
-from rabbitry.errors import Fault
+from rabbitry.errors import Fault, Kind, not_reached
 
 Status = Literal["ok", "changed", "failed", "skipped", "unreachable"]
 
@@ -43,7 +43,7 @@ class Result:
     """The result of a task on a host.
 
     Some modules report several `faults` at once; `notes` are warnings, which do not fail the task.
-    `remarks` say what the run is about to do.
+    `remarks` say what the run is about to do. `kind` is the task's variable `rabbitry_fault_kind`.
     """
 
     host: str
@@ -56,6 +56,7 @@ class Result:
     faults: tuple[Fault, ...]
     notes: tuple[Fault, ...] = ()
     remarks: Sequence[str] = ()
+    kind: Kind = ""
 
     @property
     def is_bad(self) -> bool:
@@ -70,9 +71,9 @@ class Result:
         if self.hint:
             return (Fault(self.msg, self.hint, self.log),)
         if self.status == "unreachable":
-            message = NOT_REACHED.format(self.host, self.msg)
-            return (Fault(message, f"ssh {self.host} true", self.log),)
-        return (Fault(f"`{self.task}` failed on {self.host}: {self.msg.strip()}", "", self.log),)
+            return (not_reached(self.host, self.msg, log=self.log),)
+        message = f"`{self.task}` failed on {self.host}: {self.msg.strip()}"
+        return (Fault(message, "", self.log, kind=self.kind, host=self.host),)
 
 
 @dataclass(frozen=True)
@@ -113,7 +114,7 @@ def parse(line: str) -> Event | None:
 
 def result_of(data: Mapping[str, Any]) -> Result:
     """The Result with these fields, as JSON has them."""
-    lists = {name: tuple(map(_fault, data.get(name, ()))) for name in ("faults", "notes")}
+    lists = {name: tuple(map(Fault.from_dict, data.get(name, ()))) for name in ("faults", "notes")}
     return Result(**{**data, **lists, "log": tuple(data["log"])})
 
 
@@ -147,12 +148,3 @@ def _for_all(hosts: Mapping[Fault, str]) -> Fault:
     first, *others = hosts
     also = f"; the same on {', '.join(hosts[note] for note in others)}" if others else ""
     return replace(first, message=first.message + also, hint="\n".join({note.hint: None for note in hosts}))
-
-
-def _fault(data: Mapping[str, Any]) -> Fault:
-    return Fault(
-        str(data.get("message", "")),
-        str(data.get("hint") or ""),
-        tuple(map(str, data.get("log") or ())),
-        subject=str(data.get("subject") or ""),
-    )

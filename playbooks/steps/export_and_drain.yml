@@ -14,6 +14,8 @@
       ansible.builtin.fail:
         msg: "RabbitMQ on host `{{ inventory_hostname }}` did not give its definitions, so nothing was done"
       when: rabbitry_exports and export_kept is skipped
+      vars:
+        rabbitry_fault_kind: no_export
 
     - name: Refuse while the broker has a problem
       ansible.builtin.include_role:

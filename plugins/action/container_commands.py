@@ -25,9 +25,9 @@ class ActionModule(ModuleRunner):
         apps: dict[str, ImportedApp] = {app["label"]: app for app in facts["apps"]}
         name = "rabbitry.stack.container_commands"
         answer = self.run_module(name, arguments, task_vars)
-        for packages in (release["packages"] for release in arguments["releases"] if answer.get("failed")):
-            said = str(answer.get("msg")), str(answer.get("hint", ""))
-            answer["hint"] = groups.hint_for(*said, packages["offered"], packages["origin"])
+        missing = answer.pop("missing", "")
+        for packages in (release["packages"] for release in arguments["releases"] if missing):
+            answer["hint"] = groups.hint_for(missing, answer["hint"], packages["offered"], packages["origin"])
         reports = answer.pop("reports", {})
         are_new = [
             application_facts.remember_report({**apps[label], "directory": facts["directory"]}, report)

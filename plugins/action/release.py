@@ -49,9 +49,8 @@ class ActionModule(ModuleRunner):
             arguments["digest"] = release_digest(archive.digest(entries), arguments)
 
         answer = send_file.run_module_with_files(self, "release", arguments, task_vars, lambda: entries)
-        if answer.get("failed") and (packages := arguments.get("packages")):
-            said = str(answer.get("msg")), str(answer.get("hint", ""))
-            answer["hint"] = groups.hint_for(*said, packages["offered"], packages["origin"])
+        if (missing := answer.pop("missing", "")) and (packages := arguments.get("packages")):
+            answer["hint"] = groups.hint_for(missing, answer["hint"], packages["offered"], packages["origin"])
         if facts and answer.get("report") and application_facts.remember_report(facts, answer["report"]):
             answer["ansible_facts"] = {"rabbitry_new_queues": True}
         if facts and answer.get("import_seconds"):

@@ -118,6 +118,7 @@ class CallbackModule(CallbackBase):
             host=host,
             task=result.task.name or result.task.action,
             status=status,
+            **({"kind": kind} if (kind := result.task.vars.get("rabbitry_fault_kind")) else {}),
             seconds=round(time.monotonic() - began, 3),
             **self._with_inventory_names(explanation(said), result),
         )

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from dataclasses import dataclass
-from typing import Any
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import Any, Literal
+
+# The faults that some code treats differently from others.
+Kind = Literal["", "unreachable", "other_commit", "needs_deploy", "needs_plan", "no_export"]
 
 
 @dataclass(frozen=True)
@@ -14,18 +17,32 @@ class Fault:
 
     `log` are the last lines of the failed service or program, oldest first. Of several warnings with
     the same `subject`, such as those of each worker about one task, one is enough.
+    Code decides by `kind`, `host` and `subject`, never by the text.
     """
 
     message: str
     hint: str = ""
     log: tuple[str, ...] = ()
     subject: str = ""
+    kind: Kind = ""
+    host: str = field(default="", compare=False)
+
+    @staticmethod
+    def from_dict(data: Mapping[str, Any]) -> Fault:
+        """The fault in a module's result or an event, where any key may be missing."""
+        texts = {key: str(data.get(key) or "") for key in ("message", "hint", "subject", "host")}
+        return Fault(**texts, log=tuple(map(str, data.get("log") or ())), kind=data.get("kind", ""))
 
     def as_dict(self) -> dict[str, Any]:
-        """The fault as a dictionary for module results and events: {message, hint}, and `log` if it
-        has one.
-        """
-        return {"message": self.message, "hint": self.hint} | ({"log": list(self.log)} if self.log else {})
+        """The fault as a dictionary for module results and events: {message, hint}, and what else it has."""
+        more = {"log": list(self.log), "subject": self.subject, "kind": self.kind, "host": self.host}
+        return {"message": self.message, "hint": self.hint} | {key: more[key] for key in more if more[key]}
+
+
+def not_reached(host: str, reason: str, hint: str = "", log: tuple[str, ...] = ()) -> Fault:
+    """The fault for a host that cannot be reached."""
+    message = f"host {host} cannot be reached: {reason}"
+    return Fault(message, hint or f"ssh {host} true", log, kind="unreachable", host=host)
 
 
 class HintedError(Exception):

@@ -1,18 +1,13 @@
-"""Parts of messages: shortened lists, and the words by which a message is recognised."""
+"""Parts of messages: plurals, shortened lists, and the fixed words of saved evidence."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 
-# A message travels as text: in evidence, or in Ansible's results. Its writer and its reader both take these
-# words from here. Saved evidence has the present words, so add, and do not reword.
-REFUSES_CONNECTIONS = "refuses connections"
+# Evidence that `doctor --save` has written tells these faults apart by their words alone: do not reword.
 NO_PYTHON = "is not there"
 NOT_RUNNING = "is not running"
 UNREADABLE = "cannot be read"
-NO_PROGRAM = "is neither in the application's environment nor on host"
-# With a host and a reason.
-NOT_REACHED = "host {} cannot be reached: {}"
 # A shortened list has so many items, unless its caller says otherwise.
 FEW = 5
 

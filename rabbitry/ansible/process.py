@@ -13,11 +13,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import IO
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import NOT_REACHED
-
 from rabbitry.ansible.inventory import cause, command_line_variables, program, sources, variables
 from rabbitry.controller import programs
-from rabbitry.errors import Fault, StackError
+from rabbitry.errors import Fault, StackError, not_reached
 from rabbitry.events import Event, Result, beside_log, faults, parse
 from rabbitry.installation import product
 from rabbitry.stack.environment import Environment
@@ -104,7 +102,7 @@ def execute(environment: Environment, host: str, task: Execution, seconds: float
         options += ["--module-name=rabbitry.stack.execute", "--args", json.dumps({"directory": str(folder)})]
         said = ad_hoc(environment, [host], options, task.secret, seconds)
         if lost := UNREACHABLE.search(said.output + said.errors) if said.code else None:
-            raise StackError(NOT_REACHED.format(host, lost[1].strip()), f"ssh {host} true")
+            raise StackError.of([not_reached(host, lost[1].strip())])
         if said.code:
             message = f"Ansible cannot run a command on host {host}{cause(said.output + said.errors)}"
             raise StackError(message, "./inv describe", said.lines[-10:])

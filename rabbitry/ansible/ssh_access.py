@@ -106,7 +106,7 @@ def by_host(results: Iterable[Mapping[str, Any]]) -> dict[str, HostAccess]:
             tuple(each["ssh"]),
             each["user"],
             each["state"],
-            Fault(each["message"], each["hint"]) if "message" in each else None,
+            Fault.from_dict(each) if "message" in each else None,
         )
         for each in results
     }

@@ -131,8 +131,7 @@ def unreachable(name: str, ssh: Sequence[str], errors: str) -> Fault | None:
     """Return a fault if ssh's `errors` say that the host was not reached or was lost; else None."""
     if not LOST.search(errors):
         return None
-    fault = explained.login_fault(explained.HostAccess(host=name, ssh=ssh, user=""), errors)
-    return Fault(fault.message, fault.hint)
+    return explained.login_fault(explained.HostAccess(host=name, ssh=ssh, user=""), errors)
 
 
 def run_as_user(environment: Environment, name: str, ssh: Sequence[str], script: str) -> programs.Answer:
@@ -207,7 +206,7 @@ class _Hosts:
         state, refusal = explained.judge(
             login.access(name), f"{'Incorrect' if password else 'Missing'} sudo password"
         )
-        return result(state, Fault(refusal.message, refusal.hint) if refusal else None)
+        return result(state, refusal)
 
 
 def _answer(login: Login, password: str | None) -> programs.Answer:

@@ -76,8 +76,8 @@ class Sent:
     queue: str
 
 
-class NotSent(StackError):
-    """The application's code has raised an error instead of sending a task."""
+class WrongArguments(StackError):
+    """Raised when a task was not sent because Celery refuses its arguments."""
 
 
 class Silent(StackError):
@@ -126,7 +126,7 @@ class Application:
         return found
 
     def send(self, request: Request) -> Sent:
-        """Send a task, once. StackError if the application refuses, and NotSent if its code fails."""
+        """Send a task, once. StackError if the application refuses, or if its code fails."""
         identifier = called.begin(self.clients, request.task, request.countdown)
         try:
             answer = self._ask({**asdict(request), "id": identifier})
@@ -138,7 +138,8 @@ class Application:
         if "refused" in answer:
             raise StackError(answer["refused"], "./inv schedule" if request.entry else "./inv describe")
         if "error" in answer:
-            raise NotSent(f"`{request.task}` was not sent: {answer['error']}", "./inv doctor")
+            failure = WrongArguments if answer["error"].startswith("TypeError: ") else StackError
+            raise failure(f"`{request.task}` was not sent: {answer['error']}", "./inv doctor")
         self.learns_end = answer.get("has_result", True) or self.is_in_development
         return Sent(app=self.name, id=answer["id"], task=request.task, queue=answer["queue"])
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Callable, Collection, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Generic, TypeVar
 
 from rabbitry.ansible.ssh_login import LOGINS_AT_ONCE, Refused
@@ -84,7 +84,7 @@ def each(connections: Sequence[Connection], work: Callable[[Connection], T]) -> 
             connection.enter()
             entered.append(connection)
         except Refused as error:
-            results.faults += error.faults
+            results.faults += (replace(fault, host=connection.host.name) for fault in error.faults)
 
     def attempt(connection: Connection) -> tuple[T] | StackError:
         try:
@@ -94,7 +94,7 @@ def each(connections: Sequence[Connection], work: Callable[[Connection], T]) -> 
 
     for connection, outcome in zip(entered, at_once(entered, attempt), strict=True):
         if isinstance(outcome, StackError):
-            results.faults += outcome.faults
+            results.faults += (replace(fault, host=connection.host.name) for fault in outcome.faults)
         else:
             results.answers[connection.host.name] = outcome[0]
     return results

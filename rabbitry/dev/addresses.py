@@ -56,13 +56,16 @@ class Addresses:
             broker, reason = choice.choose(self.environment, report, needed)
             return Choice(broker, reason and f"{reason}; {ELSEWHERE}", "")
         reasons = {name: f"the project reads `{name}`, which is not set" for name in needed}
+        unusable: dict[str, str] = {}
         if BROKER not in reasons and (why := self._unusable(report.broker) or self._taken(report.broker)):
             reasons[BROKER] = f"the project's broker {without_password(report.broker)} {why}"
+            unusable[BROKER] = why
         backend = Address.of(report.backend)
         # A backend on another machine is the project's own affair, as its database is.
         is_open = BACKEND not in reasons and backend.kind == REDIS and not backend.is_remote
         if is_open and report.backend and (why := self._unusable(report.backend)):
             reasons[BACKEND] = f"the project's result backend {without_password(report.backend)} {why}"
+            unusable[BACKEND] = why
         # The tasks stay with the kind of broker that the project was written for.
         has_own_choice = self.stack.has_amqp or redis_only.is_on(self.environment)
         uses_redis = Address.of(report.broker).kind == REDIS and has_own_choice
@@ -73,13 +76,12 @@ class Addresses:
         reason = reasons.get(BROKER) or reasons.get(BACKEND, "")
         if not reason and report.broker in self.ours.values() and report.broker not in own_values:
             reason = "only `.rabbitry/settings.yml` gives the project its broker"
-        way = "start `./inv dev --default-logins`, or " if reason.endswith(LOGINS_OFF) else ""
+        need_logins = [name for name, why in unusable.items() if why is LOGINS_OFF]
+        first = BROKER if BROKER in reasons else BACKEND
+        way = "start `./inv dev --default-logins`, or " if first in need_logins else ""
         line = reason and f"{reason}; {way}{ELSEWHERE}"
         own = {BROKER: report.broker, BACKEND: report.backend}
-        wanted = next(
-            (without_password(own[name]) for name, why in reasons.items() if why.endswith(LOGINS_OFF)), ""
-        )
-        return Choice(broker, line, wanted)
+        return Choice(broker, line, without_password(own[need_logins[0]]) if need_logins else "")
 
     def _unusable(self, url: str) -> str:
         """Return why a project's `url` does not work with the stack's servers, as the end of a sentence; ""

@@ -86,7 +86,7 @@ def services_rest(connection: Connection, log: Log) -> Iterator[int]:
     if faults is None:
         raise StackError("the process that starts the stack's services again was killed", "./inv up")
     if faults:
-        raise StackError.of(Fault(fault["message"], fault["hint"], tuple(fault["log"])) for fault in faults)
+        raise StackError.of(map(Fault.from_dict, faults))
     command = "deploy" if connection.stack.abilities.releases else "up"
     log.say(
         f"the stack's services are back, with the code that they had; `./inv {command}` deploys your changes"

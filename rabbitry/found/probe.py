@@ -26,7 +26,8 @@ def log_in(address: Address) -> Answer | None:
     try:
         _opened(address).close()
     except (amqp.AmqpError, redis.Refused) as error:
-        return Answer(" ".join(str(error).rpartition(" answers ")[2].split()).strip("`"))
+        answer = error.answer if isinstance(error, redis.Refused) else ""
+        return Answer(" ".join((answer or str(error)).split()).strip("`"))
     except (OSError, redis.NotReady):
         return None
     return Answer()

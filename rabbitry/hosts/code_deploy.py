@@ -260,7 +260,7 @@ class _Steps:
         """A host's result as the playbook would report it."""
         explained, packages = explanation(result), self.change.source.packages
         explained["hint"] = groups.hint_for(
-            explained["msg"], explained["hint"], packages.offered, packages.origin
+            result.get("missing", ""), explained["hint"], packages.offered, packages.origin
         )
         names = self.change.records[host]["inventory_names"]
         explained = reworded(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from operator import methodcaller
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
@@ -96,7 +96,7 @@ class WayBack:
         lines, lost = releases.where_each_runs(self.environment, self.stack), ", ".join(self.lost)
         lines.append(f"{lost} may start with either release, and `./inv up` then gives it that of the others")
         first = next(iter(self.lost.values()))
-        return [Fault(first.message, first.hint, tuple(lines))]
+        return [replace(first, log=tuple(lines))]
 
     def commands_that_stay(self, digests: Collection[str]) -> list[Fault]:
         """Return a list with one fault that says which release commands, such as migrations, have run for the

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 
 from rabbitry import report
 from rabbitry.ansible import playbooks, ssh_login
@@ -52,7 +53,7 @@ def _remove(
                 if absent.host_of(error.faults[0]) != name:
                     raise
                 hint = f"./inv destroy --host {name} --forget   # if it is gone for good"
-                raise StackError(error.message, hint) from error
+                raise StackError.of([replace(error.faults[0], hint=hint, log=())]) from error
             remove()
     finally:
         ssh_login.forget(environment)

@@ -18,7 +18,11 @@ class Broken(Exception):
         super().__init__(cause)
         self.cause = cause
         self.service = service
-        self.hint = hint or (f"./inv logs {service}" if service else "")
+        self.own_hint = hint
+
+    @property
+    def hint(self) -> str:
+        return self.own_hint or (f"./inv logs {self.service}" if self.service else "")
 
 
 class NotTried(Broken):

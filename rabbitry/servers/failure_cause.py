@@ -28,8 +28,8 @@ def explain(error: BaseException, stack: Stack) -> Broken:
     for link in _chain(error):
         broken = link if isinstance(link, Broken) else _known_error(link, stack)
         if broken is not None:
-            if broken.service in stack.managed and broken.hint.startswith("./inv logs"):
-                broken.hint = "./inv up   # says what the server's administrator must do"
+            if broken.service in stack.managed and not broken.own_hint:
+                broken.own_hint = "./inv up   # says what the server's administrator must do"
             return broken
     lines = str(error).strip().splitlines()
     return Broken(lines[0] if lines else type(error).__name__)

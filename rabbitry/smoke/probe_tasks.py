@@ -138,7 +138,7 @@ class ProbeTasks:
                 count(self.clients, queue)
             except Broken as missing:
                 return missing
-        return Broken(f"{broken.cause} (sent to queue {queue})", service=broken.service, hint=broken.hint)
+        return Broken(f"{broken.cause} (sent to queue {queue})", service=broken.service, hint=broken.own_hint)
 
     def _task_error(self, queue: str, record: dict[str, Any]) -> Broken:
         """The error of a task on a queue, from Celery's record of the task."""
@@ -151,7 +151,9 @@ class ProbeTasks:
         )
         services = services_of(self.clients.stack, queue)
         cause = f"a task on queue {queue} ended as {record['status']}: {broken.cause}"
-        return Broken(cause, service=broken.service or (services[0] if services else ""), hint=broken.hint)
+        return Broken(
+            cause, service=broken.service or (services[0] if services else ""), hint=broken.own_hint
+        )
 
     def peek(self, task: SentTask) -> dict[str, Any] | None:
         """Celery's record of the task ({status, result, traceback, ...}) once it is finished, else None."""

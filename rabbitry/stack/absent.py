@@ -10,8 +10,6 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ssh_access import UNREACHABLE
-
 from rabbitry import report
 from rabbitry.errors import Fault
 from rabbitry.stack.environment import Environment
@@ -51,8 +49,7 @@ def has_begun_change(environment: Environment) -> bool:
 
 def host_of(fault: Fault) -> str:
     """Return the host's name if `fault` says that a host cannot be reached; "" for any other fault."""
-    found = UNREACHABLE.match(fault.message)
-    return found[1] if found else ""
+    return fault.host if fault.kind == "unreachable" else ""
 
 
 def note(environment: Environment, ssh: Sequence[str], fault: Fault | None) -> None:

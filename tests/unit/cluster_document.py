@@ -7,6 +7,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import not_reached
+
 from rabbitry.errors import Fault
 from rabbitry.stack import absent
 from rabbitry.stack.environment import Environment
@@ -78,6 +80,6 @@ def ssh(name: str) -> list[str]:
 
 def lose(environment: Environment, name: str) -> Fault:
     """Let the command find that a host cannot be reached."""
-    fault = Fault(f"host {name} cannot be reached: No route to host", f"ssh {name} true")
+    fault = not_reached(name, "No route to host")
     absent.note(environment, ssh(name), fault)
     return fault

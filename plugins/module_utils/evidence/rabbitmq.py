@@ -10,7 +10,6 @@ from ..broker_figures import QueueFigures
 from ..health.server_sections import NO_BROKER, BrokerAnswer, Login, VhostObjects
 from ..health.servers import alarms_of
 from ..model import BROKER, WATCHER, Endpoint
-from ..phrases import REFUSES_CONNECTIONS
 from ..rabbitmq import amqp
 from ..rabbitmq.management_api import ApiError, Management, ManagementError
 from . import rabbitmq_figures as figures
@@ -38,15 +37,18 @@ def collect(question: Question, depth: Depth) -> Reply:
     """
     if depth is Depth.FULL:
         return Reply(_full_answer(question))
-    answer, management = _quick_reply(question)
-    if answer and is_drained(question, answer):
+    try:
+        (answer, management), is_closed = _quick_reply(question), False
+    except figures.NoAnswer as error:
+        answer, management, is_closed = error.answer, None, isinstance(error, figures.PortClosed)
+    if answer and is_drained(question, answer, is_closed=is_closed):
         answer["drained"] = True
     return Reply(answer, management)
 
 
 def _quick_reply(question: Question) -> Reply:
     """Query the figures of this host's broker. A host that has only workers and a watcher uses the first
-    RabbitMQ node that answers.
+    RabbitMQ node that answers. Raises the first node's NoAnswer if none does.
     """
     stack = question.stack
     if not stack.brokers:
@@ -56,15 +58,17 @@ def _quick_reply(question: Question) -> Reply:
     else:
         has_worker = any(worker.host == question.host for app in stack.apps for worker in app.workers)
         ends = [broker.management for broker in stack.brokers if has_worker and question.runs(WATCHER)]
-    fault: BrokerAnswer | None = None
+    fault: figures.NoAnswer | None = None
     for end in filter(None, ends):
         try:
             return Reply(figures.broker_at(end, question), end)
         except figures.NoAnswer as error:
-            fault = fault or error.answer
+            fault = fault or error
         except (ValueError, KeyError) as error:
-            fault = fault or {"fault": str(error)}
-    return Reply(fault)
+            fault = fault or figures.NoAnswer(str(error))
+    if fault:
+        raise fault
+    return Reply(None)
 
 
 def _without_own_rabbitmq(question: Question) -> BrokerAnswer:
@@ -77,15 +81,15 @@ def _without_own_rabbitmq(question: Question) -> BrokerAnswer:
         return {"fault": str(error)}
 
 
-def is_drained(question: Question, quick: BrokerAnswer) -> bool:
+def is_drained(question: Question, quick: BrokerAnswer, *, is_closed: bool) -> bool:
     """Whether this host's RabbitMQ node is drained for maintenance, according to the broker's figures in
-    `quick`, or to another node if this one refuses connections.
+    `quick`, or to another node if this one's port `is_closed`.
     """
     own, answer = question.own_broker, NO_BROKER | quick
     if question.docker or not question.runs(BROKER) or own is None:
         return False
     # A drain closes the API's port too.
-    if REFUSES_CONNECTIONS in answer["fault"]:
+    if is_closed:
         for other in (broker for broker in question.stack.brokers if broker != own):
             with suppress(ApiError, KeyError):
                 api = question.management(other.management, "monitor", figures.TIMEOUT)

@@ -14,7 +14,6 @@ from ..health.limits import INTERNAL_QUEUES
 from ..health.server_sections import ApiList, BrokerAnswer
 from ..health.servers import alarms_of
 from ..model import App, Endpoint
-from ..phrases import REFUSES_CONNECTIONS
 from ..rabbitmq import management_api
 from ..rabbitmq.amqp import AmqpError, Connection
 from ..rabbitmq.management_api import Management
@@ -38,6 +37,10 @@ class NoAnswer(Exception):
         self.answer: BrokerAnswer = {"fault": message, "status": status} if status else {"fault": message}
 
 
+class PortClosed(NoAnswer):
+    """Raised when the management API refuses connections."""
+
+
 def by_api(api: management_api.Management, vhosts: Collection[str], apps: Sequence[App] = ()) -> BrokerAnswer:
     """Read RabbitMQ's versions, memory and disk (in bytes), alarms, queues and consumers from its management
     API. Raises NoAnswer.
@@ -58,7 +61,7 @@ def by_api(api: management_api.Management, vhosts: Collection[str], apps: Sequen
         except management_api.Unreachable as error:
             cause = error.__cause__
             if isinstance(cause, ConnectionRefusedError):
-                raise NoAnswer(f"the management API {REFUSES_CONNECTIONS} at {place}") from None
+                raise PortClosed(f"the management API refuses connections at {place}") from None
             raise NoAnswer(f"the management API does not answer at {place}: {cause}") from error
 
     try:

@@ -28,9 +28,10 @@ class NotReady(Exception):
 class Refused(Exception):
     """Redis answered with an error that no retry solves; `code` is its first word, like `WRONGPASS`."""
 
-    def __init__(self, message: str, code: str = "") -> None:
+    def __init__(self, message: str, code: str = "", answer: str = "") -> None:
         super().__init__(message)
         self.code = code
+        self.answer = answer
 
 
 class Session:
@@ -131,7 +132,7 @@ class Session:
         if kind == "-":
             if rest.startswith(("LOADING", "BUSY ")):
                 raise NotReady(f"Redis at {self.address} is loading its data")
-            raise Refused(f"Redis at {self.address} answers `{rest}`", rest.split()[0])
+            raise Refused(f"Redis at {self.address} answers `{rest}`", rest.split()[0], rest)
         if kind == "+":
             return rest
         if kind == ":":

@@ -149,6 +149,7 @@ class Build:
                 "put what has to come first, or `collectstatic` with your options, into "
                 "celery_app_build_commands; `celery_app_collectstatic: false` leaves it out"
             )
+            error.result.pop("missing", "")
             if self.steps.has_programs:
                 raise
             self.notes.append({"message": error.message, "hint": error.hint})

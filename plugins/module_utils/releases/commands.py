@@ -137,6 +137,7 @@ def run_all(commands: Sequence[Sequence[str]], place: Place, kind: str = "releas
                 f"the {kind} command {shown} {status}, as user `{place.user}`{cause}",
                 failure.hint or f"correct this and run it again: it begins with the first {kind} command",
                 failure.lines,
+                missing=failure.module,
             )
 
 

@@ -6,7 +6,7 @@ import difflib
 import os
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ..packages import libraries
@@ -61,11 +61,16 @@ PORTS = {"PostgreSQL": "5432", "Redis": "6379", "MySQL": "3306"}
 
 @dataclass(frozen=True)
 class Failure:
-    """The error message of a program, a hint ("" when unknown), and its output up to that message."""
+    """The error message of a program, a hint ("" when unknown), and its output up to that message.
 
-    cause: str
-    hint: str
-    lines: list[str]
+    The hint may be to add the package of a missing `module`, or to set environment `variables`.
+    """
+
+    cause: str = ""
+    hint: str = ""
+    lines: Sequence[str] = ()
+    module: str = ""
+    variables: Sequence[str] = ()
 
 
 def explain(lines: Sequence[str], release: Path, environment_file: str = "") -> Failure:
@@ -80,16 +85,16 @@ def explain(lines: Sequence[str], release: Path, environment_file: str = "") -> 
     if exceptions:
         start = exceptions[-1].line
         # The exception that caused another one may give the better hint.
-        hints = (hint_for(exception.text, release, environment_file) for exception in reversed(exceptions))
-        hint = next(filter(None, hints), "")
+        each = (diagnose(exception.text, release, environment_file) for exception in reversed(exceptions))
+        found = next((failure for failure in each if failure.hint), Failure())
     else:
         # Without a traceback, as from a compiler or a shell, any of the last lines may give the hint.
         start = next(
             (number for number, line in reversed(list(enumerate(lines))) if ERROR.match(line)), len(lines) - 1
         )
-        hint = hint_for("\n".join(lines[-MESSAGE_LINES:]), release, environment_file)
+        found = diagnose("\n".join(lines[-MESSAGE_LINES:]), release, environment_file)
     end = start + (MESSAGE_SHOWN if exceptions else 1)
-    return Failure(_sentence(lines[start:]), hint, with_first_cause(lines[:end], SHOWN))
+    return replace(found, cause=_sentence(lines[start:]), lines=with_first_cause(lines[:end], SHOWN))
 
 
 def _sentence(lines: Sequence[str]) -> str:
@@ -99,38 +104,39 @@ def _sentence(lines: Sequence[str]) -> str:
     return f"{first} {more[0]}" if first.endswith(":") and more else first
 
 
-def hint_for(output: str, release: Path, environment_file: str = "") -> str:
-    """A setting or a command that corrects the error in a program's output; "" when unknown."""
-    return (
-        _module_hint(output, release)
-        or _time_zone(output, ZONES)
-        or _variable_hint(output)
-        or libraries.hint_for(output)
+def diagnose(output: str, release: Path, environment_file: str = "") -> Failure:
+    """Find the setting or command that corrects the error in a program's output, and what it lacks."""
+    if missing := re.search(r"No module named '([\w.]+)'", output):
+        return _missing_module(missing[1], output, release)
+    if hint := _time_zone(output, ZONES):
+        return Failure(hint=hint)
+    if names := _unset_variables(output):
+        return Failure(hint=variables_hint(names), variables=names)
+    return Failure(
+        hint=libraries.hint_for(output)
         or _folder_hint(output, release, environment_file)
         or _missing_folder_hint(output, release)
         or _server_hint(output)
     )
 
 
-def _module_hint(output: str, release: Path) -> str:
-    missing = re.search(r"No module named '([\w.]+)'", output)
-    if not missing:
-        return ""
+def _missing_module(module: str, output: str, release: Path) -> Failure:
     # Python names the first part that is missing.
-    above, _, name = missing[1].rpartition(".")
+    above, _, name = module.rpartition(".")
     if above:
-        return (
-            f"`{above}` is there, but has no `{name}`: pin a version of its package that has it, "
-            f"or add the package that brings `{missing[1]}`"
+        return Failure(
+            hint=f"`{above}` is there, but has no `{name}`: pin a version of its package that has it, "
+            f"or add the package that brings `{module}`",
+            module=module,
         )
     # A package is named only where it is known: anybody can publish one under a module's name.
     if name in DISTRIBUTIONS:
-        return f"add `{DISTRIBUTIONS[name]}` {TO_REQUIREMENTS}"
+        return Failure(hint=f"add `{DISTRIBUTIONS[name]}` {TO_REQUIREMENTS}", module=module)
     frames = [file for file in re.findall(r'File "([^"]+)"', output) if not IMPORTS_BY_NAME.search(file)]
     if frames and LOADS_OWN.search(frames[-1]):
-        return (
-            f"the application names `{name}` as a module of its own settings or tasks: put {name}.py into "
-            "its source, or correct that name"
+        return Failure(
+            hint=f"the application names `{name}` as a module of its own settings or tasks: "
+            f"put {name}.py into its source, or correct that name"
         )
     # A file that imports a package of its own name is not what is missing.
     patterns = [f"{folders}{name}{end}" for folders in ("*/", "*/*/") for end in (".py", "/__init__.py")]
@@ -138,13 +144,14 @@ def _module_hint(output: str, release: Path) -> str:
         (path for one in patterns for path in release.glob(one) if str(path) not in frames), None
     ):
         folder = (path.parent.parent if path.stem == "__init__" else path.parent).relative_to(release)
-        return (
-            f"the project has `{name}` in {folder}/: import it by its whole name, or write "
+        return Failure(
+            hint=f"the project has `{name}` in {folder}/: import it by its whole name, or write "
             f"`celery_app_environment: {{PYTHONPATH: {folder}}}`"
         )
-    return (
-        f"if `{name}` is the project's own, put it into the source; "
-        f"otherwise add the package that brings it {TO_REQUIREMENTS}"
+    return Failure(
+        hint=f"if `{name}` is the project's own, put it into the source; "
+        f"otherwise add the package that brings it {TO_REQUIREMENTS}",
+        module=module,
     )
 
 
@@ -167,7 +174,7 @@ def _time_zone(output: str, links: Path) -> str:
     return f"write a zone that exists, such as `{zones[similar[0]] if similar else 'UTC'}`"
 
 
-def _variable_hint(output: str) -> str:
+def _unset_variables(output: str) -> list[str]:
     unset = UNSET.search(output)
     names = [next(filter(None, unset.groups()))] if unset else []
     # `os.environ["NAME"]` raises a KeyError in the module `os`.
@@ -176,8 +183,13 @@ def _variable_hint(output: str) -> str:
     if "validation error" in output:
         # pydantic prints the name of a settings field, and the error below it.
         names += [name.upper() for name in re.findall(r"^([\w.]+)\n +Field required", output, re.MULTILINE)]
+    return names
+
+
+def variables_hint(names: Sequence[str]) -> str:
+    """The setting that gives the application these environment variables."""
     values = ", ".join(f'{name}: "…"' for name in names)
-    return f"celery_app_environment: {{{values}}}" if names else ""
+    return f"celery_app_environment: {{{values}}}"
 
 
 def _folder_hint(output: str, release: Path, environment_file: str) -> str:

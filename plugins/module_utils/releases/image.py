@@ -16,10 +16,10 @@ from .. import programs
 from .building import Build, Steps
 from .commands import Place, words_of
 from .data_folders import DataFolders
-from .error import DeploymentError, refusal
+from .error import CannotImportError, DeploymentError, refusal
 from .import_check import account, import_check
 from .manifest import Item, Manifest
-from .missing_variables import MissingVariablesError, import_naming_missing_variables
+from .missing_variables import import_naming_missing_variables
 from .shapes import ImageRecipe
 
 # The volume of the application's data, and the folder of the image with what the build has put there.
@@ -46,8 +46,7 @@ def build(recipe: ImageRecipe) -> None:
         work.run(is_new=True)
     except DeploymentError as error:
         # The import may need the stack's servers; the one in a container decides.
-        is_import = "import" in error.message and not isinstance(error, MissingVariablesError)
-        if work.has_run or not is_import:
+        if work.has_run or not isinstance(error, CannotImportError):
             raise
     # A file that does not compile may be a template.
     programs.run([str(python), "-m", "compileall", "-qq", str(release)], umask=0o022)

@@ -22,8 +22,8 @@ from ..packing import pack
 from ..services import deadlines
 from ..services.environment_file import secrets_in
 from . import unheeded_settings
-from .error import DeploymentError, ServersNeededError
-from .failure import explain
+from .error import CannotImportError, DeploymentError, ServersNeededError
+from .failure import Failure, explain
 from .refusals import refuse_settings
 from .shapes import Account, Writes
 from .shell_environment import ENVIRONMENT as ENVIRONMENT
@@ -98,7 +98,7 @@ def import_check(
         program = (*pack.program(trial), module, *pools)
         result = run(python, program, release, user, environment_file, seconds)
     except subprocess.TimeoutExpired as error:
-        raise DeploymentError(
+        raise CannotImportError(
             f"importing `{module}` did not end within {seconds:g} s",
             "move what connects, waits or computes at import into functions",
         ) from error
@@ -121,12 +121,12 @@ def read_result(
         )
         if "mixed" in answer:
             raise DeploymentError(*unheeded_settings.refusal(module, answer["mixed"]), failure.lines)
-        raise DeploymentError(
-            f"application module `{module}` cannot be imported as user `{user}`: "
-            f"{failure.cause or f'status {result.returncode}'}",
-            _hint(failure.cause, module, release) or failure.hint,
-            failure.lines,
-        )
+        cause = failure.cause or f"status {result.returncode}"
+        if hint := _hint(cause, module, release):
+            failure = Failure(cause, hint, failure.lines)
+        message = f"application module `{module}` cannot be imported as user `{user}`: {cause}"
+        error = CannotImportError(message, failure.hint, failure.lines, missing=failure.module)
+        raise error.because(cause, failure.variables)
     refuse_settings(module, masked(answer.get("refused", []), secrets_in(environment_file)), release)
     notes = unheeded_settings.notes(module, answer.get("ignored", []))
     tasks, databases = answer.get("tasks", []), answer.get("databases", [])

@@ -19,7 +19,6 @@ from ..changes import removal
 from ..ledger import Ledger
 from ..masking import masked
 from ..model_settings import is_own_backend, replaced_backend
-from ..phrases import NO_PROGRAM
 from ..services.environment_file import secrets_in
 from . import archive, history, manifest, privacy, repair, restore
 from .building import Build, Steps, is_collectstatic
@@ -212,8 +211,10 @@ def check_programs(commands: Iterable[str | Sequence[str]], environment: Path) -
         program = words_of(command)[0]
         if "/" not in program and not shutil.which(program, path=path):
             raise DeploymentError(
-                f"the program `{program}` {NO_PROGRAM} {socket.gethostname()}",
+                f"the program `{program}` is neither in the application's environment "
+                f"nor on host {socket.gethostname()}",
                 f"add the package that brings `{program}` to the application's packages",
+                missing=program.removesuffix("-serve"),
             )
 
 

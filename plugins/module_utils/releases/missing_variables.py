@@ -11,12 +11,10 @@ from typing import TypeVar
 
 from ..services.environment_file import environment_file
 from .error import DeploymentError
+from .failure import variables_hint
 from .shapes import Account
 
 Result = TypeVar("Result")
-# The hint of failure.py for missing variables.
-HINT = re.compile(r"celery_app_environment: \{(.+)\}")
-NAME = re.compile(r'(\w+): "')
 # A variable that is read without a default and used at once: `os.environ.get("HOSTS").split()`.
 READ = re.compile(r"""(?:environ\.get|getenv)\(\s*["'](\w+)["']\s*\)""")
 # A project's own words for it. The name may be that of a setting, so only a trial shows what it is.
@@ -60,7 +58,7 @@ def import_naming_missing_variables(
         if not names:
             raise
     given = Path(file).read_bytes() if file else b""
-    stopped, last, before = "", first.message, 0
+    stopped, last, before = "", first.cause, 0
     with tempfile.NamedTemporaryFile(prefix="rabbitry-") as trial:
         os.fchown(trial.fileno(), account.get("user", -1), -1)
         while len(names) < MOST:
@@ -74,33 +72,32 @@ def import_naming_missing_variables(
                 break
             except DeploymentError as error:
                 more = [name for name in _missing(error) if name not in names]
-                is_same = error.message == last and "NoneType" not in last
+                is_same = error.cause == last and "NoneType" not in last
                 if not more:
                     # Placeholders that change nothing are for no variables.
                     names = names[:before] if is_same else names
-                    stopped = f"; with placeholders it ends with: {error.message.partition('`: ')[2]}"
+                    stopped = f"; with placeholders it ends with: {error.cause or error}"
                     break
-                last, before = error.message, len(names)
+                last, before = error.cause, len(names)
                 names += more
     if not names:
         raise first
     listed = ", ".join(f"`{name}`" for name in names)
-    values = ", ".join(f'{name}: "…"' for name in names)
     lacks = f"; it needs the variable{'s' if len(names) > 1 else ''} {listed}"
-    lacks = "" if all(name in first.message for name in names) else lacks
+    lacks = "" if all(name in first.cause for name in names) else lacks
     raise MissingVariablesError(
-        f"{first.message}{lacks}{stopped}", f"celery_app_environment: {{{values}}}", first.log
+        f"{first.message}{lacks}{stopped}", variables_hint(names), first.log
     ) from first
 
 
 def _missing(error: DeploymentError) -> list[str]:
-    if hint := HINT.fullmatch(error.hint):
-        return NAME.findall(hint[1])
+    if error.variables:
+        return list(error.variables)
     # The last lines of code in the traceback.
     code = "\n".join([line for line in error.log if line.startswith("    ") and line.strip(" ~^")][-1:])
-    if "NoneType" in error.message:
+    if "NoneType" in error.cause:
         return READ.findall(code)[:1]
-    return CAPITALS.findall(error.message)[:1] if SAID.search(error.message) else []
+    return CAPITALS.findall(error.cause)[:1] if SAID.search(error.cause) else []
 
 
 def _placeholder(name: str) -> str:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import socket
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from ..errors import Fault
 from ..in_application.fact_types import RefusedSetting, TriedAddress
 from .error import DeploymentError
-from .failure import hint_for
+from .failure import Failure, diagnose
 
 NO_TLS = "delete `{name}` from the application's settings; `stack_tls` gives the stack TLS"
 HINTS = {
@@ -23,15 +24,16 @@ def refuse_settings(module: str, refused: Sequence[RefusedSetting], release: Pat
     """Raise a DeploymentError that names each `refused` setting, with which the application `module` cannot
     start; does nothing if there is none.
     """
-    faults = []
+    faults, failures = [], []
     for setting in refused:
         where = f" ({setting['where']})" if setting["where"] else ""
-        message = f"`{module}` cannot start with its setting `{setting['name']}`{where}: {setting['error']}"
+        cause = f"`{setting['name']}`{where}: {setting['error']}"
+        failures.append(replace(diagnose(setting["error"], release), cause=cause))
+        message = f"`{module}` cannot start with its setting {cause}"
         hint = HINTS.get(setting["setting"], "correct `{name}` in the application's source")
-        faults.append(
-            Fault(message, hint_for(setting["error"], release) or hint.format(name=setting["name"]))
-        )
-    _raise(faults)
+        faults.append(Fault(message, failures[-1].hint or hint.format(name=setting["name"])))
+    if faults:
+        raise _error(faults, failures[0])
 
 
 def refuse_addresses(module: str, addresses: Sequence[TriedAddress]) -> None:
@@ -39,7 +41,8 @@ def refuse_addresses(module: str, addresses: Sequence[TriedAddress]) -> None:
     database. `addresses` are the results of trying its servers; the error names each fatal one.
     """
     host = socket.gethostname()
-    _raise([address_fault(module, address, host) for address in addresses if address["is_fatal"]])
+    if faults := [address_fault(module, address, host) for address in addresses if address["is_fatal"]]:
+        raise _error(faults, Failure())
 
 
 def address_fault(module: str, address: TriedAddress, host: str = "") -> Fault:
@@ -62,7 +65,7 @@ def address_fault(module: str, address: TriedAddress, host: str = "") -> Fault:
     )
 
 
-def _raise(faults: Sequence[Fault]) -> None:
-    if faults:
-        every = {"faults": [fault.as_dict() for fault in faults]} if faults[1:] else {}
-        raise DeploymentError(faults[0].message, faults[0].hint, (), **every)
+def _error(faults: Sequence[Fault], first: Failure) -> DeploymentError:
+    every = {"faults": [fault.as_dict() for fault in faults]} if faults[1:] else {}
+    error = DeploymentError(faults[0].message, faults[0].hint, (), missing=first.module, **every)
+    return error.because(first.cause, first.variables)

@@ -72,7 +72,8 @@ class Replacement:
         """The fault for which `deploy` does not replace the release unasked, if there is one."""
         if not (self.has_other_files and self.lacks_running_commit):
             return None
-        return Fault(f"{self._release} runs on {self.host}, and {self._reason}", self._hint("deploy"))
+        message = f"{self._release} runs on {self.host}, and {self._reason}"
+        return Fault(message, self._hint("deploy"), kind="other_commit", host=self.host)
 
     def kept_note(self) -> Fault:
         """The warning that `up` keeps the running release."""
@@ -180,6 +181,7 @@ def judge_hosts(work: Mapping[str, Work]) -> Iterator[Fault]:
                 f"{', '.join(others)} would get other code of `{label}` than {keeping}, which runs a commit "
                 "that is not in the source's history",
                 f"git pull   # and try again; or:\n./inv up {ANY_COMMIT}   # gives the source to all hosts",
+                kind="other_commit",
             )
 
 

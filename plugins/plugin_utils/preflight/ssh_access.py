@@ -9,12 +9,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ...module_utils.phrases import NOT_REACHED
+from ...module_utils.errors import not_reached
 from ..fault import Fault
 
 ENTERED, PASSWORD, WRONG, REFUSED = "entered", "password", "wrong", "refused"
-# The beginning of every message about a host that is not reached.
-UNREACHABLE = re.compile(NOT_REACHED.format(r"(\S+)", ""))
 PREFIX = re.compile(r"^(Task failed: )?(Failed to connect to the host via ssh: )?(ssh: )?")
 # Lines of ssh and Ansible that do not give the reason of a failure.
 NOISE = re.compile(r"^(Warning: Permanently|ControlSocket |Shared connection |Connection to \S+ closed)")
@@ -113,7 +111,7 @@ def login_fault(access: HostAccess, text: str) -> Fault:
     if "Could not resolve hostname" in text:
         address = access.ssh[-1].rpartition("@")[2] if access.ssh else host
         hint = f"getent hosts {address}   # or write its `ansible_host`"
-        return Fault(NOT_REACHED.format(host, said), hint)
+        return not_reached(host, said, hint)
     if "Host key verification failed" in text or "HOST IDENTIFICATION HAS CHANGED" in text:
         changed = "has changed" in text or "HAS CHANGED" in text
         what = "has changed" if changed else "is not known here"
@@ -139,7 +137,7 @@ def login_fault(access: HostAccess, text: str) -> Fault:
     if re.search(
         r"connect to host|[Tt]imed out|Timeout, server|No route|Connection (refused|closed|reset)", text
     ):
-        return Fault(NOT_REACHED.format(host, said), enter)
+        return not_reached(host, said, enter)
     return Fault(f"{who} cannot become root on host {host}: {said}", enter)
 
 

@@ -21,7 +21,7 @@ from ..schema.stack_types import StackVariables
 from ..stack.apps import variable_of
 from . import celery_series, folder, git_origin, groups, location, lock, origins, project, python_wish, wheel
 from .commands import Tools
-from .error import CommandError, ProjectError
+from .error import CommandError, NoVersionError, ProjectError
 from .git import Repository
 from .lock import Packages
 
@@ -303,7 +303,7 @@ class _Resolved(Application):
         try:
             self.package = str(wheel.of_entries(self.entries, self.tools, root))
         except CommandError as error:
-            if error.hint != wheel.VERSIONED:
+            if not isinstance(error, NoVersionError):
                 dotted = project.copied_name(files, module)
                 also = f" and `{names['module']}: {dotted}`" if dotted != module else ""
                 error.hint += f"   # if it is not meant to be built, write `{names['install']}: copy`{also}"

@@ -15,3 +15,7 @@ class ProjectError(HintedError, ValueError):
 
 class CommandError(ProjectError):
     """A program failed."""
+
+
+class NoVersionError(CommandError):
+    """A wheel cannot be built because its version comes from git's history, which the build lacks."""

@@ -7,7 +7,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
-from ...module_utils.phrases import NO_PROGRAM
 from ...module_utils.releases.failure import DISTRIBUTIONS, TO_REQUIREMENTS
 from ...module_utils.virtualenv import requirements
 from ...module_utils.virtualenv.requirements import normalised
@@ -18,7 +17,6 @@ GROUPS, EXTRAS = "groups", "extras"
 NOUNS = {GROUPS: "dependency group", EXTRAS: "extra"}
 # Groups that are named last when several have a package.
 FOR_DEVELOPERS = re.compile(r"dev|test|lint|doc(?!ker)|typing|all")
-MISSING = re.compile(rf"No module named '(?P<module>[\w.]+)'|`(?P<program>[^`]+)` {NO_PROGRAM}")
 
 
 class Part(NamedTuple):
@@ -146,21 +144,20 @@ def advice(package: str, part: Sequence[str], variable: str) -> str:
     return f"add `{name}` to `{variable}`: that {NOUNS[kind]} has `{package}`"
 
 
-def hint_for(message: str, hint: str, has: Mapping[str, Sequence[str]], origin: str) -> str:
+def hint_for(missing: str, hint: str, has: Mapping[str, Sequence[str]], origin: str) -> str:
     """Improve an error's hint to add a missing package, by naming the dependency group, extra or file to
-    change. Any other `hint` is returned unchanged.
+    change. `missing` is the module or program that the error names; without one `hint` stays.
 
     `has` is the result of `offered`, and `origin` the file that the packages were read from.
     """
-    missing = MISSING.search(message)
-    if not missing or "add " not in hint:
+    if not missing:
         return hint
-    name = normalised(missing["module"] or missing["program"].removesuffix("-serve"))
-    usual = normalised(DISTRIBUTIONS.get(missing["module"], name).partition("[")[0])
+    name = normalised(missing)
+    usual = normalised(DISTRIBUTIONS.get(missing, name).partition("[")[0])
     guesses = [usual, name, f"django-{name}", f"python-{name}", f"py{name}", f"{name}-binary", f"{name}-py"]
     if package := next((guess for guess in guesses if guess in has), None):
         return advice(package, has[package], f"celery_app_{has[package][0]}")
-    if not origin.endswith((".lock", ".toml")) or "." in (missing["module"] or "."):
+    if not origin.endswith((".lock", ".toml")):
         return hint
     update = "" if origin == "pyproject.toml" else f", and update {origin}"
     return hint.replace(TO_REQUIREMENTS, f"to the application's pyproject.toml{update}")

@@ -19,7 +19,7 @@ from ...module_utils.releases import archive
 from ...module_utils.virtualenv.requirements import normalised
 from . import folder
 from .commands import Tools
-from .error import CommandError
+from .error import CommandError, NoVersionError
 
 # The cache keeps this many wheels, more than one project needs; others are built again.
 KEPT = 200
@@ -135,10 +135,10 @@ def _cached_or_built_wheel(key: str, source: Callable[[], Path], tools: Tools, s
                     )
                 except CommandError as error:
                     log = [line.replace(str(source_path), str(shown)) for line in error.log]
-                    hint = VERSIONED if UNKNOWN_VERSION.search("\n".join(log)) else ""
-                    hint = hint or f"uv build --wheel --out-dir=/tmp {shown}"
                     message = f"it cannot be built: {reason(log) or error}"
-                    raise CommandError(message, hint, log) from error
+                    if UNKNOWN_VERSION.search("\n".join(log)):
+                        raise NoVersionError(message, VERSIONED, log) from error
+                    raise CommandError(message, f"uv build --wheel --out-dir=/tmp {shown}", log) from error
                 (wheel,) = Path(build_folder).glob("*.whl")
                 folder.mkdir(exist_ok=True)
                 wheel.rename(folder / wheel.name)

@@ -10,7 +10,7 @@ from dataclasses import asdict, replace
 from rabbitry import report
 from rabbitry.ansible.current_model import current
 from rabbitry.call import arguments, ending, names
-from rabbitry.call.application import Application, NotSent, Request, learn_broker
+from rabbitry.call.application import Application, Request, WrongArguments, learn_broker
 from rabbitry.call.arguments import Task
 from rabbitry.errors import StackError, listed
 from rabbitry.messages.access import open_clients
@@ -65,9 +65,7 @@ def call(
         request = Request(task=found.name, queue=queue, countdown=wish.countdown, **asdict(given))
         try:
             sent = application.send(request)
-        except NotSent as error:
-            if ": TypeError: " not in error.message:
-                raise
+        except WrongArguments as error:
             raise StackError(error.message, _usage(found), [found.name + found.signature]) from error
         return ending.finish(application, sent, wish)
 

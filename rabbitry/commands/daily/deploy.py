@@ -7,7 +7,6 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import ANY_COMMIT
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
 
 from rabbitry import report, terminal_text
@@ -102,7 +101,7 @@ def _after_asking(
     try:
         return put(any_commit=any_commit)
     except StackError as error:
-        if not report.can_confirm() or not all(ANY_COMMIT in fault.hint for fault in error.faults):
+        if not report.can_confirm() or any(fault.kind != "other_commit" for fault in error.faults):
             raise
         progress.end()
         report.note(terminal_text.one_line(error.message))

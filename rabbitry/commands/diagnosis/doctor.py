@@ -95,8 +95,8 @@ def examine(collected: StackEvidence, chosen: Mapping[str, Check], host: str = "
     judged = judge.Judge(collected.stack, chosen, entries(), collected.others).findings(wanted)
     gone = {finding.subject: finding for finding in judged if finding.slug == judge.GONE}
     findings = [finding for finding in judged if finding.slug != judge.GONE]
-    for number, name in enumerate(unreachable):
-        silence = _unreachable(name, collected.unreachable, number)
+    for name in unreachable:
+        silence = _unreachable(name, collected.unreachable)
         if finding := gone.get(f"host {name}"):
             findings.insert(0, replace(finding, host=name, evidence=(silence.wrong,)))
         else:
@@ -104,14 +104,9 @@ def examine(collected: StackEvidence, chosen: Mapping[str, Check], host: str = "
     return [finding for finding in findings if host in ("", finding.host)]
 
 
-def _unreachable(host: str, faults: Sequence[Fault], number: int) -> Finding:
-    """Return the finding that reports a host as unreachable; `number` is the host's index among the
-    unreachable hosts.
-
-    Its fault is the one that names the host, or else the one with the same number.
-    """
-    naming = [fault for fault in faults if f"`{host}`" in fault.message or host in fault.message.split()]
-    fault = (naming or list(faults)[number:] or [Fault(f"{host} gave no evidence")])[0]
+def _unreachable(host: str, faults: Sequence[Fault]) -> Finding:
+    """Return the finding that reports a host as unreachable, with the first of its `faults`."""
+    fault = next((fault for fault in faults if fault.host == host), Fault(f"{host} gave no evidence"))
     return judge.unreachable_finding(host, fault.message, fault.hint or "./inv status", fault.log)
 
 

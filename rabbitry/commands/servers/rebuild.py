@@ -22,8 +22,6 @@ from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
 
 NOTE = "rebuild.json"
-# The words with which playbooks/steps/export_and_drain.yml refuses; `fail` cannot give a hint.
-NO_EXPORT = "did not give its definitions"
 
 
 @dataclass(frozen=True)
@@ -205,7 +203,7 @@ def _restart_after_failure(
 ) -> StackError:
     """Start the services again that a failed rebuild has stopped; returns the error to raise."""
     again = "./inv rebuild --without-export   # or --definitions FILE with an earlier export"
-    faults = [replace(fault, hint=again) if NO_EXPORT in fault.message else fault for fault in error.faults]
+    faults = [replace(fault, hint=again) if fault.kind == "no_export" else fault for fault in error.faults]
     if exports:
         try:
             playbooks.run("start", environment, listen=progress.hear)

@@ -16,7 +16,7 @@ from celery.beat import SchedulingError
 from kombu.transport import memory
 
 from rabbitry.call import application, ending
-from rabbitry.call.application import Application, NotSent, Request
+from rabbitry.call.application import Application, Request, WrongArguments
 from rabbitry.errors import StackError
 from rabbitry.messages import called, results
 from rabbitry.messages.search import Search
@@ -182,7 +182,7 @@ class TestCall:
         assert said in ending.wait(shop, sent, wish, print)[1].message
 
     def test_what_is_not_sent_leaves_no_record(self, shop, app, redis):
-        with pytest.raises(NotSent, match=r"TypeError: divide.. missing 1 required"):
+        with pytest.raises(WrongArguments, match=r"TypeError: divide.. missing 1 required"):
             shop.send(Request(task="shop.divide"))
         app.conf.task_always_eager = True
         with pytest.raises(StackError, match="task_always_eager"):

@@ -32,6 +32,7 @@ class StepResult(TypedDict, total=False):
     msg: str
     hint: str
     log: list[str]
+    missing: str
     # Of `build`.
     digest: str
     venv: str
@@ -94,5 +95,8 @@ def _as_result(step: Callable[[], Mapping[str, object]]) -> StepResult:
         return cast(StepResult, step())
     except REPORTED as caught:
         error = as_hinted(caught)
-        faults = error.result.get("faults", [])
-        return {"failed": True, "msg": error.message, "hint": error.hint, "log": error.log, "faults": faults}
+        more: StepResult = {
+            "faults": error.result.get("faults", []),
+            "missing": error.result.get("missing", ""),
+        }
+        return {"failed": True, "msg": error.message, "hint": error.hint, "log": error.log, **more}

@@ -19,7 +19,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application 
 from rabbitry import report
 from rabbitry.ansible import host_lock
 from rabbitry.connections.connection import Connection
-from rabbitry.errors import Fault, StackError
+from rabbitry.errors import Fault, StackError, not_reached
 from rabbitry.hosts import code_deploy, unchanged
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
@@ -194,7 +194,7 @@ def test_a_failed_build_restarts_nothing_and_names_the_inventory_s_variable(make
 
 def test_after_a_lost_host_no_other_has_its_turn_and_the_others_are_freed(make) -> None:
     site = make()
-    site.answers["switch", "web1"] = StackError("host web1 cannot be reached: no route", "ssh web1 true")
+    site.answers["switch", "web1"] = StackError.of([not_reached("web1", "no route")])
     with pytest.raises(StackError, match="web1 cannot be reached"):
         site.deploy()
     assert [host for host, _ in site.given("switch")] == ["web1"]
@@ -229,6 +229,7 @@ def test_a_newer_commit_on_a_host_is_replaced_only_on_request(make, capsys) -> N
     site.answers["lock", "web2"] = {"in_use": {"release": "a" * 16, "origin": running, "refused": []}}
     with pytest.raises(StackError, match=r"ffffffff.* runs on web2") as caught:
         site.deploy()
+    assert caught.value.faults[0].kind == "other_commit"
     assert "--any-commit" in caught.value.hint and site.steps() == ["lock", "free"]
     assert "lacks `.env`" in site.deploy(any_commit=True).notes[-1].message
     assert "replaces release aaaaaaaa" in capsys.readouterr().err

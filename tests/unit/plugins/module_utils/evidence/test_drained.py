@@ -28,4 +28,4 @@ def test_another_node_is_asked(monkeypatch, other_says, expected):
     api = SimpleNamespace(request=lambda method, path: [{"name": "rabbit@q1", **other_says}])
     monkeypatch.setattr(Question, "management", lambda *arguments: api)
     question = Question(STACK, {}, "q1")
-    assert rabbitmq.is_drained(question, CLOSED) is expected
+    assert rabbitmq.is_drained(question, CLOSED, is_closed=True) is expected

@@ -6,7 +6,6 @@ import os
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import phrases
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import failure
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.programs import judge_packages
@@ -122,18 +121,18 @@ def test_hints_name_the_group_that_has_the_package(shop, tools, tmp_path) -> Non
     (fault,) = judge_packages(app, found.lock, found.origin, found.offered)
     assert fault.message.endswith("which uv.lock has only in the dependency group `web-server`")
     assert fault.hint.startswith("add `web-server` to `stack_app_groups`")
-    for message, start in {
-        "No module named 'environ'": "add `prod` to `celery_app_groups`",
-        "No module named 'driver'": "add `pg` to `celery_app_extras`",
-        "No module named 'base.gone'": "add it",
-        f"the program `checker` {phrases.NO_PROGRAM} web1": "add `dev` to `celery_app_groups`",
+    for missing, start in {
+        "environ": "add `prod` to `celery_app_groups`",
+        "driver": "add `pg` to `celery_app_extras`",
+        "base.gone": "add it",
+        "checker": "add `dev` to `celery_app_groups`",
     }.items():
-        assert groups.hint_for(message, "add it", found.offered, found.origin).startswith(start)
+        assert groups.hint_for(missing, "add it", found.offered, found.origin).startswith(start)
     for module, package in {"yaml": "`pyyaml`", "site_config": "the package that brings it"}.items():
-        message = f"No module named '{module}'"
-        hint = groups.hint_for(message, failure.hint_for(message, tmp_path), found.offered, found.origin)
+        failed = failure.diagnose(f"No module named '{module}'", tmp_path)
+        hint = groups.hint_for(failed.module, failed.hint, found.offered, found.origin)
         assert hint.endswith(f"add {package} to the application's pyproject.toml, and update uv.lock")
-    assert groups.hint_for("No module named 'shp'", "set the module", {}, "uv.lock") == "set the module"
+    assert groups.hint_for("", "set the module", {}, "uv.lock") == "set the module"
 
 
 def test_a_package_that_a_group_only_depends_on_is_offered_too() -> None:

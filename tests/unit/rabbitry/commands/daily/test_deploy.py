@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kep
 
 from rabbitry.ansible import playbooks
 from rabbitry.commands.daily import deploy, rollback
-from rabbitry.errors import Fault, StackError
+from rabbitry.errors import Fault, StackError, not_reached
 from rabbitry.events import Result
 from rabbitry.hosts import releases, way_back
 from rabbitry.hosts.releases import ReleaseHistory, targets
@@ -56,7 +56,7 @@ class Site:
             if playbook == "deploy":
                 self.told["web1"] = told(use(OLD), use(NEW, run="run-1"), before=OLD)
             del self.told[self.dies]
-            raise StackError(f"host {self.dies} cannot be reached: no route", "ssh")
+            raise StackError.of([not_reached(self.dies, "no route", "ssh")])
         if playbook == "deploy":
             for message in self.failing:
                 kept.put_back(self.redis, message, "{}", "1")
@@ -364,7 +364,9 @@ def test_an_older_commit_is_deployed_only_after_a_yes(
     def run(playbook: str, environment: Environment, **options: Any) -> playbooks.Run:
         extras.append(options["extra"])
         if "rabbitry_any_commit" not in options["extra"]:
-            raise StackError("a newer release runs", "./inv deploy --any-commit")
+            raise StackError.of(
+                [Fault("a newer release runs", "./inv deploy --any-commit", kind="other_commit")]
+            )
         return site.run(playbook, environment, **options)
 
     monkeypatch.setattr(playbooks, "run", run)

@@ -147,7 +147,7 @@ def test_a_section_that_is_missing_is_a_finding() -> None:
 
 
 def test_a_host_that_gives_no_evidence_is_a_finding() -> None:
-    fault = Fault("host localhost cannot be reached by ssh", "ssh localhost")
+    fault = Fault("host localhost cannot be reached by ssh", "ssh localhost", host="localhost")
     (found,) = doctor.examine(seen(unreachable=(fault,)), {})
     assert (found.slug, found.wrong, found.command) == (judge.UNREACHABLE, fault.message, fault.hint)
     assert found.blind

@@ -19,7 +19,7 @@ from tests.support.repository import load
 from tests.unit.stack_document import document
 
 (NO_EXPORT,) = (
-    task["ansible.builtin.fail"]["msg"]
+    Fault(task["ansible.builtin.fail"]["msg"], kind=task["vars"]["rabbitry_fault_kind"])
     for play in load("playbooks/steps/export_and_drain.yml")
     for task in play.get("tasks", ())
     if "export_kept" in task.get("when", "")
@@ -42,7 +42,8 @@ class Site:
             folder.mkdir(exist_ok=True)
             (folder / f"definitions-{len(self.ran)}.json").write_text("{}", encoding="utf-8")
         if playbook == self.breaks:
-            raise StackError(self.why, "./inv rebuild --leave")
+            is_export = self.why == NO_EXPORT.message
+            raise StackError.of([NO_EXPORT if is_export else Fault(self.why, "./inv rebuild --leave")])
         return playbooks.Run(playbook, 1.0, (), Path("log"), (Fault("the policy `x` did not come back"),))
 
     @property
@@ -140,7 +141,7 @@ def test_a_broker_that_cannot_export_is_refused_with_the_way_without(
     monkeypatch: pytest.MonkeyPatch, environment: Environment
 ) -> None:
     with pytest.raises(StackError) as refused:
-        run(monkeypatch, Site(environment, "rebuild_prepare", NO_EXPORT))
+        run(monkeypatch, Site(environment, "rebuild_prepare", NO_EXPORT.message))
     assert "./inv rebuild --without-export" in refused.value.hint
     site = Site(environment)
     run(monkeypatch, site, without_export=True)

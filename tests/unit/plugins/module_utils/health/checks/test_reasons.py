@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import not_reached
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import rabbitmq_figures
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.findings import Alerts
 
 from rabbitry.commands.diagnosis import doctor, status
 from rabbitry.doctor.collect import StackEvidence
-from rabbitry.errors import Fault
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
 from rabbitry.status import terminal
@@ -134,7 +134,7 @@ def examined(host="", **peers):
         host_evidence(name, NOW, {"servers": quick(answer=answer), "peers": silent})
         for name, silent in peers.items()
     ]
-    collected = StackEvidence(cluster(), evidence, [Fault("host h3 cannot be reached: timed out")], {})
+    collected = StackEvidence(cluster(), evidence, [not_reached("h3", "timed out")], {})
     found = doctor.examine(collected, doctor.choose(["host/gone", "rabbitmq/member_missing"]), host)
     return [(finding.slug, finding.host) for finding in found]
 

@@ -1,0 +1,31 @@
+"""A fault keeps its kind and its host on the way from Ansible to a command."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.callback.events import explanation
+
+from rabbitry.ansible import playbooks
+from rabbitry.errors import Fault, StackError
+from rabbitry.stack.environment import Environment
+from tests.unit.rabbitry import test_events
+
+environment, no_password = test_events.environment, test_events.no_password
+
+
+def test_a_fault_has_the_kind_of_its_task_and_its_host(environment: Environment) -> None:
+    playbook = environment.root / "playbooks" / "site.yml"
+    playbook.write_text(
+        test_events.PLAYBOOK + "      vars: {rabbitry_fault_kind: no_export}\n", encoding="utf-8"
+    )
+    with pytest.raises(StackError) as caught:
+        playbooks.run("site", environment, extra={"word": "no"})
+    assert [(fault.kind, fault.host) for fault in caught.value.faults] == [("no_export", "here")]
+
+
+def test_a_fault_crosses_a_result_whole() -> None:
+    fault = Fault("gone", "ssh web1", ("no route",), "ssh", "unreachable", "web1")
+    (sent,) = json.loads(json.dumps(explanation({"faults": [fault.as_dict()]})))["faults"]
+    assert vars(StackError.of([Fault.from_dict(sent)]).faults[0]) == vars(fault)
