@@ -278,9 +278,13 @@ def watcher() -> dict[str, list[str]]:
     }
 
 
-def text(document: Mapping[str, Any]) -> str:
-    """A document as it is kept."""
-    return json.dumps(document, indent=1, sort_keys=True) + "\n"
+def text(document: object, depth: int = 0) -> str:
+    """A document as it is kept: JSON with one line for each entry of the third level."""
+    if depth == 3 or not isinstance(document, Mapping) or not document:
+        return json.dumps(document, sort_keys=True)
+    indent = " " * depth
+    lines = (f"{indent} {json.dumps(key)}: {text(document[key], depth + 1)}" for key in sorted(document))
+    return "{\n" + ",\n".join(lines) + (f"\n{indent}}}" if depth else "\n}\n")
 
 
 def main(paths: Iterable[str]) -> None:
