@@ -27,3 +27,40 @@ plugin_routing:
     local_modules: {redirect: rabbitry.stack.preload}
     packed_modules: {redirect: rabbitry.stack.preload}
     templates: {redirect: rabbitry.stack.preload}
+  # Released filters that the collection no longer uses. They keep working.
+  filter:
+    amqp_urls: &unused
+      deprecation:
+        warning_text: No role or playbook of the collection uses this filter any more.
+    app_environment: *unused
+    app_password_terms: *unused
+    app_programs: *unused
+    app_secret_key_terms: *unused
+    app_secret_keys: *unused
+    app_secrets: *unused
+    app_users: *unused
+    app_vhosts: *unused
+    apps: *unused
+    apps_consumer_timeout: *unused
+    apps_tcp_keepalive: *unused
+    apps_topology: *unused
+    broker_in_vhost: *unused
+    broker_kind: *unused
+    broker_on_all: *unused
+    broker_password_terms: *unused
+    broker_plugins: *unused
+    broker_secrets: *unused
+    broker_typed_queues: *unused
+    broker_users: *unused
+    celery_timeouts: *unused
+    celery_topology: *unused
+    host_certificate: *unused
+    managed_ca: *unused
+    node_name: *unused
+    own_first: *unused
+    packed_modules: *unused
+    program_variables: *unused
+    redis_url: *unused
+    sentinel_url: *unused
+    stable_path: *unused
+    trusted_certificates: *unused
