@@ -18,8 +18,6 @@ tags:
 dependencies: {}
 # What a playbook of somebody else can use, and the pages that README links to. (`manifest` would name what gets in, and ask
 # everybody who installs from git for distlib.)
-# Of inventory/ only the release's two files of group_vars/all may stay; a pattern cannot say `all but these`,
-# so each line below leaves out the names that have another letter at one place.
 build_ignore:
   - .*
   - "*.tar.gz"
@@ -39,6 +37,10 @@ build_ignore:
   - tests
   - troubleshooting/*.json
   - troubleshooting/*.yml
+  # inventory/ may have a user's secrets, so all of it is left out except group_vars/all/stack.yml and connection.yml.
+  # Galaxy has no pattern for "except". Each line therefore leaves out the paths that differ from a kept one at one letter:
+  # `gr[!o]*` matches what begins with "gr" and does not go on with "o".
+  # All except the folder group_vars/all:
   - inventory/[!g]*
   - inventory/g[!r]*
   - inventory/gr[!o]*
@@ -54,13 +56,30 @@ build_ignore:
   - inventory/group_vars/a[!l]*
   - inventory/group_vars/al[!l]*
   - inventory/group_vars/all[!/]*
-  - inventory/group_vars/all/[!cs]*
-  - inventory/group_vars/all/?[!ot]*
-  - inventory/group_vars/all/??[!na]*
-  - inventory/group_vars/all/???[!nc]*
-  - inventory/group_vars/all/????[!ek]*
-  - inventory/group_vars/all/?????[!c.]*
-  - inventory/group_vars/all/??????[!ty]*
-  - inventory/group_vars/all/???????[!im]*
-  - inventory/group_vars/all/????????[!ol]*
-  - inventory/group_vars/all/*.yml?*
+  # There, all names that begin with neither "s" nor "c":
+  - inventory/group_vars/all/[!sc]*
+  # Those with "s", except stack.yml:
+  - inventory/group_vars/all/s[!t]*
+  - inventory/group_vars/all/st[!a]*
+  - inventory/group_vars/all/sta[!c]*
+  - inventory/group_vars/all/stac[!k]*
+  - inventory/group_vars/all/stack[!.]*
+  - inventory/group_vars/all/stack.[!y]*
+  - inventory/group_vars/all/stack.y[!m]*
+  - inventory/group_vars/all/stack.ym[!l]*
+  - inventory/group_vars/all/stack.yml?*
+  # Those with "c", except connection.yml:
+  - inventory/group_vars/all/c[!o]*
+  - inventory/group_vars/all/co[!n]*
+  - inventory/group_vars/all/con[!n]*
+  - inventory/group_vars/all/conn[!e]*
+  - inventory/group_vars/all/conne[!c]*
+  - inventory/group_vars/all/connec[!t]*
+  - inventory/group_vars/all/connect[!i]*
+  - inventory/group_vars/all/connecti[!o]*
+  - inventory/group_vars/all/connectio[!n]*
+  - inventory/group_vars/all/connection[!.]*
+  - inventory/group_vars/all/connection.[!y]*
+  - inventory/group_vars/all/connection.y[!m]*
+  - inventory/group_vars/all/connection.ym[!l]*
+  - inventory/group_vars/all/connection.yml?*

@@ -41,7 +41,7 @@ x-broker: &broker
   ulimits:
     nofile: ${RABBITRY_OPEN_FILES}
   labels:
-    # Another one makes another container: what it stands for is read at the start only.
+    # RabbitMQ reads its configuration only at its start. A new checksum here makes Compose replace the container.
     rabbitry.configuration: ${RABBITRY_RABBITMQ_DIGEST}
 
 services:

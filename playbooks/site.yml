@@ -1,10 +1,13 @@
 # Sets up the whole stack. Nothing is changed before every host has passed `validate`, which also puts each host into the groups
 # of the plays that have work there (plugins/plugin_utils/preflight/work_groups.py); `-e rabbitry_full=true` runs all roles.
 # The plays' names are the lines that `./inv up` prints; those with `rabbitry_inner` are for `--verbose`.
-# With `--tags` the same groups have only the selected work (plugins/plugin_utils/tags.py); `*each` marks what every part needs.
+# With `--tags` the same groups have only the selected work (plugins/plugin_utils/tags.py).
 - name: Check everything first
   ansible.builtin.import_playbook: validate.yml
-  tags: &each ["{{ ansible_run_tags | rabbitry.stack.shared_tag(ansible_skip_tags) }}"]
+  # Every part needs this play, so it takes the tag of a part that was selected: `redis` for `--tags redis`.
+  # With the tag `always` it would also run when a user's playbook imports this one and selects only its own plays.
+  tags: &with_any_part
+    - "{{ ansible_run_tags | rabbitry.stack.shared_tag(ansible_skip_tags) }}"
   vars: {rabbitry_ships: true, rabbitry_by_tags: true}
 
 - name: Containers
@@ -17,11 +20,11 @@
 
 - name: Lock the hosts
   ansible.builtin.import_playbook: steps/lock.yml
-  tags: *each
+  tags: *with_any_part
 
 - name: Prepare the hosts and build the applications
   ansible.builtin.import_playbook: steps/prepare.yml
-  tags: *each
+  tags: *with_any_part
 
 - name: Set up RabbitMQ
   ansible.builtin.import_playbook: steps/rabbitmq.yml
@@ -33,7 +36,7 @@
 
 - name: Import the applications that need the servers
   ansible.builtin.import_playbook: steps/import_with_servers.yml
-  tags: *each
+  tags: *with_any_part
 
 - name: Release commands
   hosts: "{{ 'rabbitry_commands' | rabbitry.stack.known_groups(groups) }}"
@@ -75,7 +78,7 @@
 # The description comes before the wait, so that other commands can examine services that do not start.
 - name: Write the description
   ansible.builtin.import_playbook: steps/write_description.yml
-  tags: *each
+  tags: *with_any_part
 
 - name: Backups
   hosts: "{{ 'rabbitry_backup' | rabbitry.stack.known_groups(groups) }}"
@@ -97,7 +100,7 @@
 
 - name: Wait for the services
   ansible.builtin.import_playbook: steps/wait_and_replace.yml
-  tags: *each
+  tags: *with_any_part
 
 # This removes the former password, which no program uses any more.
 - name: Settings of Redis
@@ -117,4 +120,4 @@
 
 - name: Unlock the hosts
   ansible.builtin.import_playbook: steps/unlock.yml
-  tags: *each
+  tags: *with_any_part

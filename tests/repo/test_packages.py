@@ -31,6 +31,7 @@ OWN = (
     *("inventory/group_vars/shop.yml", "inventory/group_vars/local.yml", "inventory/group_vars/all.yml"),
     *(f"inventory/group_vars/all/{name}" for name in ("vault.yml", "common.yml", "staging.yml", "wide.yml")),
     *("inventory/group_vars/all/stack.yml.restored", "inventory/group_vars/all/connection.yml.orig"),
+    "inventory/group_vars/all/connections.yml",
 )
 
 
