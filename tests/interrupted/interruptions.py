@@ -75,14 +75,17 @@ class Case:
         )
         return found
 
-    def interrupt_all(self) -> dict[tuple[signal.Signals, str], list[str]]:
-        """Send each signal in each phase that matches `only`; returns {(signal, phase): the findings}."""
+    def interrupt_all(self, part: int = 0, parts: int = 1) -> dict[tuple[signal.Signals, str], list[str]]:
+        """Send each signal in each phase that matches `only`; returns {(signal, phase): the findings}.
+
+        A long case is cut into `parts`, of which this call runs the one with the index `part`.
+        """
         phases = self.phases()
         names = [name for name, _ in phases]
         chosen = [name for name in dict.fromkeys(names) if re.search(self.only, name)]
         assert chosen, names
         found = {}
-        for number, name in product(SIGNALS, chosen):
+        for number, name in list(product(SIGNALS, chosen))[part::parts]:
             found[number, name] = self.interrupt(number, phases, names.index(name))
             print(f"{number.name} in `{name}`: doctor found {found[number, name]}")
         return found

@@ -18,6 +18,8 @@ FIRST, SECOND, LAST = NAMES
 OPTIONS = ("--env", ENV)
 # A container cannot have more open files than Docker itself.
 LIMITS = itertools.count(10001)
+# All interruptions of the rolling `up` take an hour.
+PARTS = 4
 
 
 @pytest.fixture
@@ -58,6 +60,11 @@ def remove(three: Three) -> Case:
     return Case(three.site.run, words, lambda: three.inv("up", seconds=900), is_gone, OPTIONS, stays)
 
 
-@pytest.mark.parametrize("command", [rolling_up, replace, remove])
+@pytest.mark.parametrize("command", [replace, remove])
 def test_the_same_command_finishes_it(three: Three, command) -> None:
     command(three).interrupt_all()
+
+
+@pytest.mark.parametrize("part", range(PARTS))
+def test_a_second_up_finishes_a_rolling_one(three: Three, part: int) -> None:
+    rolling_up(three).interrupt_all(part, PARTS)
