@@ -177,7 +177,7 @@ class ActionModule(ModuleRunner):
             save_record(inventory, record if is_last and not releases.kept else None, fetched, read)
         # A release does not stay if this run brings another source.
         staying = [] if releases.replaced else facts["standing"]
-        standing = [{"message": text, "hint": "./inv deploy"} for text in staying]
+        standing = [Fault(text, "./inv deploy", kind="needs_deploy").as_dict() for text in staying]
         standing += unchanged.additions(facts, target.host)
         return {
             **result,

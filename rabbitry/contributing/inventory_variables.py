@@ -84,7 +84,8 @@ def _keys_inline(option: Option) -> str:
     for key, inner in ((option.elements or option).options or {}).items():
         kind = _keys_inline(inner) or _type(inner)
         keys.append(
-            (f"**`{key}`**" if inner.required else f"`{key}`") + f" ({kind})" * (kind != TYPES["str"])
+            (f"**`{key}`**" if inner.required else f"`{key}`")
+            + ("" if kind == TYPES["str"] else f" ({kind})")
         )
     return ", ".join(keys)
 

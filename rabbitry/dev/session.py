@@ -189,7 +189,7 @@ class Session:
         for process in (process for process in self._started if not process.is_held):
             self._say_once(workers.differences(process.command.name, workers.facts_of(process.command)))
         # Until the first worker has confirmed the broker, another process may end for an outdated one.
-        for process in self._started[self._is_starting :]:
+        for process in self._started[1:] if self._is_starting else self._started:
             if (refusal := workers.refusal(process.command)) and not self._is_starting:
                 self._warn_once(refusal, "error")
             elif not refusal and not process.is_held:
@@ -326,7 +326,7 @@ class Session:
         except StackError as error:
             log.failure(error)
             is_running = before.phase != "failed"
-            log.say(f"{'the code from before runs on; ' * is_running}waiting for the next save")
+            log.say(f"{'the code from before runs on; ' if is_running else ''}waiting for the next save")
             self._tell("outdated" if is_running else "failed", error.message, error.hint)
             return
         if changed := list(dict.fromkeys([*saved, *listed])):

@@ -121,7 +121,7 @@ def _project(folder: Path) -> str:
 def summary(servers: Sequence[Server]) -> Iterator[tuple[str, str]]:
     """The rows (label, text) that say what each server will run, and what the user has to guard."""
     first, *others = servers
-    further = f"; {', '.join(server.name for server in others)}: workers" * bool(others)
+    further = f"; {', '.join(server.name for server in others)}: workers" if others else ""
     yield "hosts", f"{first.name}: the broker, Redis, workers, beat and Flower{further}"
     if others:
         tls = ", ".join(str(port.tls_number) for port in (ports.AMQP, ports.MANAGEMENT, ports.REDIS))

@@ -21,6 +21,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.flow import 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import INTERNAL_QUEUES
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.summary import TaskSummary
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
 
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import App
@@ -125,7 +126,7 @@ class AppWork:
             return "The tasks' outcomes could not be read from Redis."
         if not self.hour.ended:
             return "No task has ended in the last hour."
-        ended = f"{self.hour.ended:,} task{'s' * (self.hour.ended != 1)}"
+        ended = counted(self.hour.ended, "task")
         failed = f"{self.hour.failed:,} failed ({share(self.hour)})" if self.hour.failed else "none failed"
         return f"{ended} in the last hour, {failed}."
 

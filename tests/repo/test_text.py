@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import ast
+import functools
 import re
 import subprocess
 from collections import Counter
+from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -29,6 +31,30 @@ FORBIDDEN = {
 }
 THIS = Path("tests/repo/test_text.py")
 NOT_PROSE = (".txt", ".lock", ".md")
+CONDITION = re.compile(r"(.*\.)?(_?(is|has|with|uses|needs)_\w+|bool|any|all|startswith|endswith)")
+# What a text or a list may be repeated by, besides numbers, constants and sums.
+COUNT = re.compile(r"(len|min|max)\(.*|[A-Z_]+|count|times|timed|node\.level")
+OWN_TEXT = re.compile(r"(.*\.)?(message|hint|sentence)|.*\['(message|hint|msg|fault|why)'\]")
+SEARCHES = {"search", "match", "fullmatch", "findall", "finditer"}
+TAKES_APART = {"startswith", "endswith", "split", "rsplit", "partition", "rpartition", "find", "index"}
+# (file, expression) of what may read a message.
+MAY_READ = {
+    # Evidence that an earlier release has saved has only the words.
+    ("celery_app.py", "NO_PYTHON in evidence.app['fault']"),
+    ("host.py", "NOT_RUNNING in change['why']"),
+    ("rabbitmq_node.py", "UNREADABLE not in sentence"),
+    ("rabbitmq_start.py", "re.search(f'{COOKIE}` is {user}', sentence)"),
+    ("rabbitmq_start.py", "OWNED_BY_ROOT.search(sentence)"),
+    ("rabbitmq_start.py", "re.search(COOKIE, sentence)"),
+    ("redis.py", "'Redis' in str(suspicion['message'])"),
+    # Wording alone: a message names its host once.
+    ("module.py", "place not in error.message"),
+    ("connection.py", "self.host.name not in message"),
+    # Messages of Celery and of PyYAML.
+    ("queues.py", """'"task"' in message"""),
+    ("queues.py", """'"headers"' in message"""),
+    ("inventory_files.py", "'cannot start any token' in message"),
+}
 
 
 def readable() -> list[Path]:
@@ -119,3 +145,99 @@ def test_git_marks_the_files_that_say_they_are_generated():
     )
     saying = {name for name in names if "Written by `./inv render`" in "".join(text(name).splitlines()[:3])}
     assert marked and marked == saying
+
+
+def is_condition(node: ast.AST | None) -> bool:
+    if isinstance(node, ast.Call):
+        return is_condition(node.func)
+    if isinstance(node, ast.UnaryOp):
+        return isinstance(node.op, ast.Not) or is_condition(node.operand)
+    if isinstance(node, ast.Name | ast.Attribute):
+        return bool(CONDITION.fullmatch(ast.unparse(node)))
+    return isinstance(node, ast.Compare)
+
+
+def is_text(node: ast.AST) -> bool:
+    return isinstance(node, ast.JoinedStr) or (
+        isinstance(node, ast.Constant) and isinstance(node.value, str | bytes)
+    )
+
+
+def computes_with_condition(node: ast.AST) -> bool:
+    match node:
+        case ast.BinOp(left, ast.Mult(), right):
+            is_sequence = is_text(left) or isinstance(left, ast.List | ast.Tuple | ast.ListComp)
+            is_count = isinstance(right, ast.Constant | ast.BinOp) or COUNT.fullmatch(ast.unparse(right))
+            return is_condition(left) or is_condition(right) or (is_sequence and not is_count)
+        case ast.Subscript(slice=ast.Slice(lower, upper)):
+            return is_condition(lower) or is_condition(upper)
+        case ast.Subscript(slice=index):
+            return is_condition(index) and ast.unparse(index) != "bool"
+    return False
+
+
+def is_own_text(node: ast.AST) -> bool:
+    match node:
+        case ast.Call(ast.Name("str"), [inner]) | ast.Call(ast.Attribute(inner, "lower" | "strip" | "split")):
+            return is_own_text(inner)
+    return bool(OWN_TEXT.fullmatch(ast.unparse(node)))
+
+
+def reads_own_text(node: ast.AST) -> bool:
+    match node:
+        case ast.Compare(_, [ast.In() | ast.NotIn()], [searched]):
+            return is_own_text(searched)
+        case ast.Compare(ast.Attribute(_, "message" | "hint"), [ast.Eq() | ast.NotEq()]):
+            return True
+        case ast.Call(ast.Attribute(_, method), arguments) if method in SEARCHES:
+            return any(map(is_own_text, arguments))
+        case ast.Call(ast.Attribute(_, "partition"), [ast.Constant("   #" | "\nhint: ")]):
+            return False  # separators, not words
+        case ast.Call(ast.Attribute(value, method), [_, *_]) if method in TAKES_APART:
+            return is_own_text(value)
+    return False
+
+
+@functools.cache
+def trees() -> dict[Path, ast.AST]:
+    paths = python_files("rabbitry/", "plugins/", "roles/celery_app/files/")
+    return {path: ast.parse(text(path)) for path in paths}
+
+
+def places(rule: Callable[[ast.AST], bool]) -> list[tuple[str, str]]:
+    return [
+        (path.name, ast.unparse(node))
+        for path, tree in trees().items()
+        for node in ast.walk(tree)
+        if rule(node)
+    ]
+
+
+def test_nothing_is_multiplied_or_sliced_by_a_condition() -> None:
+    assert places(computes_with_condition) == [], "write `… if … else …`; phrases.counted makes plurals"
+
+
+def test_nothing_is_decided_by_the_text_of_a_message() -> None:
+    assert sorted(places(reads_own_text)) == sorted(MAY_READ), "give the fault a `kind`, or the error a class"
+
+
+@pytest.mark.parametrize(
+    "code",
+    ["'s' * (n != 1)", "[a] * app.tls", "name * is_shown", "bool(a) * b", "row[not a :]", "pair[n > 1]"],
+)
+def test_a_hidden_condition_is_found(code: str) -> None:
+    assert computes_with_condition(ast.parse(code, mode="eval").body)
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        "'a' in error.message",
+        "A.match(fault.hint)",
+        "note.hint != 'a'",
+        "a['msg'].startswith('b')",
+        "host in fault.message.split()",
+    ],
+)
+def test_a_decision_by_text_is_found(code: str) -> None:
+    assert reads_own_text(ast.parse(code, mode="eval").body)

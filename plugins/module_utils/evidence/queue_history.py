@@ -168,7 +168,8 @@ def _read_list(session: Session, key: str, newest: str) -> tuple[int, int, str]:
     """Read a Redis list in one transaction; returns its length, the number of messages that came after the
     message `newest`, and the message that is newest now.
     """
-    for command in (("MULTI",), ("LLEN", key), ("LINDEX", key, "0"), *[("LPOS", key, newest)] * bool(newest)):
+    search = [("LPOS", key, newest)] if newest else []
+    for command in (("MULTI",), ("LLEN", key), ("LINDEX", key, "0"), *search):
         session.call(*command)
     answers = session.call("EXEC")
     length, first, *position = answers if isinstance(answers, list) else (0, None)

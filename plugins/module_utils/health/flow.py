@@ -133,7 +133,7 @@ class Flow:
 
     def patience(self, worker: WorkerLoad) -> float:
         """The seconds for which tasks may wait for a worker that neither begins nor ends one."""
-        return max(self.stack.alerts.wait_seconds, self.stack.app.longest_task * is_busy(worker))
+        return max(self.stack.alerts.wait_seconds, self.stack.app.longest_task if is_busy(worker) else 0)
 
     def _waits(self, quiet: list[WorkerLoad]) -> Iterator[Wait]:
         """Yield what waits for each of the `quiet` workers, and for no other."""

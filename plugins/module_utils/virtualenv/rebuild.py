@@ -55,6 +55,7 @@ def rebuild(
         return {
             "message": f"{changes}, and that environment cannot be built again: {error}",
             "hint": "./inv deploy",
+            "kind": "needs_deploy",
         }
 
 

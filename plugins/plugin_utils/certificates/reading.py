@@ -16,9 +16,6 @@ from . import authority
 # A certificate is replaced when less than this share of its time is left.
 SHARE = 1 / 3
 
-# How `fault` begins for a certificate that lacks a name.
-OTHER_NAME = "is not for"
-
 
 @dataclass(frozen=True)
 class Certificate:
@@ -86,7 +83,7 @@ def fault(
         return f"was signed by `{_common_name(chain[-1].issuer)}`, which is not the CA that clients trust"
     wanted = authority.alternatives(authority.wanted_names(names) if own else names)
     missing = [str(name.value) for name in wanted if not _covers(_names(chain[0]), name)]
-    return f"{OTHER_NAME} {', '.join(f'`{name}`' for name in missing)}" if missing else ""
+    return f"is not for {', '.join(f'`{name}`' for name in missing)}" if missing else ""
 
 
 def _is_signed(chain: list[x509.Certificate], trusted: list[x509.Certificate]) -> bool:

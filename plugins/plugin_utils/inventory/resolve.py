@@ -7,12 +7,15 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
+from ...module_utils.errors import Kind
 from ..fault import Fault
 from ..schema.stack_types import StackVariables, Worker
 from .apps import applications
 from .variables import as_stack, read_model
 
 Vars = dict[str, Any]
+# A template fails with this mark while there is no plan: only text comes out of Jinja.
+WAITS = "it uses the plan, which cannot be made"
 
 
 @dataclass(frozen=True)
@@ -41,7 +44,8 @@ class Resolver:
                 reason = str(error).splitlines()[0]
                 inventory = variables.get("inventory_file", "INVENTORY")
                 hint = f"ansible-inventory -i {inventory} --host {variables['inventory_hostname']}"
-                faults.append(Fault(f"`{name}` cannot be resolved: {reason}", hint))
+                kind: Kind = "needs_plan" if WAITS in reason else ""
+                faults.append(Fault(f"`{name}` cannot be resolved: {reason}", hint, subject=name, kind=kind))
         return values, faults
 
     def workers_elsewhere(self, stack: StackVariables) -> dict[str, list[Worker]]:

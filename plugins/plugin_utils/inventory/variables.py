@@ -31,8 +31,8 @@ VARIABLE = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
 
 Groups = Mapping[str, list[str]]
 
-# How faults begin for variables that are computed from other ones.
-COMPUTED = ("`stack_app_broker_url`", "`stack_app_backend_url`", "`stack_app_redis_url`")
+# The variables that are computed from other ones.
+COMPUTED = ("stack_app_broker_url", "stack_app_backend_url", "stack_app_redis_url")
 
 
 def read_model(values: Mapping[str, object]) -> tuple[dict[str, Any], dict[str, list[Fault]]]:
@@ -61,7 +61,7 @@ def model_faults(refused: Mapping[str, Sequence[Fault]], unresolved: Sequence[Fa
     (`unresolved`), without faults that only follow from another one.
     """
     invalid = [fault for faults in refused.values() for fault in faults]
-    not_computed = [fault for fault in unresolved if not fault.message.startswith(COMPUTED)]
+    not_computed = [fault for fault in unresolved if fault.subject not in COMPUTED]
     return not_computed + invalid or list(unresolved)
 
 

@@ -31,7 +31,7 @@ from ..certificates import wiring as certificates
 from ..collection import COLLECTION
 from ..fault import Fault
 from ..inventory import variable_files, variables
-from ..inventory.resolve import Resolver, Vars
+from ..inventory.resolve import WAITS, Resolver, Vars
 from ..inventory.unasked import clear_unasked
 from ..schema import written
 from ..schema.option import Option
@@ -46,7 +46,6 @@ from .managed_entries import with_url_login
 from .servers import Servers
 
 PLAN = "rabbitry_plan"
-WAITS = "it uses the plan, which cannot be made"
 # An error that the filter `default` does not hide.
 NO_PLAN_YET = trust_as_template(f"{{{{ undef() | mandatory('{WAITS}') }}}}")
 ONLY_A_NAME = re.compile(r"\{\{ ([\w.]+) \}\}")
@@ -115,7 +114,7 @@ def planned(resolver: Resolver, *, makes_keys: bool = False) -> Planned:
     if made and (waiting := [name for name in names if name not in values]):
         late, unresolved = resolver.values(waiting, {**given, **values, **working, PLAN: made})
         values |= late
-        is_waiting = any(WAITS in project.message for project in of_projects)
+        is_waiting = any(project.kind == "needs_plan" for project in of_projects)
         if is_waiting:
             entries, of_projects = gatherer.entries(shared, values, made)
         if is_waiting or late.keys() - set(URLS):
@@ -127,9 +126,9 @@ def planned(resolver: Resolver, *, makes_keys: bool = False) -> Planned:
     if made and made["servers_only"]:
         stack["servers_only"] = made["servers_only"]
     if not made or failures:
-        of_projects = [project for project in of_projects if WAITS not in project.message]
+        of_projects = [project for project in of_projects if project.kind != "needs_plan"]
     if not made:
-        unresolved = [fault for fault in unresolved if WAITS not in fault.message]
+        unresolved = [fault for fault in unresolved if fault.kind != "needs_plan"]
     return Planned(
         values=values,
         stack=stack,

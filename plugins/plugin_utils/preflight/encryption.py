@@ -150,7 +150,8 @@ def judge_files(stack: StackVariables, groups: Groups, host: str) -> list[Fault]
     why = reading.fault(found["certificate"], found["key"], found["ca"], [address], own=False)
     if not why:
         return []
-    if why.startswith(reading.OTHER_NAME):
+    if not reading.fault(found["certificate"], found["key"], found["ca"], [], own=False):
+        # Only the name is wrong.
         hint = f"write one of its names as `stack_address` of {host}"
     return [Fault(f"the certificate `{source['certificate']}` for host {host} {why}", hint)]
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from urllib.parse import quote
 
 from ...module_utils.host.ports import Listener
+from ...module_utils.phrases import counted
 from ...module_utils.probe.answer import Contents, ForeignServer, HostFacts
 from ..fault import Fault
 from ..schema.ports import SERVER_PORTS
@@ -88,24 +89,20 @@ def _holdings(server: ForeignServer) -> tuple[str, ...]:
     contents = server.get("contents", {})
     if "keys" in contents:
         keys = [
-            f"database {number} holds {_count(count, 'key')}" for number, count in contents["keys"].items()
+            f"database {number} holds {counted(count, 'key')}" for number, count in contents["keys"].items()
         ]
         return tuple(keys) or ("it holds no key",)
     if "queues" in contents:
-        messages = {vhost: _count(count, "message") for vhost, count in contents["messages"].items()}
+        messages = {vhost: counted(count, "message") for vhost, count in contents["messages"].items()}
         lines = [
-            f"virtual host `{vhost}` holds {messages[vhost]} in {_count(count, 'queue')}"
+            f"virtual host `{vhost}` holds {messages[vhost]} in {counted(count, 'queue')}"
             for vhost, count in contents["queues"].items()
         ]
         more = contents["more_vhosts"]
-        return (*lines, *([f"and {_count(more, 'more virtual host')}"] if more else []))
+        return (*lines, *([f"and {counted(more, 'more virtual host')}"] if more else []))
     if not contents.get("addresses"):
         return ("it answers at no port, so what it holds was not counted",)
     return ("what it holds was not counted, since that takes a login",)
-
-
-def _count(number: int, noun: str) -> str:
-    return f"{number:,} {noun}{'s' * (number != 1)}"
 
 
 def _use(server: ForeignServer, seen: HostFacts, wanted: Wanted) -> list[Choice]:

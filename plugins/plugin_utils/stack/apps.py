@@ -82,7 +82,7 @@ def apps(
     ]
     return [
         complete_app(app, (facts or {}).get(app["label"], {}), around)
-        for app in [only] * bool(has_only) + others
+        for app in ([only, *others] if has_only else others)
     ]
 
 

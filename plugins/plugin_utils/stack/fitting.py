@@ -151,20 +151,22 @@ def _with_queues(app: App, known: Mapping[str, Queue], report: Report, broker: s
     workers, follows_celery = app["workers"], app["defaults"] == CELERY
     named = [queue for worker in workers for queue in worker.get("queues") or []]
     is_open = any(not worker.get("queues") for worker in workers)
-    usual = [PLAIN_QUEUE if follows_celery else "default"] * is_open
+    usual = [PLAIN_QUEUE if follows_celery else "default"] if is_open else []
     every = app["queues"] or list(dict.fromkeys([*(known or usual), *named]))
     has_own_default = bool(report.says("task_default_queue"))
     if follows_celery and "default" in named and not (app["queues"] or is_open or has_own_default):
         # The workers of `default` are meant to get the tasks that name no queue.
         more = [PLAIN_QUEUE] if PLAIN_QUEUE in every and PLAIN_QUEUE not in named else []
-        workers = [{**one, "queues": one["queues"] + more * ("default" in one["queues"])} for one in workers]
+        workers = [
+            {**one, "queues": one["queues"] + (more if "default" in one["queues"] else [])} for one in workers
+        ]
     # A worker without queues consumes those that no other worker names.
     unassigned = [queue for queue in every if queue not in named] or every
     private = [name for name in every if name in known and _is_private(known[name], broker)]
     queues = [name for name in every if name not in private] or usual or [PLAIN_QUEUE]
     # A sender with nothing but the two URLs has Celery's default queue, where the stack gave another one.
     is_plain_needed = follows_celery and PLAIN_QUEUE not in every and not has_own_default
-    plain = [PLAIN_QUEUE] * is_plain_needed
+    plain = [PLAIN_QUEUE] if is_plain_needed else []
     default = report.settings.get("task_default_queue")
     first = default if default in queues else queues[0]
 

@@ -88,7 +88,7 @@ def deploy(
     changes.show_new(environment, Stack.load(environment.stack))
     report.line("\nback   ./inv rollback")
     # Warnings that ask for a deployment were about the time before this one.
-    report.warnings(trial.once_for_each_task(note for note in notes if note.hint != "./inv deploy"))
+    report.warnings(trial.once_for_each_task(note for note in notes if note.kind != "needs_deploy"))
     report.warnings(application_warnings.warnings(environment, Stack.load(environment.stack), stack.app.name))
     if progress.faults:
         raise StackError.of(progress.faults, KILLED)

@@ -3,9 +3,13 @@
 from __future__ import annotations
 
 import json
+from pathlib import Path
+from subprocess import CompletedProcess
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.callback.events import explanation
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import error, import_check
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls import deploy_steps
 
 from rabbitry.ansible import playbooks
 from rabbitry.errors import Fault, StackError
@@ -29,3 +33,14 @@ def test_a_fault_crosses_a_result_whole() -> None:
     fault = Fault("gone", "ssh web1", ("no route",), "ssh", "unreachable", "web1")
     (sent,) = json.loads(json.dumps(explanation({"faults": [fault.as_dict()]})))["faults"]
     assert vars(StackError.of([Fault.from_dict(sent)]).faults[0]) == vars(fault)
+
+
+@pytest.mark.parametrize(("module", "missing"), [("yaml", "yaml"), ("shop", "")])
+def test_a_missing_package_crosses_an_image_build_and_a_step(
+    tmp_path: Path, module: str, missing: str
+) -> None:
+    ended = CompletedProcess([], 1, "", f"ModuleNotFoundError: No module named '{module}'")
+    with pytest.raises(error.CannotImportError) as caught:
+        import_check.read_result(ended, "shop", tmp_path, "app", "")
+    result = deploy_steps._as_result(lambda: error.raise_refusal(error.refusal(caught.value)))
+    assert result["missing"] == missing

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from ...durations import age
 from ...model import BACKEND, Stack, Worker
+from ...phrases import counted
 from ..evidence import Evidence
 from ..facts_section import NO_RUN
 from ..finding import DEFAULT_APP, QUEUE, Finding, not_checked, subject_of
@@ -139,7 +140,7 @@ def outside_worker(stack: Stack, evidence: Evidence) -> list[Finding]:
     return [
         Finding(
             f"{f'the queue `{one.queue}`' if one.queue else 'the broker'} has {one.consumers} consumers, "
-            f"and `{stack.app.name}` has only {one.workers} worker{'s' * (one.workers != 1)} for it",
+            f"and `{stack.app.name}` has only {counted(one.workers, 'worker')} for it",
             (names and f"workers that record their tasks: {names}",),
             subject=subject_of(stack, QUEUE, one.queue) if one.queue else stack.app.name,
             command=f"{command}   # stop the other worker, or set `outside_workers` in `stack_alerts`",

@@ -150,6 +150,9 @@ def test_a_decision_that_a_nearer_group_takes_is_no_fault() -> None:
 
 
 def test_an_expression_that_a_refused_value_breaks_is_no_fault_of_its_own() -> None:
-    refused, broken = Fault("`stack_amqp_port` is `x`", ""), Fault("`stack_app_broker_url` cannot be", "")
+    refused, broken = (
+        Fault("`stack_amqp_port` is `x`", ""),
+        Fault("unresolved", subject="stack_app_broker_url"),
+    )
     assert variables.model_faults({"stack_amqp_port": [refused]}, [broken]) == [refused]
     assert variables.model_faults({}, [broken]) == [broken]

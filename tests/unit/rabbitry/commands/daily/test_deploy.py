@@ -69,7 +69,7 @@ class Site:
         elif playbook == "rollback":
             for name, pair in extra["rabbitry_pairs"].items():
                 self.told[name] = told(*self.told[name]["uses"], use(pair, "rollback", extra["rabbitry_run"]))
-        notes = Fault("undid changes made by hand"), Fault("stays at release", "./inv deploy")
+        notes = Fault("undid changes made by hand"), Fault("stays at release", kind="needs_deploy")
         return playbooks.Run(playbook, 0.0, (), Path("log"), notes, self.judged)
 
     def ask(self, call: Any, names: Any) -> dict[str, Any]:
