@@ -17,6 +17,11 @@ SOURCE = 'stack_app_source: "{{ project_folder }}"\nstack_app_environment:\n  '
 PROMISE = "git leaves passwords"
 
 
+def printed(capsys):
+    """The output as one line: where its lines break depends on the length of the temporary folder's path."""
+    return " ".join(capsys.readouterr().out.split())
+
+
 @pytest.mark.parametrize(
     "line",
     [
@@ -97,7 +102,7 @@ def test_a_file_in_doubt_stays_out_of_git(here, capsys, content):
     (shop / SETTINGS).with_name("more.yml").write_bytes(content)
     in_git(shop)
     servers(here, shop, "web1")
-    assert "more.yml" not in in_git(shop) and "more.yml out" in capsys.readouterr().out
+    assert "more.yml" not in in_git(shop) and "more.yml out" in printed(capsys)
 
 
 def test_each_other_file_of_the_folder_is_judged_too(here, capsys):
@@ -109,7 +114,7 @@ def test_each_other_file_of_the_folder_is_judged_too(here, capsys):
         (own / name).write_bytes(content)
     servers(here, shop, "web1")
     assert in_git(shop) == [".gitignore", "all.yml", "prod.yml", "rabbitry.yml", "settings.yml"]
-    assert capsys.readouterr().out.count("git leaves ") == len(files) + 1
+    assert printed(capsys).count("git leaves ") == len(files) + 1
     # In a colleague's clone, which lacks the files.
     before = (own / ".gitignore").read_text()
     for name in files:
@@ -141,7 +146,7 @@ def test_a_secret_that_git_has_already_is_not_called_left_out(here, capsys, name
     assert len(sharing.warnings(prod)) == (name == "settings.yml")
     subprocess.run(said[said.index("git rm") :].splitlines()[0], shell=True, cwd=shop, check=True)
     servers(here, shop)
-    assert PROMISE in capsys.readouterr().out and path.name not in in_git(shop)
+    assert PROMISE in printed(capsys) and path.name not in in_git(shop)
 
 
 def test_a_rule_that_hides_only_the_settings_is_named(here, capsys):
@@ -149,4 +154,4 @@ def test_a_rule_that_hides_only_the_settings_is_named(here, capsys):
     (shop / ".gitignore").write_text("settings.yml\n")
     in_git(shop)
     servers(here, shop, "web1")
-    assert ".gitignore:1 keeps" in capsys.readouterr().out
+    assert ".gitignore:1 keeps" in printed(capsys)
