@@ -6,13 +6,14 @@ import json
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
+from ...module_utils.services.site import SERVERS
 from ...module_utils.virtualenv import requirements
 from ..fault import Fault
 from ..schema.app_types import App
 from ..schema.stack_types import Program
 from ..source.groups import NOUNS, Part, advice
 from ..stack.apps import of_project, variable_of
-from ..stack.celery_programs import GROUP, NAMED, SERVERS, is_here, processes, words
+from ..stack.celery_programs import GROUP, NAMED, is_here, processes, words
 from .environment import check_environment, environment_texts
 
 # What only a shell understands, and a command is run without one.
