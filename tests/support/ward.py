@@ -7,8 +7,6 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Shown
-
 from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 from tests.support.docker import Result
 from tests.support.hosts import Boot, Host
@@ -24,8 +22,10 @@ PLATFORMS = {f"{suite}-{boot}": (suite, boot) for suite in SUITES for boot in BO
 class Ward:
     """The host of a platform like `trixie-systemd`; `host` starts it when there is none."""
 
-    def __init__(self, platform: str) -> None:
+    def __init__(self, platform: str, variables: Mapping[str, object] | None = None) -> None:
+        self._variables = variables
         self.platform = platform
+        self.ignored: Sequence[str] = ()
         self._checkout: Checkout | None = None
 
     @property
@@ -37,6 +37,8 @@ class Ward:
         """A clone whose stack is up and without fault."""
         if self._checkout is None:
             self._checkout = Checkout.start("ward", *PLATFORMS[self.platform])
+            if self._variables:
+                self.host.write(f"{CLONE}/inventory/group_vars/local.yml", json.dumps(self._variables))
             self._checkout.inv("up", seconds=UP)
             self.names([])
         return self._checkout
@@ -65,18 +67,12 @@ class Ward:
 
         return wait_until(shown, SHOW, f"`{command}` prints `{text}`", every=1.0)
 
-    def says_no_more(self, shows: Sequence[Shown]) -> None:
-        """What doctor does not look for is asked for once more: no command prints its symptom now."""
-        for shown in shows:
-            said = self.host.run(shown.command, seconds=60, check=False, env=ENVIRONMENT, cwd=CLONE).text
-            assert " ".join(shown.text.split()) not in " ".join(said.split()), said[-2000:]
-
     def findings(self) -> Sequence[Mapping[str, Any]]:
         """Return what doctor finds now."""
         result = self.checkout.inv("doctor", "--json", check=False)
         found: Sequence[Mapping[str, Any]] = json.loads(result.out)["findings"]
         assert result.rc == (1 if any(not one["blind"] for one in found) else 2 if found else 0), result
-        return found
+        return [one for one in found if one["slug"] not in self.ignored]
 
     def names(self, slugs: Sequence[str]) -> None:
         """Wait until doctor finds exactly the entries `slugs`."""

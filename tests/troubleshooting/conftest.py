@@ -10,7 +10,7 @@ import pytest
 from tests.support import summary
 from tests.support.ward import Ward
 
-HEAD = ("entry", "host", "break", "named", "fixed", "green")
+HEAD = ("entry", "host", "named", "hints", "fixed", "green", "pasted")
 
 
 @pytest.fixture(scope="session")

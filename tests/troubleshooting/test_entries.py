@@ -1,16 +1,20 @@
-"""Every entry that can be executed here: broken, seen, named by doctor and explain, fixed, green again."""
+"""Every entry that can be executed here: broken, seen, named by doctor and explain, fixed, green again.
+
+An entry that stops the stack is broken under traffic, and fixed by the hints of `status`.
+"""
 
 from __future__ import annotations
 
-import shlex
 import time
 from collections.abc import Callable
+from contextlib import nullcontext
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
 
 from rabbitry.doctor.entries import entries
 from tests.support.ward import BREAK, FIX, Ward
+from tests.troubleshooting.hints import OnCall
 
 pytestmark = pytest.mark.hosts
 
@@ -38,33 +42,44 @@ def test_entry(
     wards: dict[str, Ward], platform: str, entry: Entry, record_property: Callable[[str, object], None]
 ) -> None:
     ward = wards.setdefault(platform, Ward(platform))
-    watch = _Watch()
+    watch, on_call = _Watch(), OnCall(ward)
+    # An entry without a check breaks a program beside the stack, of which `status` knows nothing.
+    follows_hints = entry.severity == "stops" and entry.check
     try:
         # Healthy to begin with: it is new, or the entry before ended with that.
         assert ward.checkout
         watch.start()
-        ward.play(f"troubleshooting/{entry.slug}/break.yml", BREAK)
-        said = [ward.show(shown.command, shown.text) for shown in entry.shows]
-        watch.lap()
-        if entry.check:
-            ward.names([entry.slug])
-        for text in said:
-            assert ward.explained(text).startswith(f"{entry.slug}   "), text[-2000:]
-        watch.lap()
-        if entry.fix == "by hand":
-            ward.play(f"{entry.playbook}.yml", FIX)
-        else:
-            ward.checkout.inv("fix", *shlex.split(entry.slug), "--yes", seconds=FIX)
+        with on_call.traffic() if follows_hints else nullcontext():
+            _break(ward, entry)
+            watch.lap()
+            if follows_hints and entry.fix == "by hand":
+                on_call.advice(entry.slug)
+            elif follows_hints:
+                on_call.follow(entry.slug)
+            watch.lap()
+            if entry.fix == "by hand":
+                ward.play(f"{entry.playbook}.yml", FIX)
+            elif len(on_call.pasted) != 1 or not on_call.pasted[0].startswith(entry.remedy()):
+                ward.checkout.inv("fix", entry.slug, "--yes", seconds=FIX)
         watch.lap()
         ward.names([])
-        if not entry.check and entry.fix != "by hand":
-            ward.says_no_more(entry.shows)
         ward.is_green()
         watch.lap()
     except BaseException:
         ward.give_up()
         raise
-    record_property("entry", (entry.slug, platform, *watch.laps))
+    record_property("entry", (entry.slug, platform, *watch.laps, str(len(on_call.pasted))))
+    assert not on_call.misses
+
+
+def _break(ward: Ward, entry: Entry) -> None:
+    """Cause the problem; it shows its symptoms, and `doctor` and `explain` name it."""
+    ward.play(f"troubleshooting/{entry.slug}/break.yml", BREAK)
+    said = [ward.show(shown.command, shown.text) for shown in entry.shows]
+    if entry.check:
+        ward.names([entry.slug])
+    for text in said:
+        assert ward.explained(text).startswith(f"{entry.slug}   "), text[-2000:]
 
 
 class _Watch:
