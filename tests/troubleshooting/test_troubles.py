@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import dataclass
 
 import pytest
@@ -79,17 +78,13 @@ TROUBLES = {
         before=small_disk("rabbitmq-server", "/var/lib/rabbitmq"),
     ),
 }
-
-
-@pytest.fixture(scope="module")
-def ward() -> Iterator[Ward]:
-    made = Ward("trixie-systemd", {"stack_tls": "only", "stack_alerts": {"wait_seconds": 30}})
-    yield made
-    made.give_up()
+VARIABLES = {"stack_tls": "only", "stack_alerts": {"wait_seconds": 30}}
 
 
 @pytest.mark.parametrize("trouble", TROUBLES.values(), ids=list(TROUBLES))
-def test_trouble(ward: Ward, trouble: Trouble) -> None:
+def test_trouble(wards: dict[str, Ward], trouble: Trouble) -> None:
+    ward = wards.setdefault("troubles", Ward("trixie-systemd", VARIABLES))
+
     def run(line: str) -> bool:
         return ward.host.run(line, seconds=UP, env=ENVIRONMENT, cwd=CLONE).rc == 0
 
