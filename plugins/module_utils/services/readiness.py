@@ -58,8 +58,8 @@ def hanging(service: Service) -> str:
     except (OSError, ValueError, KeyError, TypeError):
         return ""
     age = time.time() - touched
-    redirected = f"`{path}` was not touched for {age:.0f} s"
-    return redirected if touched > written + 1 and age > service.fresh else ""
+    reason = f"`{path}` was not touched for {age:.0f} s"
+    return reason if touched > written + 1 and age > service.fresh else ""
 
 
 def _tcp(address: str) -> str:
