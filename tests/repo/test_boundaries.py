@@ -89,7 +89,6 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/ansible/": ("rabbitry", *PURE, "ansible.parsing.vault", "ansible.errors", "yaml"),
     "rabbitry/connections/": ("rabbitry", *PURE),
     "rabbitry/hosts/": ("rabbitry", *PURE),
-    "rabbitry/stack/absent.py": ("rabbitry", *PURE),
     # It names its run as the playbooks do.
     "rabbitry/maintenance/turn.py": ("rabbitry", *PURE),
     # It describes a project on found servers as the playbooks would.
@@ -143,7 +142,7 @@ def test_imports_stay_within_their_boundary(folder: str) -> None:
         if name.split(".")[0] not in sys.stdlib_module_names and not is_below(name, MAY_IMPORT[folder])
     ]
     assert not crossing, "\n".join(
-        ["CONTRIBUTING.md, `Where a line belongs`, says what is for them", *crossing]
+        ["docs/contributing/structure.md says what is for them", *crossing]
     )
 
 

@@ -51,8 +51,8 @@ def test_the_source_names_only_pages_that_have_not_moved() -> None:
     assert sorted((path, page) for path, page in named if Path(page) not in PAGES) == []
 
 
-def test_readme_lists_every_page() -> None:
-    listed = text("README.md").partition("## Pages")[2]
+def test_readme_or_contributing_lists_every_page() -> None:
+    listed = text("README.md").partition("## Pages")[2] + text("CONTRIBUTING.md")
     assert [str(page) for page in PAGES if f"({page})" not in listed] == []
 
 

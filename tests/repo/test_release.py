@@ -29,7 +29,7 @@ def test_versions_agree() -> None:
 
 def test_contributing_names_everything_at_the_top() -> None:
     top = {path.parts[0] for path in files()} - UNMENTIONED
-    assert sorted(name for name in top if name not in text("CONTRIBUTING.md")) == []
+    assert sorted(name for name in top if name not in text("docs/contributing/structure.md")) == []
 
 
 def test_the_first_screen_of_readme_has_the_commands_to_run_and_to_test() -> None:

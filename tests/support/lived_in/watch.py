@@ -151,7 +151,7 @@ class Watch:
 
 def report(found: Sequence[str]) -> str:
     """Put differences into one message."""
-    head = f"A test host is not as it was (CONTRIBUTING.md, Test hosts); differences: {len(found)}"
+    head = f"A test host is not as it was (docs/contributing/tests.md); differences: {len(found)}"
     return "\n".join([head, *found[:SHOWN]])
 
 
