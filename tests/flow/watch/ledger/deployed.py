@@ -36,14 +36,14 @@ def up(projects, *, has_watcher, wait=WAIT, longest_task=LONGEST_TASK):
         "stack_broker": projects[0].broker,
         "stack_watch": has_watcher,
         "stack_flower_enabled": False,
-        "stack_alerts": {"wait_seconds": wait},
         "stack_apps": [project.entry() for project in projects],
     }
     (CLONE / "inventory/group_vars/local.yml").write_text(json.dumps(decisions))
     run("./inv", "up")
-    # As a variable it would also be a time limit, which ends the tasks that hang.
+    # The variables refuse so short a wait, and make the longest task a time limit, which ends what hangs.
     (path,) = CLONE.glob(".state/local/**/stack.json")
     model = json.loads(path.read_text())
+    model["alerts"]["wait_seconds"] = wait
     for app in model["apps"]:
         app["longest_task"] = longest_task
     path.write_text(json.dumps(model))
@@ -77,7 +77,7 @@ class Deployed(Project):
             "module": "shop",
             "queues": sorted({queue for worker in workers for queue in worker["queues"]}),
             "workers": workers,
-            "beat_enabled": "beat_schedule" in self.settings,
+            "beat": "beat_schedule" in self.settings,
             "programs": [web] if situation.has_page else [],
         }
 

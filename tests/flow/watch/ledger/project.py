@@ -149,8 +149,10 @@ class Project:
 
     def faults(self, look):
         """What the users have not got, apart from an early start."""
+        begun = {number for number, start in self.lines("starts") if start < look}
         wrong = {
             "no effect": not self.until(lambda: self.flows(look), PATIENCE),
+            "lost": not self.until(lambda: begun <= dict(self.lines("effects")).keys(), PATIENCE),
             "twice": max(Counter(number for number, _ in self.lines("effects")).values(), default=0) > 1,
             "not sent": "beat_schedule" in self.settings and not self.lines("periodic"),
             "no page": self.situation.has_page and self.page() >= 500,
