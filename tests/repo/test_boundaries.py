@@ -141,9 +141,7 @@ def test_imports_stay_within_their_boundary(folder: str) -> None:
         for name in sorted(imports(path))
         if name.split(".")[0] not in sys.stdlib_module_names and not is_below(name, MAY_IMPORT[folder])
     ]
-    assert not crossing, "\n".join(
-        ["docs/contributing/structure.md says what is for them", *crossing]
-    )
+    assert not crossing, "\n".join(["docs/contributing/structure.md says what is for them", *crossing])
 
 
 def test_a_host_loads_the_programs_for_applications_without_their_packages() -> None:
