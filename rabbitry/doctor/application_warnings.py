@@ -10,7 +10,7 @@ from typing import Any
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import application, celery_queues
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import QUEUE, Finding, subject_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.fact_types import (
     AppFacts,
     Project,
@@ -56,9 +56,8 @@ def of_project(whole: Stack, stack: Stack, project: Mapping[str, object]) -> Ite
         evidence = _evidence(stack, {"sends_to": [queue], "nodes": nodes})
         is_consumed = any(queue in queues for queues in nodes.values())
         for finding in () if is_consumed else celery_queues.queue_not_consumed(stack, evidence):
-            if f"`{queue}`" in finding.wrong and finding.lines:
-                hint = f"write this into your group_vars and run `./inv up`\n{finding.lines}"
-                yield Fault(f"{finding.wrong}, to which `{stack.app.module}` sends {sender}", hint)
+            if finding.subject == subject_of(stack, QUEUE, queue) and stack.app.workers:
+                yield Fault(f"{finding.wrong}, to which `{stack.app.module}` sends {sender}", finding.command)
 
 
 def _evidence(stack: Stack, facts: AppFacts) -> Evidence:

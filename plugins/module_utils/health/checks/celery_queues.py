@@ -267,5 +267,5 @@ def _addition(stack: Stack, queues: Sequence[str]) -> str:
     of_app = "" if app.name == DEFAULT_APP else f" for `{app.name}` (`queues` in `stack_apps`)"
     return (
         f"write `stack_queues: {names}`{of_app} in your group_vars; "
-        f"if every worker has `queues`, add {', '.join(queues)} to one; then: ./inv up"
+        f"if all `stack_workers` have `queues`, add {', '.join(queues)} to one; then: ./inv up"
     )

@@ -46,7 +46,7 @@ def test_get_reads_only_keys_that_may_be_absent():
     may_be_absent = {
         "app": {"project", "servers_only"},
         "stack": {"servers_only"},
-        "worker": keys(app_types.Worker),
+        "worker": keys(stack_types.Worker),
         "program": keys(stack_types.Program),
         "seen": keys(answer.AppOnHost),
     }
