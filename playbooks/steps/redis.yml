@@ -8,7 +8,7 @@
     # site.yml waits for Redis later. To repair changed settings, and to take a renewed certificate, Redis must run.
     # A run that has failed may have left a single Redis with other logins than the services will start with.
     redis_wait: >-
-      {{ 'redis' in ansible_facts.rabbitry.drifting or rabbitry_plan.redis.certificate | length > 0 or redis_default_login | bool
+      {{ 'redis' in ansible_facts.rabbitry.drifting or rabbitry_plan.redis.certificate | length > 0 or stack_default_logins | bool
       or (groups['backends'] | length == 1 and (stack_state_dir ~ '/stack.json') is exists) }}
     __redis_clients_left_out: "{{ ansible_facts.rabbitry.keeps_former | default(false) }}"
   tasks:
