@@ -1,4 +1,4 @@
-"""The one way in which a tree is deleted: around mounts, and not under a running service."""
+"""Moves trees, and deletes them: around mounts, and not under a running service."""
 
 from __future__ import annotations
 
@@ -37,6 +37,27 @@ def delete(path: Path, first: str = "") -> None:
     for part in ([path / first] if first and path not in mounted else []) + without(path, mounted):
         shutil.rmtree(part) if is_directory(part) else part.unlink(missing_ok=True)
     refuse(path, mounted)
+
+
+def move(source: Path, target: Path) -> None:
+    """Rename a path; into a directory that exists, its content is moved. Raises OSError for a file there."""
+    if not os.path.lexists(target):
+        try:
+            source.rename(target)
+        except OSError as error:
+            if error.errno != errno.EXDEV:  # overlayfs renames no directory of a container's image
+                raise
+        else:
+            return
+    if not is_directory(source):
+        raise FileExistsError(errno.EEXIST, f"`{source}` cannot be renamed", str(target))
+    target.mkdir(mode=0o700, exist_ok=True)
+    status = source.stat()
+    os.chown(target, status.st_uid, status.st_gid)
+    shutil.copystat(source, target)
+    for child in list(source.iterdir()):
+        move(child, target / child.name)
+    source.rmdir()
 
 
 def refuse(path: Path, mounted: Collection[Path]) -> None:

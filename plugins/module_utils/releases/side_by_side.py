@@ -72,9 +72,15 @@ class VersionedDirectory:
         except trees.Stays:
             if trees.mounts(self.path(digest)):
                 raise
-            (self.path(digest) / NOTE).unlink(missing_ok=True)
-            self.path(digest).rename(self.path(f".{digest}.{time.time_ns()}"))
+            self.move_away(digest)
             self._delete(digest)
+
+    def move_away(self, digest: str) -> str:
+        """Give a subdirectory another name, which is returned, and mark it as incomplete."""
+        name = f".{digest}.{time.time_ns()}"
+        trees.move(self.path(digest), self.path(name))
+        (self.path(name) / NOTE).unlink(missing_ok=True)
+        return name
 
     def _delete(self, digest: str) -> None:
         # Without its note the rest never counts as complete.

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import shutil
-import time
 from dataclasses import replace
 
 from .. import files
@@ -93,14 +92,14 @@ def _rebuild(
         # With its time, by which old environments are removed.
         shutil.copy2(path / NOTE, new / NOTE)
         repair.outdate_services(environments, digest, ledger)
-        old = path.rename(path.with_name(f".{digest}.{time.time_ns()}"))
+        old = environments.move_away(digest)
         new.rename(path)
     except BaseException:
         trees.delete(new)
         raise
     rebuilt.save(repair.make_records(environments, digest, ledger))
     repair.outdate_services(environments, digest, ledger)
-    environments.remove(old.name, ledger)
+    environments.remove(old, ledger)
     return note
 
 

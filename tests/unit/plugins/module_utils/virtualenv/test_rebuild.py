@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import hashlib
 import json
 import shutil
@@ -204,3 +205,17 @@ def test_another_celery_set_is_the_users_wish(home: Home, is_recorded: bool) -> 
         if not is_recorded:
             note = json.loads((home.link / NOTE).read_text())
             (home.link / NOTE).write_text(json.dumps({key: note[key] for key in ("python", "digest")}))
+
+
+def test_an_environment_from_an_image_is_repaired(home: Home, monkeypatch: pytest.MonkeyPatch) -> None:
+    of_image, rename = home.link.resolve(), Path.rename
+
+    def on_overlayfs(path: Path, target: Path) -> Path:
+        if path.is_relative_to(of_image) and path.is_dir() and not path.is_symlink():
+            raise OSError(errno.EXDEV, "Invalid cross-device link")
+        return rename(path, target)
+
+    monkeypatch.setattr(Path, "rename", on_overlayfs)
+    edit(home)
+    home.converge()
+    assert home.says() == "1.0" and list(of_image.parent.iterdir()) == [of_image]
