@@ -45,6 +45,11 @@ def not_reached(host: str, reason: str, hint: str = "", log: tuple[str, ...] = (
     return Fault(message, hint or f"ssh {host} true", log, kind="unreachable", host=host)
 
 
+def adding(variable: str, *entries: object) -> str:
+    """The hint that adds to a list of the inventory. A whole list, once pasted, would drop the user's own."""
+    return f"add `{', '.join(map(str, entries))}` to the list `{variable}` in your group_vars"
+
+
 class HintedError(Exception):
     """An error for the user: one sentence, a command or setting that helps, and the last lines of output.
 

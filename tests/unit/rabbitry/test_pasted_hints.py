@@ -5,12 +5,10 @@ from __future__ import annotations
 import ast
 import functools
 import re
-from pathlib import Path
 
 import pytest
 
 from rabbitry.installation import for_this_installation
-from rabbitry.stack.variable_files import ADDITION, with_paths
 from tests.support.repository import python_files, text
 
 OF_ROOT = (
@@ -57,21 +55,8 @@ def test_no_hint_has(fault: str) -> None:
     assert re.search(pattern, example) and hints()
     found = [(path, hint) for path, hint in hints() if re.search(pattern, hint) and hint != "$EDITOR "]
     if "list" in fault:
-        found = [
-            (path, hint)
-            for path, hint in found
-            if not path.startswith(NEW_LISTS)
-            and not ADDITION.search(f"hint: {hint.replace('celery_', 'stack_')}")
-        ]
+        found = [(path, hint) for path, hint in found if not path.startswith(NEW_LISTS)]
     assert not found, "\n".join(map(str, found))
-
-
-@pytest.mark.parametrize("own", ["[libmagic1, gcc]", "\r\n  - libmagic1\r\nsecret: !vault x"])
-def test_a_list_keeps_the_users_entries(tmp_path: Path, own: str) -> None:
-    settings = tmp_path / "settings.yml"
-    settings.write_text(f"stack_app_packages: {own}\n", encoding="utf-8-sig")
-    hint = with_paths("hint: stack_app_packages: [gcc, g++]", "local", tmp_path / "local.yml", settings)
-    assert hint == "hint: stack_app_packages: [libmagic1, gcc, g++]"
 
 
 def test_an_editor_is_named_for_who_has_chosen_none(monkeypatch: pytest.MonkeyPatch) -> None:
