@@ -8,7 +8,9 @@ from dataclasses import replace
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import Fault as Fault
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import Kind as Kind
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import editing as editing
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import not_reached as not_reached
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import paging as paging
 
 
 def listed(names: Iterable[str]) -> str:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import re
-import shlex
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -13,7 +12,7 @@ from typing import Any, Literal
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
 from ansible_collections.rabbitry.stack.plugins.module_utils.tracebacks import essentials
 
-from rabbitry.errors import Fault, Kind, not_reached
+from rabbitry.errors import Fault, Kind, not_reached, paging
 
 Status = Literal["ok", "changed", "failed", "skipped", "unreachable"]
 
@@ -125,7 +124,7 @@ def faults(results: Iterable[Result]) -> list[Fault]:
 
 def beside_log(fault: Fault, log: Path) -> Fault:
     """A fault with only its essential lines, which refers to the `log` of its run for the rest."""
-    shown, command = essentials(fault.log), f"less {shlex.quote(str(log))}"
+    shown, command = essentials(fault.log), paging(log)
     lines = shortened(shown, len(shown), command, len(fault.log))
     return replace(fault, hint=fault.hint or command, log=tuple(lines))
 

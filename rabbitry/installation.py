@@ -16,7 +16,7 @@ from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import projects
 
-from rabbitry.errors import StackError
+from rabbitry.errors import StackError, editing
 
 HERE = Path(__file__).resolve().parents[1]
 # The Ansible collection in an installed package, where Ansible finds it through Python's path.
@@ -173,7 +173,7 @@ def check_version(root: Path) -> None:
         versions = SpecifierSet(wanted)
     except InvalidSpecifier as error:
         message = f"`requires` in `{mark}` is `{wanted}`, which is not a range of versions"
-        raise StackError(message, f"$EDITOR {shlex.quote(str(mark))}   # >={version()}, say") from error
+        raise StackError(message, f"{editing(mark, 'requires')}   # >={version()}, say") from error
     if not versions.contains(version(), prereleases=True):
         hint = install_hint(wanted)
         if Version(version()) > Version(_first(wanted)):

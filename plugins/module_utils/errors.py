@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import shlex
+import shutil
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Any, Literal
 
 # The faults that some code treats differently from others.
@@ -48,6 +52,19 @@ def not_reached(host: str, reason: str, hint: str = "", log: tuple[str, ...] = (
 def adding(variable: str, *entries: object) -> str:
     """The hint that adds to a list of the inventory. A whole list, once pasted, would drop the user's own."""
     return f"add `{', '.join(map(str, entries))}` to the list `{variable}` in your group_vars"
+
+
+def editing(path: Path | str, key: str = "", line: int = 0) -> str:
+    """The command that edits a file: at `line`, or where it has the YAML `key`."""
+    with suppress(OSError):
+        rows = Path(path).read_text("utf-8-sig", "replace").splitlines() if key else ()
+        line = next((at for at, row in enumerate(rows, 1) if row.lstrip().startswith(f"{key}:")), line)
+    return "$EDITOR " + shlex.join([f"+{line}", str(path)] if line else [str(path)])
+
+
+def paging(path: Path | str) -> str:
+    """The command that shows a file; a minimal system has no `less`."""
+    return shlex.join(["less" if shutil.which("less") else "more", str(path)])
 
 
 class HintedError(Exception):

@@ -9,6 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ..module_utils import files
+from ..module_utils.errors import editing
 from .fault import Fault
 
 # The commands run the same script where they start no playbook.
@@ -54,7 +55,7 @@ def judge_project(output: str, wanted: str, host: str, inventory: str) -> list[F
     theirs, ours = (f"the project `{name}`" if name else "a team's folder" for name in (found, wanted))
     message = f"host {host} has the stack `{env}` of {theirs}, and this inventory is of {ours}"
     fix = f'name other hosts; or, if that stack is yours, write `stack_project: "{found}"`'
-    return [Fault(message, f"$EDITOR {shlex.quote(inventory)}   # {fix}")]
+    return [Fault(message, f"{editing(inventory, 'stack_project')}   # {fix}")]
 
 
 def unvalidated_playbook_fault(playbook: str) -> Fault:

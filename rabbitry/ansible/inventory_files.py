@@ -13,7 +13,7 @@ from typing import Any
 import yaml
 
 from rabbitry.ansible.yaml_limits import first_excess
-from rabbitry.errors import Fault, StackError
+from rabbitry.errors import Fault, StackError, editing
 from rabbitry.stack.environment import Environment
 
 LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
@@ -165,6 +165,4 @@ def _character_name(character: str) -> str:
 
 
 def _fault(path: Path, line: int, column: int, what: str) -> Fault:
-    return Fault(
-        f"`{path}`, line {line}, column {column}: {what}", f"$EDITOR +{line} {shlex.quote(str(path))}"
-    )
+    return Fault(f"`{path}`, line {line}, column {column}: {what}", editing(path, line=line))

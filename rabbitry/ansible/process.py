@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import os
 import re
-import shlex
 import subprocess
 import tempfile
 from collections.abc import Callable, Mapping, Sequence
@@ -15,7 +14,7 @@ from typing import IO
 
 from rabbitry.ansible.inventory import cause, command_line_variables, program, sources, variables
 from rabbitry.controller import programs
-from rabbitry.errors import Fault, StackError, not_reached
+from rabbitry.errors import Fault, StackError, not_reached, paging
 from rabbitry.events import Event, Result, beside_log, faults, parse
 from rabbitry.installation import product
 from rabbitry.stack.environment import Environment
@@ -57,7 +56,7 @@ def play(
     unreachable. Ansible's output goes to the file `log`.
     """
     results: list[Result] = []
-    playbook, hint = request.playbooks[-1], f"less {shlex.quote(str(log))}"
+    playbook, hint = request.playbooks[-1], paging(log)
     with log.open("w", encoding="utf-8") as stream:
         process, events = _start(request.argv(environment), environment, stream, request.secret, lock)
         try:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import shlex
 import tempfile
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -18,7 +17,7 @@ from rabbitry.ansible import inventory
 from rabbitry.ansible.inventory_files import check_files
 from rabbitry.controller import programs
 from rabbitry.env.places import in_json, replace_places
-from rabbitry.errors import StackError
+from rabbitry.errors import StackError, editing
 from rabbitry.found import description as on_found_servers
 from rabbitry.found.environment import FoundEnvironment
 from rabbitry.installation import product
@@ -179,7 +178,7 @@ def play(environment: Environment, app: str, directory: Path, more: Mapping[str,
         raise StackError.of(faults)
     if done.code:
         message = f"`ansible-playbook` {programs.describe_exit(done.code)}{inventory.cause(done.errors)}"
-        raise StackError(message, f"$EDITOR {shlex.quote(str(environment.inventory))}", done.lines[-10:])
+        raise StackError(message, editing(environment.inventory), done.lines[-10:])
 
 
 def local_path(environment: Environment, path: str) -> Path:

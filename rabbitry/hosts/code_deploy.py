@@ -8,7 +8,6 @@ left to the playbook.
 from __future__ import annotations
 
 import base64
-import shlex
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -40,7 +39,7 @@ from rabbitry.ansible import host_lock, run_log
 from rabbitry.ansible.process import INTERRUPTED
 from rabbitry.connections import connect
 from rabbitry.connections.connection import Connection
-from rabbitry.errors import Fault, StackError
+from rabbitry.errors import Fault, StackError, paging
 from rabbitry.events import Play, Result
 from rabbitry.hosts import code_change, unchanged
 from rabbitry.hosts.ask import DEADLINE
@@ -91,7 +90,7 @@ def deploy(
         try:
             is_done = steps.lock_build_and_switch()
         except KeyboardInterrupt as error:
-            hint = f"less {shlex.quote(str(log))}"
+            hint = paging(log)
             raise StackError("the deployment was interrupted", hint, exit_code=INTERRUPTED) from error
     # The playbook's preflight would repeat the warnings about the hosts.
     return Outcome(is_done, [*(notes if is_done else ()), *events.notes(steps.results)], steps.judged)

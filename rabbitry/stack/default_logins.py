@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import re
-import shlex
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
 from rabbitry import report
-from rabbitry.errors import Fault, StackError
+from rabbitry.errors import Fault, StackError, editing
 from rabbitry.stack import user_files
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
@@ -101,7 +100,7 @@ def written(environment: Environment, is_on: bool | None) -> Iterator[None]:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(f"{others}\n{line}\n".encode() if others else f"{line}\n".encode())
     except OSError as error:
-        hint = f"$EDITOR {shlex.quote(str(path))}   # {line}"
+        hint = f"{editing(path, VARIABLE)}   # {line}"
         raise StackError(f"`{path}` cannot be written: {error.strerror}", hint) from error
     try:
         yield

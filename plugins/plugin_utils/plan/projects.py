@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import difflib
 import re
-import shlex
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, cast
 
 from ...module_utils import projects
+from ...module_utils.errors import editing
 from ...module_utils.projects import Project
 from ..fault import Fault
 from ..inventory.resolve import Resolver
@@ -74,7 +74,7 @@ def _load_settings(project: Project, path: Path, load: Callable[[str], Any], has
     except (OSError, ValueError) as error:
         reason = getattr(error, "strerror", None) or error
         message = f"the settings of the project `{project.name}`, `{path}`, cannot be read: {reason}"
-        hint = f"$EDITOR {shlex.quote(str(path))}" if path.exists() else f"./inv destroy --app {project.name}"
+        hint = editing(path) if path.exists() else f"./inv destroy --app {project.name}"
         return Settings(project, path, fault=Fault(message, hint))
     return Settings(project, path, text, variables)
 
@@ -90,7 +90,7 @@ def entry(
     project, own = one.project, dict(one.variables or {})
     names = [str(name) for name in own if str(name).startswith(PREFIX)]
     values, unresolved = resolver.values(names, {**around, "project_folder": project.folder, **own})
-    faults = [replace(fault, hint=f"$EDITOR {shlex.quote(str(one.path))}") for fault in unresolved]
+    faults = [replace(fault, hint=editing(one.path, fault.subject)) for fault in unresolved]
     # What another project's last `up` has accepted stops nobody.
     faults += _ignored_keys(one.text, str(one.path)) if one.path == project.settings_file else []
     found: Vars = {"name": project.name, "db": project.db, "project": True}
@@ -143,7 +143,7 @@ def _ignored_keys(text: str, path: str) -> Iterator[Fault]:
     for number, line in enumerate(text.splitlines(), 1):
         if not (key := KEY.match(line)):
             continue
-        name, edit = key[1], f"$EDITOR +{number} {shlex.quote(path)}"
+        name, edit = key[1], editing(path, line=number)
         if name in lines:
             message = f"`{name}` in line {lines[name]} has no effect, because line {number} has it again"
             yield Fault(message, f"{edit}   # make one of the two")
@@ -158,9 +158,9 @@ def _ignored_keys(text: str, path: str) -> Iterator[Fault]:
 
 def _of_whole_stack(name: str, around: Vars) -> Fault:
     inventory = Path(str(around.get("inventory_file") or "inventory/local.yml"))
-    place = shlex.quote(str(inventory.parent / "group_vars" / f"{inventory.stem}.yml"))
+    place = inventory.parent / "group_vars" / f"{inventory.stem}.yml"
     message = f"`{name}` differs from the value of the stack, which all projects share"
-    return Fault(message, f"$EDITOR {place}   # to change it for all of them; or remove it")
+    return Fault(message, f"{editing(place, name)}   # to change it for all of them; or remove it")
 
 
 def _at_its_port(program: Program, project: Project) -> Program:

@@ -53,7 +53,7 @@ def as_requirements(lock: Table, name: str, chosen: Chosen) -> str:
                 lines.append(_line(package, f" ; {marker}" if marker else ""))
     except (KeyError, TypeError, AttributeError, InvalidMarker) as error:
         raise ProjectError(
-            f"its `{name}` has a package that cannot be read: {error}", f"less {name}"
+            f"its `{name}` has a package that cannot be read: {error}", f"more {name}"
         ) from error
     return "".join(f"{line}\n" for line in lines)
 

@@ -15,7 +15,7 @@ from rabbitry.detect import own_settings
 from rabbitry.detect.project import Project
 from rabbitry.detect.summary import LEFT_OUT, summary, write_left_out
 from rabbitry.detect.values import Kind
-from rabbitry.errors import Fault, StackError
+from rabbitry.errors import Fault, StackError, editing
 from rabbitry.installation import for_this_installation, read_link
 from rabbitry.projects import membership, servers, sharing
 from rabbitry.projects.servers import Server
@@ -79,7 +79,7 @@ def _checked(environment: Environment, hosts: Sequence[str]) -> list[Server]:
         words = environment.inventory.read_text(errors="replace").replace('"', "").split()
         if missing := [server.name for server in named if f"{server.name}:" not in words]:
             shown = from_here(environment.inventory)
-            hint = f"$EDITOR {shown}   # add {', '.join(missing)} below `workers`"
+            hint = f"{editing(environment.inventory, 'workers')}   # add {', '.join(missing)} below `workers`"
             faults.append(Fault(f"`{shown}` exists already and is not overwritten", hint))
     elif not faults and not named:
         hint = f"./inv init --env {environment.name} --host USER@HOST"

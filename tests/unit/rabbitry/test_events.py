@@ -19,7 +19,7 @@ import yaml
 from ansible_collections.rabbitry.stack.plugins.callback.events import explanation
 
 from rabbitry.ansible import host_lock, inventory, playbooks, run_log
-from rabbitry.errors import Fault, StackError
+from rabbitry.errors import Fault, StackError, paging
 from rabbitry.events import Answers, Event, Play, Result, Task, faults, notes, parse
 from rabbitry.stack.environment import ROOT, Environment
 from tests.support.wait import wait_until
@@ -95,7 +95,7 @@ def test_a_failed_task_is_an_error_with_its_words(environment: Environment) -> N
     with pytest.raises(StackError) as caught:
         playbooks.run("site", environment, extra={"word": "$HOME 'x'"})
     log = run_log.logs(environment)[-1]
-    assert caught.value.faults == (Fault("`Refuse` failed on here: no such luck", f"less {log}"),)
+    assert caught.value.faults == (Fault("`Refuse` failed on here: no such luck", paging(log)),)
 
 
 def test_a_slow_sudo_on_this_machine_is_not_blamed_on_ssh(environment: Environment) -> None:
@@ -185,7 +185,7 @@ def test_a_playbook_that_cannot_start_is_an_error_with_the_end_of_the_log(enviro
     with pytest.raises(StackError, match="the playbook `broken` ended with status") as caught:
         playbooks.run("broken", environment)
     assert "taskz" in " ".join(caught.value.log)
-    assert caught.value.hint == f"less {run_log.logs(environment)[-1]}"
+    assert caught.value.hint == paging(run_log.logs(environment)[-1])
 
 
 WIRING = """

@@ -5,9 +5,11 @@ from __future__ import annotations
 import ast
 import functools
 import re
+from pathlib import Path
 
 import pytest
 
+from rabbitry.errors import editing, paging
 from rabbitry.installation import for_this_installation
 from tests.support.repository import python_files, text
 
@@ -57,6 +59,18 @@ def test_no_hint_has(fault: str) -> None:
     if "list" in fault:
         found = [(path, hint) for path, hint in found if not path.startswith(NEW_LISTS)]
     assert not found, "\n".join(map(str, found))
+
+
+@pytest.mark.parametrize(("key", "line"), [("all", "+1 "), ("workers", "+3 "), ("work", "")])
+def test_an_editor_opens_the_line_of_a_key(tmp_path: Path, key: str, line: str) -> None:
+    path = tmp_path / "my hosts.yml"
+    path.write_text("all:\r\n  # workers:\r\n  workers:\r\n", encoding="utf-8-sig")
+    assert editing(path, key) == f"$EDITOR {line}'{path}'"
+
+
+def test_a_log_is_shown_without_less(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setenv("PATH", str(tmp_path))
+    assert paging("up.log") == "more up.log"
 
 
 def test_an_editor_is_named_for_who_has_chosen_none(monkeypatch: pytest.MonkeyPatch) -> None:
