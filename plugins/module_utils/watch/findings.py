@@ -43,13 +43,6 @@ class Alert:
         """The key that identifies the alert, which equals that of its finding."""
         return Finding("", slug=self.slug, subject=self.subject).key
 
-    def cause(self, findings: Sequence[Finding], judge: Judge) -> Finding | None:
-        """The first of this host's `findings` that causes the alert's problem; None if none does."""
-        own = Finding(self.wrong, slug=self.slug, service=self.subject)
-        return next(
-            (finding for finding in findings if judge.hides(finding, replace(own, host=finding.host))), None
-        )
-
 
 @dataclass(frozen=True)
 class News:
@@ -130,7 +123,8 @@ class Alerts:
                     alert, wrong=finding.wrong, command=finding.command, stalled=stalled, seen_without=without
                 )
             is_unknown = alert.subject in busy or alert.slug in crashed or {*silent} - {*alert.seen_without}
-            if finding or is_unknown or alert.cause(findings, judge):
+            own = Finding("", slug=alert.slug, service=alert.subject)
+            if is_unknown or any(judge.cause_of(replace(own, host=one.host), [one]) for one in findings):
                 is_due = key in shown and now - alert.told >= AGAIN
                 self.told[key] = replace(alert, gone=0.0, told=now if is_due else alert.told)
                 again += [self.told[key]] if is_due else []
