@@ -21,6 +21,12 @@ class FakeRedis:
     def hgetall(self, key):
         return dict(self.data.get(key, {}))
 
+    def hkeys(self, key):
+        return list(self.data.get(key, {}))
+
+    def hmget(self, key, *fields):
+        return [self.hget(key, field) for field in fields]
+
     def hincrby(self, key, field, number):
         self.hset(key, field, int(self.hget(key, field) or 0) + number)
 
@@ -64,7 +70,9 @@ class FakeRedis:
             return self.data.pop(words[0], None)
         return None if command == "SELECT" else getattr(self, command.lower())(*words)
 
-    def pairs(self, _, key):
+    def pairs(self, command, key, *words):
+        if command == "ZRANGEBYSCORE":
+            return {one: str(self.data[key][one]) for one in self.zrangebyscore(key, *words[:2])}
         return {field: str(value) for field, value in self.data.get(key, {}).items()}
 
 

@@ -36,9 +36,9 @@ def _work_record(session: Session, app: App, readers: dict[str, Reader] | None) 
     reader = Reader() if readers is None else readers.setdefault(app.name, Reader())
     levels = reader.buckets(session, now)
     # Single workers matter only while tasks fail.
-    pairs = {(row.release, row.venv) for row in rows_of(levels[0], now - RECENT)}
+    pairs = {f"{row.release}:{row.venv}" for row in rows_of(levels[0], now - RECENT)}
     has_failures = any(row.counts.failed for row in rows_of(levels[0]))
-    each = [worker for pair in sorted(pairs) if has_failures for worker in workers.read(session, *pair)]
+    each = (worker for pair in sorted(pairs) if has_failures for worker in workers.of_release(session, pair))
     # A project with only the servers has a beat while `dev` runs one.
     has_beat = app.beat or (app.servers_only and planned and not planned.is_stale(now))
     found: WorkRecord = {

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from ..redis.client import Session
@@ -83,7 +83,7 @@ def summaries(
     levels: Sequence[Sequence[Bucket]],
     failures: Sequence[Failure],
     now: float,
-    workers: Sequence[Worker] = (),
+    workers: Iterable[Worker] = (),
 ) -> list[TaskSummary]:
     """Summarise each task that ran in the last hour, sorted by name. `levels` are the counts per minute, per
     hour and per day, and `failures` are newest first.
@@ -94,6 +94,7 @@ def summaries(
     for task, period in sorted(_periods(levels, failing, now), key=lambda pair: pair[1].start):
         periods[task].append(period)
     latest = {failure.task: failure for failure in reversed(failures)}
+    on_workers = _on_workers(failing, workers, now)
     return [
         TaskSummary(
             task,
@@ -101,19 +102,23 @@ def summaries(
             recent[task].mean_wait if task in recent else None,
             latest.get(task) if counts.failed else None,
             tuple(periods[task]),
-            tuple(_on_workers(task, workers, now)) if counts.failed else (),
+            tuple(on_workers.get(task, ())),
         )
         for task, counts in sorted(hour.items())
     ]
 
 
-def _on_workers(task: str, workers: Sequence[Worker], now: float) -> Iterator[OnWorker]:
-    for worker in workers:
-        if worker.is_alive(now) and (runs := worker.tasks.get(task)) and runs.latest:
+def _on_workers(tasks: set[str], workers: Iterable[Worker], now: float) -> dict[str, list[OnWorker]]:
+    found: dict[str, list[OnWorker]] = {task: [] for task in tasks}
+    for worker in (one for one in workers if one.is_alive(now)):
+        for task, runs in worker.tasks.items():
+            if task not in tasks or not runs.latest:
+                continue
             # Those that began before the latest ended ones belong to an earlier time.
             running = runs.running_for(0) - runs.running_for(worker.time - min(runs.latest).start + 1)
             failed = sum(run.outcome == FAILED for run in runs.latest)
-            yield OnWorker(worker.name, failed, len(runs.latest) + running)
+            found[task].append(OnWorker(worker.name, failed, len(runs.latest) + running))
+    return found
 
 
 def _periods(

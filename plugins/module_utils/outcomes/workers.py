@@ -3,16 +3,20 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import NamedTuple, TypedDict
+from typing import NamedTuple, TypedDict, cast
 
 from ..redis.keys import OUTCOMES
 from .record import Reader
-from .record_format import DAY, HEARTBEAT, RELEASES, WORKERS
+from .record_format import DAY, HEARTBEAT, HOUR, RELEASES, WORKERS
 
 SUCCEEDED, FAILED = "succeeded", "failed"
+# Seconds without a write after which a worker counts as silent.
+SILENCE = 3 * HEARTBEAT
+# Records that are fetched at once; that of a busy worker has 2 KB for each task name.
+BATCH = 20
 
 
 class Run(NamedTuple):
@@ -91,31 +95,54 @@ class Worker:
     backlog: Backlog | None = None
 
     def is_alive(self, now: float) -> bool:
-        return not self.has_stopped and self.time > now - 3 * HEARTBEAT
+        return not self.has_stopped and self.time > now - SILENCE
 
 
 def read(redis: Reader, release: str, venv: str) -> list[Worker]:
     """Read from Redis the task runs of each worker's latest process under this release and virtual
     environment. Workers that have had no task, and those of Rabbitry 1.1.0, are missing.
     """
-    return [worker for worker in _read(redis, f"{release}:{venv}") if worker.tasks]
+    records = redis.pairs("HGETALL", f"{OUTCOMES}{WORKERS}:{release}:{venv}")
+    return [worker for worker in _parsed(sorted(records.items())) if worker.tasks]
 
 
 def every(redis: Reader, now: float) -> list[Worker]:
-    """Read the workers of each release that had one within a day, also idle and stopped ones.
+    """Read what the workers of the last hour do, also idle and silent ones, and those that just stopped.
 
-    A name comes once for each release. Workers of Rabbitry 1.2.1 are missing, unless a later one shares
-    their release.
+    `latest` has only the run that ended last. A name comes twice only for a minute after a change of its
+    release. Workers of Rabbitry 1.2.1 are missing, unless a later one shares their release.
     """
-    pairs = redis.call("ZRANGEBYSCORE", OUTCOMES + RELEASES, str(now - DAY), "+inf")
-    return [
-        worker for pair in (pairs if isinstance(pairs, list) else ()) for worker in _read(redis, str(pair))
-    ]
+    index = redis.pairs("ZRANGEBYSCORE", OUTCOMES + RELEASES, str(now - DAY), "+inf", "WITHSCORES")
+    found: list[Worker] = []
+    times: dict[str, float] = {}
+    for pair, written in reversed(index.items()):
+        # The newest release is read in any case: its hosts' clocks may be wrong.
+        if times and float(written) < now - HOUR:
+            break
+        moved_on = {name for name, time in times.items() if time > float(written) + SILENCE}
+        for worker in of_release(redis, pair, moved_on, only_last=True):
+            times[worker.name] = max(worker.time, times.get(worker.name, 0.0))
+            if not worker.has_stopped or worker.time > now - SILENCE:
+                found.append(worker)
+    return found
 
 
-def _read(redis: Reader, pair: str) -> list[Worker]:
-    workers = []
-    for name, text in sorted(redis.pairs("HGETALL", f"{OUTCOMES}{WORKERS}:{pair}").items()):
+def of_release(
+    redis: Reader, pair: str, without: Container[str] = (), *, only_last: bool = False
+) -> Iterator[Worker]:
+    """Yield the workers of a `RELEASE:VIRTUALENV` but those named in `without`, reading a few at a time."""
+    key = f"{OUTCOMES}{WORKERS}:{pair}"
+    names = sorted(name for name in cast("list[str]", redis.call("HKEYS", key)) if name not in without)
+    for batch in (names[at : at + BATCH] for at in range(0, len(names), BATCH)):
+        texts = cast("list[str]", redis.call("HMGET", key, *batch))
+        yield from _parsed(zip(batch, texts, strict=True), only_last=only_last)
+
+
+def _parsed(records: Iterable[tuple[str, str]], *, only_last: bool = False) -> Iterator[Worker]:
+    def kept(runs: list[Run]) -> list[Run]:
+        return [max(runs, key=lambda run: run[0] + run[1])] if only_last and runs else runs
+
+    for name, text in records:
         with suppress(ValueError, KeyError, TypeError, AttributeError):
             document = json.loads(text)
             tasks = {
@@ -124,7 +151,7 @@ def _read(redis: Reader, pair: str) -> list[Worker]:
                     int(runs.get(FAILED, 0)),
                     int(runs.get("retried", 0)),
                     [(int(age), int(number)) for age, number in runs["running"]],
-                    [Run(*run[:3]) for run in runs["latest"]],
+                    [Run(*run[:3]) for run in kept(runs["latest"])],
                     int(runs["first_failed"]),
                     float(runs["first_longest"]),
                 )
@@ -134,8 +161,7 @@ def _read(redis: Reader, pair: str) -> list[Worker]:
             queues = tuple(map(str, document["queues"])) if "queues" in document else None
             sizes = int(document.get("processes", 0)), int(document.get("reserved", 0))
             has_stopped, backlog = bool(document["stopped"]), document.get("backlog")
-            workers.append(Worker(name, *times, has_stopped, tasks, queues, *sizes, backlog))
-    return workers
+            yield Worker(name, *times, has_stopped, tasks, queues, *sizes, backlog)
 
 
 def together(workers: Iterable[Mapping[str, Runs]]) -> dict[str, Runs]:

@@ -39,7 +39,7 @@ USES = {
     "outcomes": (
         "MULTI; HINCRBY $a x 1; HSET $a y x; ZADD $b 1 x; EXPIRE $a 9; HLEN $a; EXEC; HGETALL $a; HGET $a x;"
         "ZRANGE $b 0 -1; ZREVRANGE $b 0 -1; ZRANGEBYSCORE $b 0 9; ZREM $b x; HDEL $a x; DEL $a;"
-        "SET $c x EX 9; GET $c"
+        "HKEYS $a; HMGET $a x; SET $c x EX 9; GET $c"
     ),
     "calls": (
         "SET $a x EX 9; EXISTS $a; DEL $a; MULTI; RPUSH $b x; EXPIRE $b 9; EXEC; BLPOP $b 1; HSET $c x x;"
