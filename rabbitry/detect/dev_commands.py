@@ -130,7 +130,7 @@ class Development:
         """A sentence for each line of the Procfile that is neither a process nor a comment."""
         if not (file := self.procfile):
             return []
-        if not (text := self._files.decoded(file)) and file in self._files.unreadable:
+        if not (text := self._files.instructions(file)) and file in self._files.unreadable:
             return [f"not read: {file}, since {self._files.unreadable[file]}"]
         read = {name.line for name, _ in services.procfile_lines(self._files, file)}
         return [

@@ -74,10 +74,10 @@ def of_variables(
     live = {(entry.name, entry.value.text) for entry in entries if entry.is_live}
     live |= {(VARIABLE, module) for module in settings}
     with_value = {*GIVEN, *GIVEN_TO_DJANGO, *(name for name, _ in live)}
-    for variables in (*(command.environment for command in taken), examples):
-        for name, stated in variables.items():
-            if (name, stated.text) not in live:
-                yield Kind.REPLACED if name in with_value else Kind.VARIABLE, replace(stated, text=name)
+    environments = (*(command.environment for command in taken), examples)
+    for name, stated in dict.fromkeys(pair for variables in environments for pair in variables.items()):
+        if (name, stated.text) not in live:
+            yield Kind.REPLACED if name in with_value else Kind.VARIABLE, replace(stated, text=name)
 
 
 def _of_build(commands: Iterable[Command], installed: Collection[str]) -> Iterator[LeftOut]:

@@ -150,7 +150,7 @@ class Compose:
 
 
 def _document(files: SourceFiles, file: PurePosixPath) -> dict[str, Any]:
-    stream = io.StringIO(files.decoded(file))
+    stream = io.StringIO(files.instructions(file))
     stream.name = str(file)
     try:
         return table(yaml.load(stream, Loader))

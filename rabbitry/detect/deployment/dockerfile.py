@@ -93,10 +93,10 @@ def _instructions(files: SourceFiles, file: PurePosixPath) -> Iterator[tuple[Sta
     """(instruction with its file and line, its arguments) for each instruction of a Dockerfile. To count
     lines, a carriage return stands for each one that is joined or dropped.
     """
-    text = re.sub(r"^[ \t]*(#.*)?\n", "\r", files.decoded(file), flags=re.M)
+    text = re.sub(r"^[ \t]*(#.*)?\n", "\r", files.instructions(file), flags=re.M)
     text = re.sub(r"\\[ \t]*\n", " \r", text)
     for found in INSTRUCTION.finditer(text):
-        line = len(re.findall("[\r\n]", text[: found.start(1)])) + 1
+        line = sum(text.count(end, 0, found.start(1)) for end in "\r\n") + 1
         yield Stated(found[1].upper(), file, line), found[2].replace("\r", "").strip()
 
 

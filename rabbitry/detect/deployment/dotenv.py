@@ -21,7 +21,7 @@ def read(files: SourceFiles, name: PurePosixPath) -> dict[str, Stated]:
     """The variables of a file; none if the project lacks it."""
     # It would print each line without a variable.
     logging.getLogger("dotenv").setLevel(logging.ERROR)
-    text = files.decoded(name)
+    text = files.instructions(name)
     lines = {
         line.partition("=")[0].removeprefix("export ").strip(): at
         for at, line in enumerate(text.split("\n"), 1)

@@ -31,12 +31,13 @@ def processes(files: SourceFiles) -> Iterator[Process]:
     """A process for each script, and for each command in other files, that may start a server or a worker."""
     names = sorted(files.names, key=lambda name: (stage_of(name), len(name.parts), name))
     for file in (name for name in names if _is_script(name)):
-        if STARTS.search(text := files.decoded(file)):
-            commands = Shell(files, file, Place.at(file.parent)).read(text)
+        if STARTS.search(files.decoded(file)):
+            commands = Shell(files, file, Place.at(file.parent)).read(files.instructions(file))
             yield Process(Stated("", file), file.parent, Stage.MENTION, commands)
+    counted = f"{STARTS.pattern}|^{RELEASE.pattern}"
     others = [(kind.lastindex, name) for name in names if (kind := OTHERS.fullmatch(name.name))]
     for _, file in sorted((pair for pair in others if len(pair[1].parts) < 3), key=lambda pair: pair[0] or 0):
-        for number, line in shell_words.joined_lines(files.decoded(file)):
+        for number, line in shell_words.joined_lines(files.instructions(file, counted)):
             shell = Shell(files, file, Place.at(file.parent), line=number)
             if file.suffix != ".md" and (release := RELEASE.fullmatch(line)):
                 name = Stated("release", file, number)

@@ -34,7 +34,7 @@ def procfile_names(files: SourceFiles) -> list[PurePosixPath]:
 def procfile_lines(files: SourceFiles, file: PurePosixPath) -> list[tuple[Stated, str]]:
     """(name, command line) for each process of a Procfile."""
     lines = []
-    for number, line in enumerate(files.decoded(file).split("\n"), 1):
+    for number, line in enumerate(files.instructions(file).split("\n"), 1):
         if found := re.match(r"\s*([\w-]+)\s*:(.+)", line):
             lines.append((Stated(found[1], file, number), found[2].strip()))
         elif re.match(r"\s*[^\s#]", line):
@@ -45,9 +45,9 @@ def procfile_lines(files: SourceFiles, file: PurePosixPath) -> list[tuple[Stated
 def services(files: SourceFiles) -> Iterator[Process]:
     """The services of systemd and the programs of supervisord; those in one folder run together."""
     for file in sorted(name for name in files.names if name.suffix in (".service", ".conf", ".ini")):
-        text = files.decoded(file)
-        if not re.search(r"\[(Service\]|program:)", text):
+        if not re.search(r"\[(Service\]|program:)", files.decoded(file)):
             continue
+        text = files.instructions(file)
         text = SPECIFIER.sub(lambda found: "%" if found[0] == "%%" else f"${{{found[1] or '?'}}}", text)
         # Each key gets its line's number, which also keeps those that a unit repeats.
         key, comment = (r"^\s*(?=\w+ *=)", "") if file.suffix == ".service" else (r"^(?=\w+ *[=:])", ";")

@@ -180,12 +180,13 @@ class Shell:
             inner.read("".join(rest[at + 1 : at + 2]))
         elif words[0] in (".", "source") and rest and (script := self.place.file(self.files, rest[0])):
             if script.suffix == ".sh" and not PRIVATE.search(script.name):
-                replace(inner, file=script, line=0, variables=self.variables).read(self.files.decoded(script))
+                inner = replace(inner, file=script, line=0, variables=self.variables)
+                inner.read(self.files.instructions(script))
             else:
                 self.variables.update(dotenv.read(self.files, script))
         elif called and (script := self._script(called[0])):
             inner = replace(inner, file=script, line=0, arguments=called[1:], caller=(file, line))
-            inner.read(self.files.decoded(script))
+            inner.read(self.files.instructions(script))
         else:
             self.found.append(Command(tuple(words), file, line, self.place, variables, is_certain, wrappers))
 

@@ -28,6 +28,8 @@ IGNORED = {"node_modules", "site-packages", "__pycache__", "build", "dist", "mig
 HIDDEN = {".deploy", ".docker", ".env", ".envs"}
 # Bytes of the largest file that is read.
 LARGEST = 16 * 2**20
+# Lines and characters of the longest file of commands or variables, without comments and empty lines.
+MOST_LINES, MOST_CHARACTERS = 2000, 100_000
 # A folder with more files below it than this, and none in Python, has data such as uploads.
 MOST_FILES = 5000
 # Folders that projects often add to Python's module search path.
@@ -124,6 +126,19 @@ class SourceFiles:
         except ProjectError as error:
             self.unreadable[name] = str(error).replace(f"`{name}`", "it", 1)
             return ""
+
+    def instructions(self, name: PurePosixPath, counted: str = r"^\s*+[^#]") -> str:
+        """The text of a file of commands or variables; "" if it is too long, which `unreadable` records.
+
+        Each line of such a file depends on those before it, so the time grows faster than the length.
+        `counted` matches the lines that the caller interprets.
+        """
+        text = self.decoded(name)
+        lines = [line for line in text.split("\n") if re.search(counted, line)]
+        if len(lines) <= MOST_LINES and sum(map(len, lines)) <= MOST_CHARACTERS:
+            return text
+        self.unreadable[name] = f"it has more than {MOST_LINES:,} lines or {MOST_CHARACTERS:,} characters"
+        return ""
 
     def toml(self, name: PurePosixPath) -> dict[str, Any]:
         """The parsed TOML file `name`; {} if it is missing or invalid, which `unreadable` records."""
@@ -241,9 +256,9 @@ def _without_data(found: Mapping[PurePosixPath, Sequence[str]]) -> Iterator[Pure
 
 
 def text_of_file(path: Path) -> str:
-    """The text of one file, read as those of a project are; StackError if that is not possible."""
+    """The text of one file of variables, read as a project's are; StackError if that is not possible."""
     files, name = SourceFiles(path.parent, frozenset()), PurePosixPath(path.name)
-    text = files.decoded(name)
+    text = files.instructions(name)
     if name in files.unreadable:
         raise StackError(
             f"`{path}` cannot be read: {files.unreadable[name]}", f"ls -l {shlex.quote(str(path))}"
