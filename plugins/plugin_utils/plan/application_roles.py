@@ -89,6 +89,7 @@ def surroundings(servers: Servers) -> Surroundings:
         is_managed="brokers" in servers.managed,
         is_contained=servers.is_contained,
         open_files=servers.inputs.decisions.stack_open_files,
+        worker_hosts=len(servers.inputs.inventory.hosts_of("workers")),
     )
 
 

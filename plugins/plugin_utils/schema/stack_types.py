@@ -35,6 +35,7 @@ class Worker(WorkerExtras, total=False):
     memory_limit: str
     log_level: str
     quiet: bool
+    gossip: bool
     arguments: list[str]
     unit_options: dict[str, list[str]]
 

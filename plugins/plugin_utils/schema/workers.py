@@ -55,6 +55,7 @@ WORKER = {
     ),
     "log_level": Option("the worker's log level", default="INFO", choices=LEVELS, example="INFO"),
     "quiet": Option("whether the worker omits heartbeats, gossip and mingle", type="bool", example="true"),
+    "gossip": Option("whether it hears other workers", type="bool", example="true"),
     "arguments": list_of(
         "further arguments of `celery worker`, each one word; no shell reads them",
         Option("an argument", scalars=True, empty=True, example="--prefetch-multiplier=1"),

@@ -236,7 +236,10 @@ def arguments(worker: Worker, time_limit: int) -> list[str]:
     level = worker.get("log_level") or WORKER["log_level"].default
     words += ["-l", str(level).upper(), "-I", "rabbitry_probe"]
     words += [f"{option}={value}" for option, value in options(worker, time_limit).items() if value]
-    words += QUIET if worker.get("quiet") else ()
+    if worker.get("quiet"):
+        words += QUIET
+    elif worker.get("gossip") is False:
+        words.append("--without-gossip")
     words += map(str, worker.get("arguments") or ())
     if not without_heartbeat(worker):
         return words

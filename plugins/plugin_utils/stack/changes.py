@@ -40,6 +40,7 @@ REASONS: dict[str, Reason] = {
     "broker_url": ("the stack's broker is used", "stack_broker_url"),
     "result_backend": ("the stack's Redis is used", "stack_app_results"),
 }
+NO_GOSSIP = Change("gossip", True, False, "each worker would handle all others' heartbeats", "stack_workers")
 # Before the other rows of their reason, since `up` prints only the first rows.
 FIRST = ("task_default_queue", "x-queue-type", "worker_concurrency")
 # {option on a worker's command line: the setting that it overrides}.

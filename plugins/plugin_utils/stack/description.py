@@ -16,6 +16,7 @@ from .brokers import BROKERS, RABBITMQ, BrokerKind
 from .celery_programs import processes
 from .celery_settings import CONSUMER_TIMEOUT
 from .celery_topology import type_of
+from .changes import NO_GOSSIP
 from .fitting import asked_countdown
 
 # Supervisors under which the broker needs no service for epmd: there it starts its own.
@@ -204,6 +205,13 @@ def _app(
         path=(app["flower_url_prefix"] or "").rstrip("/"),
         tls=decisions["tls"] == "only",
     )
+    placed = [
+        (host, one) for host in hosts if "workers" in host["groups"] for one in host["workers"][app["label"]]
+    ]
+    changes = [Change(**row) for row in cast(Any, app["changes"])]
+    # `app` is one host's, and another may have more workers.
+    if any(worker.get("gossip") is False for _, worker in placed):
+        changes.append(NO_GOSSIP)
     return model.App(
         name=app["label"],
         module=app["module"],
@@ -225,7 +233,7 @@ def _app(
         dead_letter_limit=dead_letter_limit(app, decisions["dead_letter_limit"]),
         defaults=app["defaults"],
         client=Client(**cast(Any, app["client"])),
-        changes=tuple(Change(**row) for row in cast(Any, app["changes"])),
+        changes=tuple(changes),
         task_outcomes=bool(app["task_outcomes"]),
         keep_failed_arguments=bool(app["keep_failed_arguments"]),
         smoke_tasks=tuple(map(SmokeTask.of, app["smoke_tasks"] or ())),
@@ -238,9 +246,7 @@ def _app(
                 concurrency=int(worker.get("concurrency") or 0),
                 pool=worker.get("pool") or "prefork",
             )
-            for host in hosts
-            if "workers" in host["groups"]
-            for worker in host["workers"][app["label"]]
+            for host, worker in placed
         ),
         programs=tuple(
             model.Program(program["name"], process.service, host["name"], process.port, host.get("bind", ""))

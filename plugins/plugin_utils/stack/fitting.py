@@ -30,6 +30,8 @@ LONGEST_TASK, LONGEST_COUNTDOWN = 300, 3600
 CONCURRENCY = 2
 # Seconds. Celery limits neither tasks nor countdowns, and RabbitMQ ends a worker that holds one for longer.
 YEAR = 366 * 24 * 3600
+# Workers of an application above which gossip is off; docs/figures.md has its cost.
+MOST_WITH_GOSSIP = 50
 # Where Celery sends a task if no setting names another queue.
 PLAIN_QUEUE = "celery"
 # The stack's exchange, where the application has another one of its usual name.
@@ -48,6 +50,7 @@ class Surroundings:
     is_managed: bool = False
     is_contained: bool = False
     open_files: int = OPEN_FILES
+    worker_hosts: int = 1
 
 
 def fit_app(app: DeclaredApp, facts: AppFacts, around: Surroundings) -> App:
@@ -91,7 +94,11 @@ def fit_app(app: DeclaredApp, facts: AppFacts, around: Surroundings) -> App:
         return {**result, "declared": {}, "exact_keys": [], "also_declared": [], "own_bindings": []}
     known = {name: Queue.of(queue) for name, queue in (facts.get("queues") or {}).items()}
     result = _with_queues(result, known, report, around.broker)
-    return {**result, "workers": [_worker(worker, defaults, report, around) for worker in result["workers"]]}
+    workers = [_worker(worker, defaults, report, around) for worker in result["workers"]]
+    # Each host counts as this one: to ask every host for its workers would also grow with their square.
+    if len(workers) * around.worker_hosts > MOST_WITH_GOSSIP:
+        workers = [{**worker, "gossip": bool(worker.get("gossip"))} for worker in workers]
+    return {**result, "workers": workers}
 
 
 def _results(app: DeclaredApp, report: Report) -> str:

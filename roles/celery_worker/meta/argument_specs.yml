@@ -77,6 +77,9 @@ argument_specs:
           quiet:
             description: Whether it runs without heartbeat events, gossip and mingle, for a broker that counts messages.
             type: bool
+          gossip:
+            description: Whether it receives the heartbeat events of the other workers, as it does when not given.
+            type: bool
           log_level:
             description: How much is logged, `INFO` when not given.
             type: str
