@@ -8,7 +8,7 @@ from pathlib import Path
 
 from rabbitry import report
 from rabbitry.connections import connect
-from rabbitry.stack import changes
+from rabbitry.stack import changes, size
 from rabbitry.stack.default_logins import ON
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Account, App, Endpoint, Stack
@@ -134,3 +134,4 @@ def show(environment: Environment, stack: Stack, log: Path | None = None) -> Non
         ]
     )
     report.line(report.wrapped("\n".join(lines)))
+    size.note_excess(environment, hosts=len(stack.hosts), workers=sum(len(app.workers) for app in stack.apps))
