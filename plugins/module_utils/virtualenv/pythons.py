@@ -6,7 +6,6 @@ import json
 import os
 import re
 import stat
-import subprocess
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -102,7 +101,7 @@ def choose(home: Path, wanted: str, wish: Wish, earlier: Earlier | None = None) 
     first = [system]
     if earlier and not (earlier.asked or "").startswith("="):
         path = earlier.path or system
-        if earlier.asked in (None, asked("", wish)) and _minor(full_version(path)) == earlier.version:
+        if earlier.asked in (None, asked("", wish)) and _minor(uv.full_version(path)) == earlier.version:
             return _python_checked_against_wish(path, earlier.version, wish)
         first.insert(0, path)
     return _fitting(home, wish, first, wish.nearest(version))
@@ -114,7 +113,7 @@ def _fitting(home: Path, wish: Wish, first: Sequence[str], best: str) -> Python:
     """
     minors = dict.fromkeys([best, *wish.versions])
     for path in dict.fromkeys([*first, *(path for minor in minors for path in _paths(home, minor))]):
-        if os.access(path, os.X_OK) and wish.allows(version := full_version(path)):
+        if os.access(path, os.X_OK) and wish.allows(version := uv.full_version(path)):
             return Python(path, _minor(version))
     low, high = wish.versions[best]
     request = best if (low, high) == (0, LAST_PATCH) else f">={best}.{low},<={best}.{high}"
@@ -128,21 +127,12 @@ def _paths(home: Path, minor: str) -> Iterator[str]:
 
 
 def _python_checked_against_wish(path: str, version: str, wish: Wish, download: str = "") -> Python:
-    fits = (version in wish.versions if download else wish.allows(full_version(path))) or not wish.versions
+    fits = (version in wish.versions if download else wish.allows(uv.full_version(path))) or not wish.versions
     return Python(path, version, download, "" if fits else wish.text)
 
 
 def _minor(version: tuple[int, ...]) -> str:
     return ".".join(map(str, version[:2]))
-
-
-def full_version(path: str) -> tuple[int, ...]:
-    """The version of an interpreter such as (3, 12, 4); () when it cannot be run."""
-    try:
-        result = programs.run([path, "-ISc", "import sys; print(*sys.version_info[:3])"], 20)
-    except (OSError, subprocess.SubprocessError):
-        return ()
-    return tuple(int(part) for part in result.stdout.split()) if result.returncode == 0 else ()
 
 
 def download_path(home: Path, version: str) -> str:
@@ -183,7 +173,7 @@ def download(home: Path, python: Python, program: uv.Uv, mirror: str) -> None:
         (folder / ".lock").unlink(missing_ok=True)
     found = [path for path in folder.glob(f"cpython-{python.version}.*") if not path.is_symlink()]
     newest = max(found, key=lambda path: path.stat().st_mtime)
-    if not full_version(interpreter := f"{newest}/bin/python{python.version}"):
+    if not uv.full_version(interpreter := f"{newest}/bin/python{python.version}"):
         raise DeploymentError("the Python that uv has downloaded cannot be run", f"{interpreter} --version")
     # Services cannot write bytecode, and would compile the standard library at each start.
     library = newest / "lib" / f"python{python.version}"

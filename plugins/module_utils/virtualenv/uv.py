@@ -150,10 +150,13 @@ def of_version(wanted: str) -> list[str]:
 
 
 def python_version(path: str) -> tuple[int, ...]:
-    if path == sys.executable:
-        return sys.version_info[:2]
+    return sys.version_info[:2] if path == sys.executable else full_version(path)[:2]
+
+
+def full_version(path: str) -> tuple[int, ...]:
+    """The version of an interpreter such as (3, 12, 4); () when it cannot be run."""
     try:
-        result = programs.run([path, "-ISc", "import sys; print(*sys.version_info[:2])"], 20)
+        result = programs.run([path, "-ISc", "import sys; print(*sys.version_info[:3])"], 20)
     except (OSError, subprocess.SubprocessError):
         return ()
     return tuple(int(part) for part in result.stdout.split()) if result.returncode == 0 else ()

@@ -11,7 +11,6 @@ from ..fault import Fault
 from ..schema.stack_types import StackVariables
 from .rabbitmq_releases import erlang_mismatch
 
-SOURCES = ("distribution", "vendor")
 # The variable that chooses the source, by the prefix of its variables: the role's, and the inventory's.
 SOURCE = {"rabbitmq": "rabbitmq_package_source", "stack_rabbitmq": "stack_rabbitmq_source"}
 # RabbitMQ's pages that list the repositories' URLs, by family of distributions.
