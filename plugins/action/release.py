@@ -1,15 +1,15 @@
-"""Action `release`: packs an application's source, and sends it if the host does not have it yet."""
+"""Action `release`: sends a host those files of an application's source that it lacks."""
 
 from __future__ import annotations
 
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.releases import archive
+from ..module_utils.releases import archive, transfer
 from ..plugin_utils import send_file
 from ..plugin_utils.collection import resolve_inventory_path
 from ..plugin_utils.fingerprint import release_digest
-from ..plugin_utils.source import folder, groups
+from ..plugin_utils.source import checksums, folder, groups
 from ..plugin_utils.source.error import CommandError
 from ..plugin_utils.stack import application_facts
 from ..plugin_utils.stack.application_facts import ImportedApp
@@ -31,24 +31,12 @@ class ActionModule(ModuleRunner):
         result: dict[str, Any] = super().run(tmp, task_vars)
         arguments = dict(self._task.args)
         facts: ImportedApp | None = arguments.pop("facts", None)
-        entries: list[archive.Entry] = []
-        if not arguments.get("existing"):
-            source = Path(resolve_inventory_path(self._loader, str(arguments.get("source") or "")))
-            try:
-                if arguments.get("package"):
-                    entries = installed(str(arguments["package"]))
-                else:
-                    entries = folder.read(source, arguments.get("exclude") or [])
-            except (archive.BundleError, CommandError) as error:
-                return {
-                    **result,
-                    "failed": True,
-                    "msg": f"celery_app_source: {error}",
-                    "hint": error.hint or f"ls -la {source}",
-                }
-            arguments["digest"] = release_digest(archive.digest(entries), arguments)
-
-        answer = send_file.run_module_with_files(self, "release", arguments, task_vars, lambda: entries)
+        source = Path(resolve_inventory_path(self._loader, str(arguments.get("source") or "")))
+        try:
+            answer = self._install(source, arguments, task_vars)
+        except (archive.BundleError, CommandError) as error:
+            hint = error.hint or f"ls -la {source}"
+            return {**result, "failed": True, "msg": f"celery_app_source: {error}", "hint": hint}
         if (missing := answer.pop("missing", "")) and (packages := arguments.get("packages")):
             answer["hint"] = groups.hint_for(missing, answer["hint"], packages["offered"], packages["origin"])
         if facts and answer.get("report") and application_facts.remember_report(facts, answer["report"]):
@@ -60,6 +48,27 @@ class ActionModule(ModuleRunner):
         if answer.get("needs_servers"):
             answer["ansible_facts"] = {"rabbitry_needs_servers": True}
         return {**result, **answer}
+
+    def _install(self, source: Path, arguments: dict[str, Any], task_vars: Any) -> dict[str, Any]:
+        """Run the module with the source's digest, and again with the files that it asks for."""
+
+        def call(**more: str) -> dict[str, Any]:
+            arguments.update(more)
+            return self.run_module("rabbitry.stack.release", arguments, task_vars)
+
+        if arguments.get("existing"):
+            return call()
+        package, cache = arguments.get("package"), arguments.get("cache")
+        entries = installed(str(package)) if package else folder.read(source, arguments.get("exclude") or [])
+        listed = checksums.manifest_of(entries, source, Path(cache).expanduser() if cache else None)
+        of_files = archive.digest(entries) if package else checksums.digest(listed)
+        answer = call(digest=release_digest(of_files, arguments))
+        earlier = answer.get("earlier")
+        if earlier and (name := release_digest(archive.digest(entries), arguments)) in earlier:
+            answer = call(digest=name)
+        if answer.get("needed"):
+            answer = call(archive=send_file.send(self, transfer.missing(entries, listed, answer["offer"])))
+        return answer
 
 
 def installed(package: str) -> list[archive.Entry]:

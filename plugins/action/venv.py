@@ -24,8 +24,9 @@ class ActionModule(ModuleRunner):
         if wheel.suffix == ".whl":
             arguments["package"] = wheel.name
             files[wheel.name] = wheel
-
-        def entries() -> list[archive.Entry]:
-            return [archive.Entry(name, "file", path.read_bytes()) for name, path in files.items()]
-
-        return {**result, **send_file.run_module_with_files(self, "venv", arguments, task_vars, entries)}
+        answer = self.run_module("rabbitry.stack.venv", arguments, task_vars)
+        if answer.get("needed"):
+            entries = [archive.Entry(name, "file", path.read_bytes()) for name, path in files.items()]
+            arguments["archive"] = send_file.send(self, entries)
+            answer = self.run_module("rabbitry.stack.venv", arguments, task_vars)
+        return {**result, **answer}

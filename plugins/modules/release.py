@@ -34,6 +34,10 @@ options:
     type: list
     elements: str
     default: []
+  cache:
+    description: Directory on the controller for the files' checksums; without it each run reads all files.
+    type: str
+    default: ""
   existing:
     description: An existing directory on the host to use as the release; nothing is copied.
     type: str

@@ -19,8 +19,6 @@ from rabbitry.ansible.inventory_files import LOADER
 from rabbitry.ansible.yaml_limits import first_excess
 from rabbitry.stack.environment import Environment
 
-MOST_FILES = 20_000
-
 
 def files(environment: Environment) -> list[Path]:
     """All files that Ansible reads as the environment's inventory."""
@@ -61,33 +59,28 @@ def of_inventory(environment: Environment, read: Read, unused: Collection[str] =
     return hashlib.sha256(whole.encode(errors="surrogateescape")).hexdigest()
 
 
-def of_paths(paths: Iterable[Path], began: float = 0.0) -> str:
-    """The digest of files and folders; "" if they are too many, or a file was changed after `began`."""
-    total, seen = hashlib.sha256(), set()
-    for path in paths:
-        if path in seen:
-            continue
-        seen.add(path)
+def of_paths(paths: Iterable[str | Path], began: float = 0.0) -> str:
+    """The digest of files and folders; "" if a file was changed after `began`."""
+    total = hashlib.sha256()
+    for path in dict.fromkeys(map(str, paths)):
         state, changed = _state_of(path)
-        if len(seen) > MOST_FILES or (began and changed >= began):
+        if began and changed >= began:
             return ""
-        total.update(f"{path}\0{state!r}\n".encode(errors="surrogateescape"))
+        total.update(f"{path}\0{state}\n".encode(errors="surrogateescape"))
     return total.hexdigest()
 
 
-def _state_of(path: Path) -> tuple[object, float]:
-    """Return a cheap fingerprint of the file or folder at `path`, and the time of a file's last change."""
+def _state_of(name: str) -> tuple[object, float]:
+    """Return a cheap fingerprint of a file or folder, and the time of a file's last change."""
     try:
-        status = path.stat()
-        if stat.S_ISDIR(status.st_mode):
-            names = sorted({inner.name for inner in path.iterdir()}.difference(IGNORED_DIRECTORIES))
-            return ([str(path.readlink()), *names] if path.is_symlink() else names), 0.0
+        status = os.stat(name)  # noqa: PTH116  a Path costs more than the call
+        if stat.S_ISREG(status.st_mode):
+            # Unlike mtime, ctime cannot be kept by `cp -p`; a link may lead to another inode.
+            return f"{status.st_ino} {status.st_size} {status.st_ctime_ns}", status.st_ctime
+        state: object = sorted({inner.name for inner in os.scandir(name)} - IGNORED_DIRECTORIES)
     except OSError as error:
-        return (error.errno, path.is_symlink() and path.readlink()), 0.0
-    if not stat.S_ISREG(status.st_mode):
-        return None, 0.0
-    # Unlike the time of modification, ctime cannot be kept by `cp -p`; a link may lead to another inode.
-    return (status.st_ino, status.st_size, status.st_ctime_ns), status.st_ctime
+        state = error.errno
+    return (state, Path(name).is_symlink() and Path(name).readlink()), 0.0
 
 
 def _without(text: str, unused: Collection[str]) -> str:

@@ -17,7 +17,7 @@ from pathlib import Path
 from ansible_collections.rabbitry.stack.plugins.module_utils.current_run import DEPLOY, LEASE
 from ansible_collections.rabbitry.stack.plugins.module_utils.groups import APPLICATION_GROUPS
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, transfer
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls import deploy_steps
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls.deploy_steps import StepResult
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import InUse
@@ -131,14 +131,17 @@ class _Steps:
             with host_lock.renewing(lambda: self._mark(hosts, "renewed")):
                 lock = Call.of(deploy_steps.lock, who=who, home=self.stack.app.home)
                 locked = connect.at_once(hosts, lambda host: host.call(lock, DEADLINE))
-                if not all(locked):
+                # The playbook finds out whether a release with an earlier kind of name has these files.
+                if not all(one and not (one["in_use"] and one["in_use"]["earlier"]) for one in locked):
                     return False
+                offers = {}
                 for host, answer in zip(hosts, locked, strict=True):
                     if answer and _in_groups([host], *APPLICATION_GROUPS):
                         self._judge(host.host.name, answer["in_use"])
+                        offers[host.host.name] = answer["offer"]
                 self.progress.hear(Play("Build"))
                 absent.begin_change(self.environment)
-                if not (built := self._build(_in_groups(hosts, *APPLICATION_GROUPS))):
+                if not (built := self._build(_in_groups(hosts, *APPLICATION_GROUPS), offers)):
                     return False
                 self._switch(hosts, built)
                 connect.at_once(hosts, finish)
@@ -170,12 +173,18 @@ class _Steps:
         with suppress(StackError):
             host_lock.mark(self.environment, names, state, None, is_here=self.stack.is_local)
 
-    def _build(self, hosts: Sequence[Connection]) -> dict[str, StepResult]:
+    def _build(self, hosts: Sequence[Connection], offers: Mapping[str, str]) -> dict[str, StepResult]:
         """Build the release on the hosts, and then run its commands. Returns the hosts' results, or {} if
         the trial import finds a new task, queue or setting, which needs a new plan.
         """
         source, records, label = self.change.source, self.change.records, self.stack.app.name
-        packed = base64.b64encode(archive.pack(source.entries)).decode()
+        try:
+            missing = {
+                one: transfer.missing(source.entries, source.listed, one) for one in {*offers.values()}
+            }
+        except archive.BundleError as error:
+            raise StackError(error.message, "./inv deploy") from error
+        packed = {offer: base64.b64encode(archive.pack(sent)).decode() for offer, sent in missing.items()}
 
         def call(host: str, *, with_commands: bool) -> Call:
             recorded = records[host]["release"]
@@ -187,7 +196,9 @@ class _Steps:
                 "switch": False,
                 "again": True,
             }
-            return Call.of(deploy_steps.build, params=params, archive="" if with_commands else packed)
+            return Call.of(
+                deploy_steps.build, params=params, archive="" if with_commands else packed[offers[host]]
+            )
 
         built = self._call_each(hosts, "Build the release", lambda host: call(host, with_commands=False))
         state = str(self.environment.state)

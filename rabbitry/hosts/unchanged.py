@@ -6,6 +6,7 @@ import hashlib
 import os
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
@@ -171,10 +172,10 @@ def inputs(environment: Environment, recorded: RunRecord, key: Inputs, before: f
     read, state = recorded["read"], environment.state
     if not inventory_digest.is_lasting(environment, read, before):
         return ""
-    paths = chain(_files([PRODUCT / part for part in PARTS]), map(Path, read["opened"]))
+    paths: Iterator[str | Path] = chain(_files([PRODUCT / part for part in PARTS]), read["opened"])
     if key != "deploy_inputs":
         sources = [*map(Path, recorded["sources"])]
-        paths = chain(paths, _files(sources), _above(sources), map(Path, read["for_sources"]))
+        paths = chain(paths, sources, _above(sources), _with_files(read["for_sources"], sources))
     if not (of_paths := inventory_digest.of_paths(paths, before)):
         return ""
     # So a command that records another digest for a host drops all inputs that it does not renew.
@@ -188,14 +189,26 @@ def inputs(environment: Environment, recorded: RunRecord, key: Inputs, before: f
     return total.hexdigest()
 
 
-def _files(roots: Sequence[Path]) -> Iterator[Path]:
-    """Yield every file below these folders. The sample counts only if it is one of them: it is a source."""
+def _files(roots: Sequence[Path]) -> Iterator[str]:
+    """Yield every file below these folders, except for the sample, which is a source."""
     for root in roots:
         for folder, names, found in os.walk(root):
             kept = (name for name in names if name not in IGNORED_DIRECTORIES)
             names[:] = sorted(name for name in kept if not f"{folder}/{name}".endswith(SAMPLE))
-            yield from (Path(folder, name) for name in sorted(found))
-            yield from (Path(folder, name) for name in names if Path(folder, name).is_symlink())
+            yield from (f"{folder}/{name}" for name in sorted(found))
+            yield from (f"{folder}/{name}" for name in names if Path(folder, name).is_symlink())
+
+
+def _with_files(paths: Sequence[str], sources: Sequence[Path]) -> Iterator[str]:
+    """Yield the paths that a run has read, and the files in those that are folders of the `sources`."""
+    roots = tuple(f"{source.resolve()}/" for source in sources)
+    for path in paths:
+        yield path
+        if f"{path}/".startswith(roots):
+            with suppress(OSError):
+                yield from sorted(
+                    one.path for one in os.scandir(path) if not one.is_dir(follow_symlinks=False)
+                )
 
 
 def _above(sources: Sequence[Path]) -> Iterator[Path]:

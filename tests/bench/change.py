@@ -10,6 +10,7 @@ import sys
 import time
 from collections.abc import Sequence
 
+from tests.bench import large_project
 from tests.support.checkout import CLONE, Checkout
 from tests.support.docker import CommandFailed
 from tests.support.images import SUITES, why_not_built
@@ -58,11 +59,11 @@ def main(arguments: Sequence[str]) -> int:
         return 1
     try:
         with Checkout.fresh("bench", options.suite) as checkout:
-            seconds = measure(checkout, options.repeat)
+            print(table(measure(checkout, options.repeat)), flush=True)
+            print(large_project.table(large_project.measure(checkout, PROJECT, options.repeat)))
     except CommandFailed as failure:
         print(f"error: a measured command failed\n\n{failure}", file=sys.stderr)
         return 1
-    print(table(seconds))
     print(f"on {options.suite}, {os.cpu_count()} cores, load {os.getloadavg()[0]:.1f}")
     return 0
 

@@ -11,6 +11,7 @@ ARGUMENTS: Spec = {
     'home': {'type': 'path', 'default': '/opt/rabbitry'},
     'source': {'type': 'str', 'default': ''},
     'exclude': {'type': 'list', 'elements': 'str', 'default': []},
+    'cache': {'type': 'str', 'default': ''},
     'existing': {'type': 'str', 'default': ''},
     'package': {'type': 'str', 'default': ''},
     'origin': {'type': 'dict', 'default': {}},
@@ -47,6 +48,7 @@ class ReleaseArguments(TypedDict):
     home: str
     source: str
     exclude: list[str]
+    cache: str
     existing: str
     package: str
     origin: dict[str, object]

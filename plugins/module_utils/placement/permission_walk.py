@@ -6,9 +6,11 @@ import errno
 import os
 import shlex
 import stat
+from collections import Counter
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import cached_property
 from pathlib import Path
 
 from ..accounts import name_of_id
@@ -194,6 +196,12 @@ class Walk:
             finally:
                 os.close(descriptor)
 
+    @cached_property
+    def _names(self) -> Counter[int]:
+        """How many names the tree has for each inode."""
+        paths = (f"{folder}/{name}" for folder, _, names in os.walk(self.tree.path) for name in names)
+        return Counter(status.st_ino for status in map(os.lstat, paths) if status.st_dev == self.device)
+
     def _sign(self, directory: int, name: str, path: str, status: os.stat_result) -> Sign | None:
         mode = status.st_mode
         if stat.S_ISLNK(mode) and self.tree.guarded:
@@ -220,7 +228,9 @@ class Walk:
         before = describe(status.st_uid, status.st_gid, present_mode)
         is_hard_link = stat.S_ISREG(status.st_mode) and status.st_nlink > 1
         # The file may be another account's, hard-linked here: do nothing that the present owner could not do.
-        if is_hard_link and ((uid, gid) != (status.st_uid, status.st_gid) or mode & ~present_mode):
+        needs_root = is_hard_link and ((uid, gid) != (status.st_uid, status.st_gid) or mode & ~present_mode)
+        # Releases share root's files, and have all of their names.
+        if needs_root and (uid != 0 or self.tree.guarded or self._names[status.st_ino] != status.st_nlink):
             yield Sign.of(f"`{path}` ({before}) is a hard link to a file that has another name too", path)
             return
         if not self.act or correct(directory, name, status, uid, gid, mode):

@@ -9,33 +9,64 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from .manifest import mode_of
 from .shapes import Account
 from .side_by_side import NOTE
 
 
 @contextmanager
 def writable(release: Path, account: Account) -> Iterator[None]:
-    """A context manager in which the application's `account` owns the release and can write to it; afterwards
-    all files of the release are root's again, and read-only for others.
+    """A block in which the application's `account` owns the release; afterwards all of it is root's again.
 
-    `account` has the ids `user` and `group`; it is empty where this process is the application's account.
+    Files that are shared with other releases can be replaced, but not changed. `account` has the ids `user`
+    and `group`; it is empty where this process is the application's account.
     """
     if not account:
         yield
         return
+    shared: set[int] = set()
     try:
         # From the inside out, so that the account cannot swap a folder for a link that root still passes.
         for folder, _, names in os.walk(release, topdown=False):
-            for path in [*(Path(folder, name) for name in names if name != NOTE), Path(folder)]:
-                os.chown(path, account["user"], -1, follow_symlinks=False)
+            for path in [*(f"{folder}/{name}" for name in names if name != NOTE), folder]:
+                if _is_shared(status := os.lstat(path)):
+                    shared.add(status.st_ino)
+                else:
+                    os.chown(path, account["user"], -1, follow_symlinks=False)
         yield
     finally:
-        _seal(release, account["group"])
+        _seal(release, account["group"], shared)
 
 
-def _seal(path: Path, group: int) -> None:
-    """Recursively give `path` to root and make it read-only for others, parent directories first. What other
-    accounts could not read stays readable only by root and the `group`.
+def unshare(path: Path) -> bool:
+    """Replace a file that has further names by a copy, so that it may be changed; returns whether it had."""
+    if not _is_shared(status := path.lstat()):
+        return False
+    copy = path.with_name(f".{os.getpid()}.rabbitry")
+    copy.unlink(missing_ok=True)
+    copy.touch(0o600)
+    shutil.copyfile(path, copy)
+    os.chown(copy, -1, status.st_gid)
+    copy.chmod(status.st_mode & 0o755)
+    os.utime(copy, ns=(status.st_atime_ns, status.st_mtime_ns))
+    copy.replace(path)
+    return True
+
+
+def unshare_all(release: Path) -> int:
+    """Give a release its own copy of each shared file but the bytecode; returns their number."""
+    paths = (Path(folder, name) for folder, _, names in os.walk(release) for name in names)
+    return sum(unshare(path) for path in paths if path.suffix != ".pyc")
+
+
+def _is_shared(status: os.stat_result) -> bool:
+    return status.st_nlink > 1 and stat.S_ISREG(status.st_mode)
+
+
+def _seal(path: Path, group: int, shared: set[int]) -> None:
+    """Give a tree to root and make it read-only for others, parents first, except for the `shared` inodes.
+
+    What other accounts could not read stays readable only by root and the `group`.
     """
     status = path.lstat()
     if stat.S_ISLNK(status.st_mode):
@@ -45,18 +76,14 @@ def _seal(path: Path, group: int) -> None:
     if not is_folder and not stat.S_ISREG(status.st_mode):
         path.unlink()
         return
-    if not is_folder and status.st_nlink > 1:
-        # Its other name may be among the application's data.
-        copy = path.with_name(f".{os.getpid()}.rabbitry")
-        copy.unlink(missing_ok=True)
-        shutil.copy2(path, copy)
-        copy.replace(path)
-    mode = 0o755 if is_folder or status.st_mode & stat.S_IXUSR else 0o644
+    # Its other name may be among the application's data.
+    unshare(path)
     is_closed = not status.st_mode & (stat.S_IXOTH if is_folder else stat.S_IROTH)
     os.chown(path, os.geteuid(), group if is_closed else os.getegid())
-    path.chmod(mode & 0o750 if is_closed else mode)
-    for inner in list(path.iterdir()) if is_folder else ():
-        _seal(inner, group)
+    path.chmod(mode_of(is_executable=is_folder or bool(status.st_mode & stat.S_IXUSR), is_closed=is_closed))
+    for inner in list(os.scandir(path)) if is_folder else ():
+        if inner.stat(follow_symlinks=False).st_ino not in shared:
+            _seal(Path(inner), group, shared)
 
 
 @contextmanager

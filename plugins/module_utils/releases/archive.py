@@ -7,11 +7,12 @@ import io
 import os
 import stat
 import tarfile
-from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path, PurePosixPath
+from typing import NamedTuple
 
 from ..errors import HintedError
+from .manifest import mode_of
 
 IGNORED_DIRECTORIES = {
     ".git", ".hg", ".svn", "__pycache__", ".venv", "venv", "node_modules", ".tox", ".nox", ".eggs",
@@ -31,24 +32,39 @@ class SurplusError(BundleError):
     """A source that has too many files, or a link out of it, which the user has to exclude."""
 
 
-@dataclass(frozen=True)
-class Entry:
-    """A file, link or directory in an application's source, as it is packed into a release; `kind` says
-    which.
+class Entry(NamedTuple):
+    """A file, link or directory in an application's source; `kind` says which.
 
-    `content` is a file's bytes or a link's target. Other accounts must not read a `closed` entry.
+    A file's bytes or a link's target are `given`, or are read on demand from `path`, which had the `status`.
+    Other accounts must not read a `closed` entry.
     """
 
     name: str
     kind: str
-    content: bytes = b""
+    given: bytes = b""
     executable: bool = False
     closed: bool = False
+    path: str = ""
+    status: os.stat_result | None = None
+
+    @property
+    def size(self) -> int:
+        return self.status.st_size if self.path and self.status else len(self.given)
+
+    @property
+    def mode(self) -> int:
+        return mode_of(is_executable=self.executable or self.kind == "directory", is_closed=self.closed)
+
+    @property
+    def content(self) -> bytes:
+        try:
+            return Path(self.path).read_bytes() if self.path else self.given
+        except OSError as error:
+            raise BundleError(f"`{self.path}` cannot be read: {error.strerror}") from error
 
 
 def read(source: Path, is_left_out: Callable[[str, bool], bool] = lambda *_: False) -> list[Entry]:
-    """Read the files of an application's `source` folder, sorted by name, except those for which
-    `is_left_out` returns true. Raises BundleError when they cannot be a release.
+    """List the files of a `source` folder by name, and open none. BundleError if they cannot be a release.
 
     `is_left_out(path, is_directory)` decides for each path below the source. Sockets, pipes and devices are
     always left out.
@@ -56,50 +72,53 @@ def read(source: Path, is_left_out: Callable[[str, bool], bool] = lambda *_: Fal
     if not source.is_dir():
         raise BundleError(f"`{source}` is not a directory")
     try:
-        entries = sorted(_walk(source.resolve(), PurePosixPath(), is_left_out), key=lambda entry: entry.name)
+        entries = sorted(_walk(source.resolve(), "", is_left_out), key=lambda entry: entry.name)
     except OSError as error:
         raise BundleError(f"`{error.filename}` cannot be read: {error.strerror}") from error
     if not any(entry.kind == "file" for entry in entries):
         raise BundleError(f"`{source}` has no file in it")
-    size = sum(len(entry.content) for entry in entries)
+    size = sum(entry.size for entry in entries)
     if size > LARGEST:
+        largest = max(entries, key=lambda entry: entry.size)
         raise SurplusError(
-            f"`{source}` has {size >> 20} MiB of files, more than the {LARGEST >> 20} MiB of a release"
+            f"`{source}` has {size >> 20} MiB of files, more than the {LARGEST >> 20} MiB of a release; "
+            f"the largest is `{largest.name}`, with {largest.size >> 20} MiB"
         )
     return entries
 
 
-def _walk(root: Path, folder: PurePosixPath, is_left_out: Callable[[str, bool], bool]) -> Iterator[Entry]:
-    for item in os.scandir(root / folder):
-        path, name = Path(item.path), str(folder / item.name)
-        mode = item.stat(follow_symlinks=False).st_mode
+def _walk(root: Path, above: str, is_left_out: Callable[[str, bool], bool]) -> Iterator[Entry]:
+    for item in list(os.scandir(root / above)):
+        name, status = above + item.name, item.stat(follow_symlinks=False)
+        mode = status.st_mode
         if is_left_out(name, stat.S_ISDIR(mode)):
             continue
         if stat.S_ISLNK(mode):
-            target = path.readlink()
-            if target.is_absolute() or not (path.parent / target).resolve().is_relative_to(root):
-                raise SurplusError(f"link `{path}` leads out of the source, to `{target}`")
+            target = Path(item.path).readlink()
+            if target.is_absolute() or not (root / above / target).resolve().is_relative_to(root):
+                raise SurplusError(f"link `{item.path}` leads out of the source, to `{target}`")
             yield Entry(name, "link", os.fsencode(target))
         elif stat.S_ISDIR(mode):
-            if item.name not in IGNORED_DIRECTORIES and not (path / "pyvenv.cfg").exists():
+            if item.name not in IGNORED_DIRECTORIES and not Path(item.path, "pyvenv.cfg").exists():
                 yield Entry(name, "directory", closed=not mode & stat.S_IXOTH)
-                yield from _walk(root, folder / item.name, is_left_out)
+                yield from _walk(root, f"{name}/", is_left_out)
         elif (
             stat.S_ISREG(mode) and item.name not in IGNORED_FILES and not item.name.endswith(IGNORED_SUFFIXES)
         ):
-            closed = not mode & stat.S_IROTH
-            yield Entry(name, "file", path.read_bytes(), bool(mode & stat.S_IXUSR), closed)
+            yield Entry(
+                name, "file", b"", bool(mode & stat.S_IXUSR), not mode & stat.S_IROTH, item.path, status
+            )
 
 
 def digest(entries: list[Entry]) -> str:
-    """A checksum of a source's files, in 16 hexadecimal digits: of names, contents, links and permissions.
+    """A checksum for which all files are read, in 16 hexadecimal digits; it named releases up to 1.3.0.
 
     If every file is closed to other accounts, that comes from the umask of a checkout and does not count.
     """
     checksum = hashlib.sha256()
     has_permissions = not all(entry.closed for entry in entries if entry.kind == "file")
     for entry in entries:
-        header = f"{entry.kind}\0{entry.name}\0{entry.executable}\0{len(entry.content)}\0"
+        header = f"{entry.kind}\0{entry.name}\0{entry.executable}\0{entry.size}\0"
         header += "closed\0" if entry.closed and has_permissions else ""
         checksum.update(header.encode("utf-8", "surrogateescape") + entry.content)
     return checksum.hexdigest()[:16]
@@ -113,47 +132,53 @@ def pack(entries: list[Entry]) -> bytes:
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w:gz", compresslevel=3, format=tarfile.PAX_FORMAT) as archive:
         for entry in entries:
-            info = tarfile.TarInfo(entry.name)
-            info.mtime = EPOCH
-            info.mode = 0o755 if entry.executable or entry.kind == "directory" else 0o644
-            info.mode &= 0o750 if entry.closed else 0o755
+            info, content = tarfile.TarInfo(entry.name), entry.content
+            info.mtime, info.mode = EPOCH, entry.mode
             if entry.kind == "link":
-                info.type, info.linkname = tarfile.SYMTYPE, os.fsdecode(entry.content)
+                info.type, info.linkname = tarfile.SYMTYPE, os.fsdecode(content)
             elif entry.kind == "directory":
                 info.type = tarfile.DIRTYPE
             else:
-                info.size = len(entry.content)
-            archive.addfile(info, io.BytesIO(entry.content) if entry.kind == "file" else None)
+                info.size = len(content)
+            archive.addfile(info, io.BytesIO(content))
     return buffer.getvalue()
 
 
-def unpack(archive: Path, target: Path, group: int = -1, mode: int = 0o755) -> None:
-    """Unpack an archive made by `pack` into the new directory `target`, which gets the `mode`; the `group`
-    may read the files that are not public. Raises BundleError for a damaged or unsafe archive.
-
-    `group` is the id of the group that may read closed files; -1 is the caller's group. `mode` is that
-    of `target`.
-    """
-    # Closed to other accounts until every file has its mode.
-    target.mkdir(mode=0o700)
+def entries_in(archive: Path) -> Iterator[Entry]:
+    """Yield the entries of an archive made by `pack`. Raises BundleError for a damaged or unsafe one."""
     try:
         with tarfile.open(archive, mode="r:gz") as members:
             for member in members:
                 _check(member)
-                # The names are checked above; the filter that Python 3.12 warns about is not in all of 3.11.
-                members.extract(member, target, set_attrs=False, **_FULLY_TRUSTED)  # type: ignore[arg-type]
-                path = target / member.name
-                if not member.issym():
-                    if not member.mode & 0o005:
-                        os.chown(path, -1, group)
-                    path.chmod(member.mode & 0o755)
-                    os.utime(path, (EPOCH, EPOCH))
+                stream = members.extractfile(member) if member.isreg() else None
+                kind = "file" if stream else "link" if member.issym() else "directory"
+                content = stream.read() if stream else os.fsencode(member.linkname)
+                yield Entry(member.name, kind, content, bool(member.mode & 0o100), not member.mode & 0o005)
     except (tarfile.TarError, EOFError) as error:
         raise BundleError(f"`{archive}` is damaged: {error}") from error
-    target.chmod(mode)
 
 
-_FULLY_TRUSTED = {"filter": "fully_trusted"} if hasattr(tarfile, "fully_trusted_filter") else {}
+def unpack(entries: Iterable[Entry], target: Path) -> None:
+    """Write entries into the new directory `target`."""
+    # Closed to other accounts until every file has its mode.
+    target.mkdir(mode=0o700)
+    for entry in entries:
+        (target / entry.name).parent.mkdir(parents=True, exist_ok=True)
+        write(entry, target)
+    target.chmod(0o755)
+
+
+def write(entry: Entry, target: Path, group: int = -1) -> None:
+    """Write an entry below `target`. `group` may read it if it is closed; -1 is the caller's group."""
+    path = target / entry.name
+    if entry.kind == "link":
+        path.symlink_to(os.fsdecode(entry.content))
+        return
+    path.write_bytes(entry.content) if entry.kind == "file" else path.mkdir()
+    if entry.closed:
+        os.chown(path, -1, group)
+    path.chmod(entry.mode)
+    os.utime(path, (EPOCH, EPOCH))
 
 
 def _check(member: tarfile.TarInfo) -> None:

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from ..errors import adding
 from . import commands, data_folders
-from .access import writable
+from .access import unshare_all, writable
 from .data_folders import DataFolders
 from .error import DeploymentError
 from .import_check import Imported
@@ -19,7 +19,9 @@ from .missing_variables import MissingVariablesError
 from .shapes import StaticFiles
 
 COLLECT = ("python", "-m", "django", "collectstatic", "--noinput")
-DENIED = re.compile(r"Permission denied|Read-only file system|unable to open database file")
+DENIED = re.compile(
+    r"Permission denied|Operation not permitted|Read-only file system|(unable to open|readonly) database"
+)
 
 
 @dataclass(frozen=True)
@@ -106,7 +108,7 @@ class Build:
             with writable(self.place.release, self.folders.account if is_open else {}):
                 imported = self.try_import()
         except DeploymentError as error:
-            if is_open or not DENIED.search("\n".join([error.message, *error.log])):
+            if not _is_denied(error) or (is_open and not unshare_all(self.place.release)):
                 raise
             return self._import(is_open=True)
         writes = imported.writes
@@ -160,13 +162,31 @@ class Build:
         return marks
 
     def _run(self, words: Sequence[Sequence[str]], static: Path | None = None) -> None:
-        release, account = self.place.release, self.folders.account
+        """Run build commands on the release's own copies of its files, which the commands may change.
+
+        `collectstatic` needs no copies to fill a `static` folder that is new, unless it runs a compiler.
+        """
         self.has_run = True
-        _touch(release.resolve(), static)
+        if static and not any(static.glob("[!.]*")):
+            try:
+                return self._run_as_account(words)
+            except DeploymentError as error:
+                if not _is_denied(error):
+                    raise
+        unshare_all(self.place.release)
+        _touch(self.place.release.resolve(), static)
+        return self._run_as_account(words)
+
+    def _run_as_account(self, words: Sequence[Sequence[str]]) -> None:
+        release, account = self.place.release, self.folders.account
         # Build tools keep caches in the home, and the account's own is read-only.
         with tempfile.TemporaryDirectory(prefix="rabbitry-") as home, writable(release, account):
             os.chown(home, account.get("user", -1), account.get("group", -1))
             commands.run_all(words, replace(self.place, home=home), "build")
+
+
+def _is_denied(error: DeploymentError) -> bool:
+    return bool(DENIED.search("\n".join([error.message, *error.log])))
 
 
 def is_collectstatic(command: Sequence[str]) -> bool:

@@ -6,7 +6,7 @@ import json
 import socket
 import time
 from collections.abc import Iterable, Mapping
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from dataclasses import asdict, dataclass, field, replace
 from itertools import pairwise
 from pathlib import Path
@@ -14,6 +14,7 @@ from typing import TypedDict, cast
 
 from .. import current_run, files
 from ..ledger import Entry, Ledger
+from . import repair, sharing
 from .error import DeploymentError
 from .origin import Origin, git_state, origin_of, store, stored
 from .side_by_side import VersionedDirectory, switch, target
@@ -86,12 +87,14 @@ class Use(TypedDict):
 
 class InUse(TypedDict):
     """The release that an application runs on a host; `refused` are the checksums of the sources that were
-    rolled back since, as in `Origin`.
+    rolled back since, as in `Origin`. `earlier` has the names of all these releases if they are made by
+    `archive.digest`.
     """
 
     release: str
     origin: Origin
     refused: list[str]
+    earlier: list[str]
 
 
 class _Running(TypedDict, total=False):
@@ -271,10 +274,11 @@ def in_use(home: str) -> InUse | None:
     """The release that the application at `home` runs; None if it has no complete one."""
     history = History(Path(home))
     current, refused = history.current, history.refused
-    if current is None or not VersionedDirectory(history.home, "release").note(current.release):
+    if current is None or not (note := VersionedDirectory(history.home, "release").note(current.release)):
         return None
     checksums = [use.origin["checksum"] for use in history.uses if use.pair in refused]
-    return {"release": current.release, "origin": current.origin, "refused": checksums}
+    earlier = [] if note.get("named_by_manifest") else [pair.release for pair in (current.pair, *refused)]
+    return {"release": current.release, "origin": current.origin, "refused": checksums, "earlier": earlier}
 
 
 def releases_in_use(entries: Iterable[Entry]) -> dict[str, InUse]:
@@ -330,7 +334,11 @@ def prune(home: Path, keep: int, ledger: Ledger) -> list[str]:
     for kind in ("release", "venv"):
         used = {getattr(pair, kind) for pair in pairs} - {""}
         with (directory := VersionedDirectory(home, kind)).locked(ledger):
-            removed += directory.prune(keep, used, ledger)
+            is_shared = kind == "release" and any(path.name not in used for path in directory.root.iterdir())
+            current = repair.in_use(directory)
+            intact = [current] if is_shared and not repair.damage(directory, current) else []
+            with sharing.relinking(directory, intact) if is_shared else nullcontext():
+                removed += directory.prune(keep, used, ledger)
     return removed
 
 

@@ -20,7 +20,7 @@ from ..ledger import Ledger
 from ..masking import masked
 from ..model_settings import is_own_backend, replaced_backend
 from ..services.environment_file import secrets_in
-from . import archive, history, manifest, privacy, repair, restore
+from . import history, manifest, privacy, release_files, repair, restore, sharing, transfer
 from .building import Build, Steps, is_collectstatic
 from .commands import Place, command_hashes, name_of, run_all, run_due, words_of
 from .data_folders import DataFolders, make_missing
@@ -47,67 +47,21 @@ def environment_of(params: ReleaseArguments) -> Path:
     return Path(params["home"]) / (environment_link(params) or "venv")
 
 
-def unpack(releases: VersionedDirectory, params: ReleaseArguments, ledger: Ledger) -> None:
-    """Unpack the archive into the directory of the release, and compile its bytecode."""
-    path = releases.path(params["digest"])
-    releases.discard(params["digest"])
-    ids = account(params["user"])
-    # All of it is closed until its build has shown what is public.
-    archive.unpack(Path(params["archive"]), path, ids.get("group", -1), 0o750 if ids else 0o700)
-    os.chown(path, -1, ids.get("group", -1))
-    restore.record(
-        releases, params["digest"], Path(params["archive"]), _expected_manifest(releases, params), ledger
-    )
-    compile_bytecode(path, params)
-
-
 def compile_bytecode(path: Path, params: ReleaseArguments) -> None:
-    """Compile a release's modules, since its services cannot write to it."""
+    """Compile those modules of a release that lack bytecode, since its services cannot write to it."""
     python = environment_of(params) / "bin" / "python"
     if python.exists():
+        found = (
+            f"{top}/{name}\n" for top, _, names in os.walk(path) for name in names if name.endswith(".py")
+        )
         # A file that does not compile may be a template; errors in real modules show in the import check.
-        words = [str(python), "-m", "compileall", "-q", "-q", str(path)]
-        subprocess.run(words, cwd="/", capture_output=True, umask=0o022, timeout=120, check=False)
-
-
-def _expected_manifest(releases: VersionedDirectory, params: ReleaseArguments) -> Manifest:
-    # Without an account of its own, as on a Mac, the application can write to its release.
-    is_writable = not account(params["user"]).get("user")
-    path = releases.path(params["digest"])
-    return restore.expected_manifest(Path(params["archive"]), path, params.get("data", ""), is_writable)
-
-
-def undo_changes(params: ReleaseArguments, check: bool) -> tuple[list[str], list[dict[str, str]]]:
-    """Undo changes made by hand to the files of the release in use, and of the release to be installed if the
-    host has it already. With `check` they are only found.
-
-    Returns sentences on the changes, and the notes of their repair.
-    """
-    releases, digest = VersionedDirectory(Path(params["home"]), "release"), params["digest"]
-    complete = dict.fromkeys(
-        candidate for candidate in (repair.in_use(releases), digest) if candidate and releases.note(candidate)
-    )
-    changes, notes, ledger = [], [], Ledger(params["owner"])
-    for other in complete:
-        is_new = other == digest and not restore.is_recorded(releases, other)
-        recorded = _expected_manifest(releases, params) if is_new else Manifest.read(releases.records(other))
-        if recorded is None:
-            continue
-        if found := recorded.differences(releases.path(other), added=True):
-            changes.append(manifest.sentence(releases.path(other), found))
-        if check:
-            continue
-        with releases.locked(ledger):
-            if is_new:
-                restore.record(releases, other, Path(params["archive"]), recorded, ledger)
-                if found:
-                    # Its records were lost, so what was built is undone with the rest.
-                    releases.complete(other, built=None)
-            notes += restore.restore(releases, other, account(params["user"]).get("group", -1), ledger)
-        if found:
-            compile_bytecode(releases.path(other), params)
-        ledger.save()
-    return changes, notes
+        words, modules = (
+            [str(python), "-m", "compileall", "-qq", "-i", "-"],
+            "".join(found).encode(errors="replace"),
+        )
+        subprocess.run(
+            words, input=modules, cwd="/", capture_output=True, umask=0o022, timeout=120, check=False
+        )
 
 
 def trial_run(
@@ -152,11 +106,13 @@ def trial_run(
         raise
     is_built = bool(build.linked or build.has_run or recorded.differences(path, added=True))
     if is_built:
+        built = restore.record_built(releases, digest, recorded, ledger)
+        if build.has_run and old != digest and (base := sharing.Base.in_use(releases, ids, params["public"])):
+            base.replace_copies(path, built)
         compile_bytecode(path, params)
-        restore.record_built(releases, digest, recorded.only_code, ledger)
     if build.has_run:
         repair.outdate_services(releases, digest, ledger)
-    facts: Note = {"used": False} if note is None else note
+    facts: Note = {"used": False, "named_by_manifest": True} if note is None else note
     static = (imported.writes.get("static") or {}).get("root", "")
     public = facts.get("public", [privacy.WHOLE])
     if note is None or privacy.WHOLE not in public:
@@ -177,6 +133,7 @@ def trial_run(
         domain=imported.writes.get("domain", ""),
         import_seconds=imported.seconds,
         public=public,
+        named_by_manifest=facts.get("named_by_manifest", False),
     )
     privacy.close(releases, ids)
     if ids and not old and note is None:
@@ -221,23 +178,31 @@ def check_programs(commands: Iterable[str | Sequence[str]], environment: Path) -
 def converge(params: ReleaseArguments, check: bool) -> dict[str, Any]:
     """Install the release that `params` describe, and switch to it.
 
-    With `"needed": True` in the result, the caller has to send the archive and call again. With
+    With `"needed": True` in the result, the caller has to send what the `offer` lacks and call again. With
     `"needs_servers": True` it has to call again once the servers run. A release with a result backend of its
     own is, with `keeps_backend`, only imported: the caller calls again with variables that leave it that.
     """
     releases, digest = VersionedDirectory(Path(params["home"]), "release"), params["digest"]
     is_there = releases.note(digest) is not None
-    is_lacking = not restore.is_recorded(releases, digest) if is_there else not check
+    earlier = running["earlier"] if (running := history.in_use(params["home"])) else []
+    is_lacking = not restore.recorded_whole(releases, digest) if is_there else bool(earlier) or not check
     if digest and is_lacking and not params["archive"]:
-        return {"changed": False, "needed": True}
+        return {"changed": False, "needed": True, "offer": transfer.offer(releases.home), "earlier": earlier}
     exposed = privacy.exposed_paths(releases)
-    changes, notes = undo_changes(params, check)
+    found, notes = release_files.undo_changes(
+        releases, params, Ledger(params["owner"]), lacks_records=is_lacking, check=check
+    )
+    changes = [manifest.sentence(releases.path(name), differences) for name, differences in found.items()]
     changes += [f"`{path}` can be read by other accounts" for path in exposed]
     if not check:
+        for name in found:
+            compile_bytecode(releases.path(name), params)
         # Also what was put back just now.
         privacy.close(releases, account(params["user"]))
         notes += [privacy.note_on(exposed)] if exposed else []
-    result = _install(params, check)
+    result = _install(
+        params, check, [name for name in (repair.in_use(releases), digest) if name not in found]
+    )
     if changes:
         diff = result.get("diff", {"before": "", "after": ""})
         diff["before"] += "".join(f"{change}\n" for change in changes)
@@ -245,7 +210,7 @@ def converge(params: ReleaseArguments, check: bool) -> dict[str, Any]:
     return result
 
 
-def _install(params: ReleaseArguments, check: bool) -> dict[str, Any]:
+def _install(params: ReleaseArguments, check: bool, intact: Sequence[str]) -> dict[str, Any]:
     home, digest = Path(params["home"]), params["digest"]
     releases = VersionedDirectory(home, "release")
     note = releases.note(digest) if digest else None
@@ -316,9 +281,10 @@ def _install(params: ReleaseArguments, check: bool) -> dict[str, Any]:
     if note is not None:
         _record_origin(params, ledger)
     if is_due:
-        with releases.locked(ledger):
+        with releases.locked(ledger), sharing.relinking(releases, intact):
             if digest and note is None:
-                unpack(releases, params, ledger)
+                release_files.create(releases, params, ledger)
+                compile_bytecode(releases.path(digest), params)
                 _record_origin(params, ledger)
             if not tried:
                 try:

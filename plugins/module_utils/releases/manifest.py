@@ -17,8 +17,10 @@ from ..phrases import some
 from .side_by_side import NOTE
 
 NAME = "files.json"
+# An empty file beside it. Up to its time, only Rabbitry's own hard links have changed the files' ctime.
+RELINKED = "relinked"
 SCHEMA = 1
-FILE, PROGRAM, LINK, DIRECTORY = "file", "program", "link", "directory"
+FILE, PROGRAM, LINK, DIRECTORY, SPECIAL = "file", "program", "link", "directory", "special"
 CHANGED, GONE, ADDED = "has other content", "is gone", "was added"
 CODE = (".py", ".so", ".pth")
 # Seconds by which the times of files may lag behind the clock.
@@ -31,6 +33,10 @@ class Item(NamedTuple):
     kind: str
     size: int = 0
     content: str = ""
+
+    @property
+    def is_file(self) -> bool:
+        return self.kind in (FILE, PROGRAM)
 
 
 class Difference(NamedTuple):
@@ -46,17 +52,26 @@ class Manifest:
     changes made by hand. `verified` is when the directory last matched it.
 
     With `only_code` the application can write to the directory, so other files are its own business.
+    Other accounts must not read the `closed` paths. `relinked` is the time of the file RELINKED.
     """
 
     items: dict[str, Item] = field(default_factory=dict)
     verified: float = 0.0
     only_code: bool = False
+    closed: set[str] = field(default_factory=set)
+    relinked: float = 0.0
 
     @classmethod
-    def of(cls, directory: Path) -> Manifest:
-        """The manifest of a directory as it is now."""
-        began = time.time()
-        return cls({name: item_at(directory / name) for name in _names(directory)}, began)
+    def of(cls, directory: Path, before: Manifest | None = None) -> Manifest:
+        """The manifest of a directory as it is now; files that are as they were `before` are not read."""
+        known = before or cls()
+        found = cls(verified=time.time(), only_code=known.only_code)
+        for name in _names(directory):
+            item, path = known.items.get(name), f"{directory}/{name}"
+            status = os.lstat(path)
+            is_same = item and known._is_untouched(status) and known.has(path, item, status)
+            found.items[name] = item if item and is_same else item_at(Path(path))
+        return found
 
     @classmethod
     def read(cls, folder: Path) -> Manifest | None:
@@ -65,6 +80,8 @@ class Manifest:
             document = json.loads((folder / NAME).read_bytes())
             items = {name: Item(*item) for name, item in document["items"].items()}
             manifest = cls(items, float(document["verified"]), bool(document["only_code"]))
+            manifest.closed = set(document.get("closed", ()))
+            manifest.relinked = status.st_mtime if (status := files.status(folder / RELINKED)) else 0.0
         except (OSError, ValueError, KeyError, TypeError, AttributeError):
             return None
         return manifest if document.get("schema") == SCHEMA else None
@@ -72,7 +89,12 @@ class Manifest:
     def save(self, folder: Path) -> None:
         """Write the manifest for its owner alone: it has checksums of files such as `.env`."""
         document = {"schema": SCHEMA, "verified": self.verified, "only_code": self.only_code}
-        files.write(folder / NAME, json.dumps({**document, "items": self.items}).encode(), 0o600)
+        paths = {"items": self.items, "closed": sorted(self.closed)}
+        files.write(folder / NAME, json.dumps({**document, **paths}).encode(), 0o600)
+
+    def mode(self, name: str) -> int:
+        """The mode with which a path is written."""
+        return mode_of(is_executable=self.items[name].kind != FILE, is_closed=name in self.closed)
 
     def differences(self, directory: Path, *, added: bool) -> list[Difference]:
         """The paths in `directory` that were changed or removed, and with `added` also the new ones. A folder
@@ -98,18 +120,29 @@ class Manifest:
 
     def _differs(self, path: str, item: Item) -> str:
         try:
-            status = os.lstat(path)
+            return "" if self.has(path, item, os.lstat(path)) else CHANGED
         except (FileNotFoundError, NotADirectoryError):
             return GONE
-        if item.kind not in (FILE, PROGRAM):
-            return "" if item_at(Path(path)) == item else CHANGED
+
+    def has(self, path: str, item: Item, status: os.stat_result) -> bool:
+        """Whether the `path` with this `status` is as its `item` says; it is read only if it was touched."""
+        if not item.is_file:
+            return item_at(Path(path)) == item
         if not stat.S_ISREG(status.st_mode) or status.st_size != item.size:
-            return CHANGED
+            return False
         if item.kind == PROGRAM and not status.st_mode & stat.S_IXUSR:
-            return CHANGED
+            return False
+        return self._is_untouched(status) or item_at(Path(path)).content == item.content
+
+    def _is_untouched(self, status: os.stat_result) -> bool:
         # uv links a package's files into each new environment, which changes their ctime in all others.
-        changed = status.st_mtime if status.st_nlink > 1 else status.st_ctime
-        return "" if changed < self.verified - LAG or item_at(Path(path)).content == item.content else CHANGED
+        is_relinked = status.st_ctime <= self.relinked if self.relinked else status.st_nlink > 1
+        return (status.st_mtime if is_relinked else status.st_ctime) < self.verified - LAG
+
+
+def mode_of(*, is_executable: bool, is_closed: bool) -> int:
+    """The mode of a file or folder in a release."""
+    return (0o755 if is_executable else 0o644) & (0o750 if is_closed else 0o755)
 
 
 def item_at(path: Path) -> Item:
@@ -118,7 +151,7 @@ def item_at(path: Path) -> Item:
     if stat.S_ISLNK(status.st_mode):
         return Item(LINK, content=str(path.readlink()))
     if not stat.S_ISREG(status.st_mode):
-        return Item(DIRECTORY if stat.S_ISDIR(status.st_mode) else "special")
+        return Item(DIRECTORY if stat.S_ISDIR(status.st_mode) else SPECIAL)
     with path.open("rb") as stream:
         checksum = hashlib.file_digest(stream, "sha256").hexdigest()
     return Item(PROGRAM if status.st_mode & stat.S_IXUSR else FILE, status.st_size, checksum)

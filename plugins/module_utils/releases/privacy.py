@@ -13,6 +13,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path, PurePosixPath
 
 from ..phrases import some_names
+from .access import unshare
 from .shapes import Account
 from .side_by_side import NOTE, VersionedDirectory
 
@@ -30,7 +31,7 @@ def public_paths(releases: VersionedDirectory, digest: str, named: Sequence[str]
     """The paths of a new release that other accounts, such as a web server's, may read. `named` are those
     from the inventory, `static` is Django's STATIC_ROOT or "".
     """
-    earlier = [_public(releases, other) for other in _complete(releases) if other != digest]
+    earlier = [public_of(releases, other) for other in _complete(releases) if other != digest]
     if not named and earlier and all(WHOLE in paths for paths in earlier):
         return [WHOLE]
     release = releases.path(digest).resolve()
@@ -59,6 +60,7 @@ def shut(paths: Sequence[Path], account: Account) -> None:
     alone, since a Mac has one group for all of its users.
     """
     for path in paths:
+        unshare(path)
         os.chown(path, -1, account.get("group", -1))
         path.chmod(path.stat().st_mode & (0o750 if account else 0o700))
 
@@ -75,39 +77,39 @@ def _complete(releases: VersionedDirectory) -> list[str]:
     return sorted(note.parent.name for note in releases.root.glob(f"*/{NOTE}"))
 
 
-def _public(releases: VersionedDirectory, digest: str) -> list[str]:
+def public_of(releases: VersionedDirectory, digest: str) -> list[str]:
+    """The paths of a complete release that other accounts may read."""
     return list((releases.note(digest) or {}).get("public", [WHOLE]))
 
 
 def _exposed_paths(releases: VersionedDirectory, digest: str) -> Iterator[Path]:
     release = releases.path(digest)
-    public = [release / part for part in _public(releases, digest)]
+    public = [release / part for part in public_of(releases, digest)]
     # A path of the project may be a link to another one.
     public += [
         release / path.resolve().relative_to(release.resolve()) for path in public if _is_in(path, release)
     ]
-    return _below(release, public)
+    return _below(str(release), tuple(f"{path}/" for path in public))
 
 
 def _is_in(path: Path, release: Path) -> bool:
     return path.resolve().is_relative_to(release.resolve())
 
 
-def _below(folder: Path, public: Sequence[Path]) -> Iterator[Path]:
+def _below(folder: str, public: tuple[str, ...]) -> Iterator[Path]:
     """Yield the paths below `folder` that other accounts can access although they are secret or not `public`.
     A folder with nothing public is yielded without its content.
     """
-    for path in sorted(folder.iterdir()):
-        status = path.lstat()
-        if stat.S_ISLNK(status.st_mode) or not status.st_mode & 0o007 or path.name == NOTE:
+    is_public = f"{folder}/".startswith(public)
+    for entry in sorted(os.scandir(folder), key=lambda one: one.name):
+        if entry.is_symlink() or entry.name == NOTE:
             continue
-        is_needed = any(path.is_relative_to(served) or served.is_relative_to(path) for served in public)
-        if not is_needed or _is_secret(path, status):
-            yield path
-        elif stat.S_ISDIR(status.st_mode):
-            yield from _below(path, public)
+        is_needed = is_public or any(served.startswith(f"{entry.path}/") for served in public)
+        is_private = not is_needed or _is_secret(entry)
+        if (is_private or entry.is_dir()) and entry.stat().st_mode & 0o007:
+            yield from [Path(entry)] if is_private else _below(entry.path, public)
 
 
-def _is_secret(path: Path, status: os.stat_result) -> bool:
-    may_be_key = stat.S_ISREG(status.st_mode) and path.suffix in KEY_SUFFIXES and status.st_size < LARGEST_KEY
-    return bool(SECRET_FILE.fullmatch(path.name)) or (may_be_key and KEY in path.read_bytes())
+def _is_secret(entry: os.DirEntry[str]) -> bool:
+    may_be_key = entry.name.endswith(KEY_SUFFIXES) and entry.is_file() and entry.stat().st_size < LARGEST_KEY
+    return bool(SECRET_FILE.fullmatch(entry.name)) or (may_be_key and KEY in Path(entry).read_bytes())

@@ -1,130 +1,117 @@
-"""Keeps the archive of each release on the host, and puts back from it what was changed by hand."""
+"""Writes the files of a release by its manifest, and puts back those that were changed by hand."""
 
 from __future__ import annotations
 
-import tarfile
+import os
+import stat
 import tempfile
 import time
-from dataclasses import replace
+from collections.abc import Iterable
 from pathlib import Path
 
 from .. import files
 from ..host import trees
 from ..ledger import Ledger
-from . import archive, manifest, repair
+from . import archive, manifest, repair, transfer
 from .manifest import Difference, Item, Manifest
+from .sharing import Base
 from .side_by_side import VersionedDirectory
+from .store import Store
 
+# Up to Rabbitry 1.3.0 each release had its contents in this file, beside its manifest.
 ARCHIVE = "source.tar.gz"
 
 
-def is_recorded(releases: VersionedDirectory, digest: str) -> bool:
-    """Whether the host has a release's archive and manifest, which Rabbitry 1.0.0 did not keep."""
-    folder = releases.records(digest)
-    return (folder / ARCHIVE).is_file() and Manifest.read(folder) is not None
+def recorded_whole(releases: VersionedDirectory, digest: str) -> Manifest | None:
+    """A release's manifest if the host has all of its contents too, which Rabbitry 1.0.0 did not keep."""
+    recorded = Manifest.read(releases.records(digest))
+    if recorded is None or (releases.records(digest) / ARCHIVE).is_file():
+        return recorded
+    needed = {item.content for item in recorded.items.values() if item.is_file}
+    return recorded if needed <= Store(releases.home).checksums() else None
 
 
-def expected_manifest(packed: Path, release: Path, data: str, is_writable: bool) -> Manifest:
-    """Build the manifest that a release must match: the files of its archive `packed`, and its links to
-    SQLite files in the directory `data`. If the application can write to it (`is_writable`), only code
-    counts.
-    """
-    items = {}
-    with tarfile.open(packed, mode="r:gz") as members:
-        for member in members:
-            if stream := members.extractfile(member) if member.isreg() else None:
-                kind = manifest.PROGRAM if member.mode & 0o100 else manifest.FILE
-                items[member.name] = Item(kind, member.size, files.digest(stream.read()))
-            elif member.issym():
-                items[member.name] = Item(manifest.LINK, content=str(Path(member.linkname)))
-            else:
-                items[member.name] = Item(manifest.DIRECTORY)
-    recorded = Manifest(items, only_code=is_writable)
-    links = (path for path in release.rglob("*") if data and path.is_symlink())
-    add_links(
-        recorded,
-        release,
-        [str(link.relative_to(release)) for link in links if link.readlink().parent == Path(data)],
-    )
-    return recorded
+def add_links(recorded: Manifest, release: Path, data: str) -> None:
+    """Add to a manifest the release's links to SQLite files in the directory `data`, with their folders."""
+    for link in release.rglob("*") if data else ():
+        if link.is_symlink() and link.readlink().parent == Path(data):
+            name = link.relative_to(release)
+            for above in name.parents[:-1]:
+                recorded.items.setdefault(str(above), Item(manifest.DIRECTORY))
+            recorded.items[str(name)] = manifest.item_at(link)
 
 
-def add_links(recorded: Manifest, release: Path, names: list[str]) -> None:
-    """Add a release's links to its SQLite files (`names`), and their parent folders, to the manifest
-    `recorded`.
-    """
-    for name in names:
-        recorded.items |= {
-            str(above): Item(manifest.DIRECTORY)
-            for above in Path(name).parents[:-1]
-            if str(above) not in recorded.items
-        }
-        recorded.items[name] = manifest.item_at(release / name)
-
-
-def record(
-    releases: VersionedDirectory, digest: str, packed: Path, recorded: Manifest, ledger: Ledger
+def write(
+    target: Path, names: Iterable[str], recorded: Manifest, store: Store, group: int, base: Base | None = None
 ) -> None:
-    """Store the archive `packed` and the manifest `recorded` of a release on the host, for later repairs."""
-    folder = repair.make_records(releases, digest, ledger)
-    files.write(folder / ARCHIVE, packed.read_bytes(), 0o600)
-    recorded.save(folder)
+    """Write these paths of a manifest below `target`, or link those of `base`; `group` reads closed ones."""
+    shared = set()
+    for name in sorted(names):
+        item = recorded.items[name]
+        if base and item.is_file and base.link(name, recorded, f"{target}/{name}"):
+            shared.add(name)
+            continue
+        content = store.read(item.content) if item.is_file else os.fsencode(item.content)
+        kind, is_program = "file" if item.is_file else item.kind, item.kind == manifest.PROGRAM
+        archive.write(archive.Entry(name, kind, content, is_program, name in recorded.closed), target, group)
+    if base:
+        base.link_bytecode(target, shared)
 
 
-def record_built(releases: VersionedDirectory, digest: str, only_code: bool, ledger: Ledger) -> None:
-    """Replace a release's stored archive and manifest by its present state, with built files and links. With
-    `only_code`, later checks compare only its code files.
-    """
+def record_built(releases: VersionedDirectory, digest: str, before: Manifest, ledger: Ledger) -> Manifest:
+    """Record a release as it is after a build, with built files and links; returns the new manifest."""
     path, folder = releases.path(digest), repair.make_records(releases, digest, ledger)
-    recorded = replace(Manifest.of(path), only_code=only_code)
-    unfinished = folder / f".{ARCHIVE}"
-    unfinished.touch(mode=0o600)
-    with tarfile.open(unfinished, mode="w:gz", compresslevel=1, format=tarfile.PAX_FORMAT) as packed:
-        for name in sorted(name for name, item in recorded.items.items() if item.kind != "special"):
-            # A file's second name would be stored as a hard link, which `archive.unpack` refuses.
-            packed.dereference = recorded.items[name].kind != manifest.LINK
-            packed.add(path / name, name, recursive=False)
-    unfinished.replace(folder / ARCHIVE)
-    recorded.save(folder)
+    built, store = Manifest.of(path, before), Store(releases.home)
+    built.items = {name: item for name, item in built.items.items() if item.kind != manifest.SPECIAL}
+    stored, has_archive = store.checksums(), (folder / ARCHIVE).exists()
+    for name, item in built.items.items():
+        if item.is_file and item.content not in stored:
+            store.add((path / name).read_bytes())
+        status = os.lstat(f"{path}/{name}")
+        # A shared file may be closed only because privacy.py has closed it in another release.
+        is_shared = item.is_file and status.st_nlink > 1 and not has_archive
+        if name in before.closed if is_shared else not status.st_mode & stat.S_IRWXO:
+            built.closed.add(name)
+    built.save(folder)
+    (folder / ARCHIVE).unlink(missing_ok=True)
+    return built
 
 
-def restore(releases: VersionedDirectory, digest: str, group: int, ledger: Ledger) -> list[dict[str, str]]:
-    """Undo changes made by hand in a release, from its stored archive. Returns a list with one {message,
-    hint} if there were any, else []. `group` may read the files that are not public.
-    """
-    folder, path = releases.records(digest), releases.path(digest)
-    recorded, began = Manifest.read(folder), time.time()
-    if recorded is None or not (folder / ARCHIVE).is_file():
-        return []
+def restore(
+    releases: VersionedDirectory, digest: str, group: int, ledger: Ledger
+) -> tuple[list[Difference], list[dict[str, str]]]:
+    """Undo changes made by hand in a release; returns them, and a {message, hint} if they were undone."""
+    recorded, began = Manifest.read(releases.records(digest)), time.time()
+    differences = recorded.differences(releases.path(digest), added=True) if recorded else []
+    if recorded is None or (differences and not recorded_whole(releases, digest)):
+        return differences, []
     notes = []
-    if differences := recorded.differences(path, added=True):
+    if differences:
         notes.append(repair.set_aside(releases, digest, differences, ledger))
         repair.outdate_services(releases, digest, ledger)
         put_back(releases, digest, recorded, differences, group)
         repair.outdate_services(releases, digest, ledger)
     recorded.verified = began
     recorded.save(repair.make_records(releases, digest, ledger))
-    return notes
+    return differences, notes
 
 
 def put_back(
     releases: VersionedDirectory, digest: str, recorded: Manifest, differences: list[Difference], group: int
 ) -> None:
-    """Undo a release's `differences` from its manifest `recorded`: restore files from its stored archive, and
-    remove added ones. `group` may read the files that are not public.
-    """
+    """Undo a release's `differences` from its manifest `recorded`; `group` may read the closed files."""
+    if (packed := releases.records(digest) / ARCHIVE).is_file():
+        recorded.closed = transfer.receive(releases.home, packed).closed
+    changed = {difference.name for difference in differences}
+    below = tuple(f"{name}/" for name, item in recorded.items.items() if name in changed and not item.is_file)
+    names = [name for name in recorded.items if name in changed or name.startswith(below)]
     # Beside the release, so that files are replaced in one step.
-    with tempfile.TemporaryDirectory(prefix=".", dir=releases.root) as temporary:
-        original = Path(temporary) / "release"
-        archive.unpack(releases.records(digest) / ARCHIVE, original, group)
-        for name, item in recorded.items.items():
-            if item.kind == manifest.LINK and Path(item.content).is_absolute():
-                files.make_directories((original / name).parent)
-                (original / name).unlink(missing_ok=True)
-                (original / name).symlink_to(item.content)
-        for difference in differences:
-            added = difference.how == manifest.ADDED
-            _replace(releases.path(digest) / difference.name, None if added else original / difference.name)
+    with tempfile.TemporaryDirectory(prefix=".", dir=releases.root) as original:
+        for name in changed:
+            Path(original, name).parent.mkdir(parents=True, exist_ok=True)
+        write(Path(original), names, recorded, Store(releases.home), group)
+        for name, how in differences:
+            _replace(releases.path(digest) / name, None if how == manifest.ADDED else Path(original, name))
 
 
 def _replace(path: Path, original: Path | None) -> None:

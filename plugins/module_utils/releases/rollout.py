@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import socket
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -11,11 +12,11 @@ from .. import seal
 from ..ledger import ROOT, Ledger, unseal
 from ..services import resting, supervisor
 from ..services.description import Service
-from . import history
+from . import history, privacy, restore
 from .error import DeploymentError
 from .handover import temporary_of
 from .history import History, Release
-from .import_check import import_check
+from .import_check import account, import_check
 from .rolling import Failed, Rolling, alone_in
 from .side_by_side import VersionedDirectory
 from .trial import TasksFail, Trial
@@ -104,11 +105,15 @@ class Rollout:
         """Import the application from an earlier release and its environment (`pair`) with the present
         settings, before a rollback. Raises DeploymentError if that fails.
         """
-        release, venv = (
-            VersionedDirectory(self.home, "release").path(pair.release),
-            VersionedDirectory(self.home, "venv").path(pair.venv),
-        )
-        application = self.application
+        releases, application = VersionedDirectory(self.home, "release"), self.application
+        release, venv = releases.path(pair.release), VersionedDirectory(self.home, "venv").path(pair.venv)
+        # An edit by hand in a later release may have changed a shared file. A full disk stops no rollback.
+        with suppress(OSError):
+            ids = account(application.user)
+            if restore.restore(
+                releases, pair.release, ids.get("group", -1), Ledger(self.owner, self.ledgers)
+            )[0]:
+                privacy.close(releases, ids)
         if application.module:
             python = venv / "bin" / "python"
             import_check(application.module, release, python, application.user, application.environment_file)

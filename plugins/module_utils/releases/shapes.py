@@ -63,6 +63,7 @@ class Note(TypedDict, total=False):
     domain: str
     import_seconds: float
     public: list[str]
+    named_by_manifest: bool
     # Of an environment.
     python: str
     celery_set: str

@@ -169,7 +169,7 @@ def uv_for(params: Mapping[str, Any], home: Path, python: str, ledger: Ledger) -
     """Find uv, or install it with the interpreter `python` when the host has none."""
     environment = uv.environment(params["ca_file"], params["index"])
     if params["archive"]:
-        archive.unpack(Path(params["archive"]), sent_packages_directory(params))
+        archive.unpack(archive.entries_in(Path(params["archive"])), sent_packages_directory(params))
         environment[requirements.SENT] = str(sent_packages_directory(params))
     if params["own_lock"]:
         # Search all package indexes for a locked version, and not only the first that has the package.

@@ -74,8 +74,8 @@ def judge_space(
 
 
 def release_bytes(entries: Iterable[Entry]) -> int:
-    """The space for a release of these files: whole blocks for them, their bytecode and two archives."""
-    return sum(4 * len(entry.content) + 2 * 4096 for entry in entries)
+    """The most that a release needs: whole blocks for its files, bytecode, archive and stored contents."""
+    return sum(4 * entry.size + 2 * 4096 for entry in entries)
 
 
 def judge_memory(

@@ -37,13 +37,19 @@ class Replacement:
     def has_other_files(self) -> bool:
         """Whether the source differs from the running release."""
         if self.in_use and not self.running["checksum"]:
-            return self.in_use["release"] not in self.source.checksums[:1]
-        return self.running["checksum"] != self.source.origin["checksum"]
+            return self.in_use["release"] not in self._checksums
+        return self.running["checksum"] not in self._checksums
+
+    @cached_property
+    def _checksums(self) -> list[str]:
+        """The checksums under which the host may know the source, with and without its packages."""
+        earlier = self.source.earlier_checksums() if self.in_use and self.in_use["earlier"] else []
+        return [*self.source.checksums[:1], self.source.origin["checksum"], *earlier]
 
     @property
     def was_rolled_back(self) -> bool:
         """Whether the source is one that `up` does not put in use again."""
-        return bool(self.in_use and self.source.origin["checksum"] in self.in_use["refused"])
+        return bool(self.in_use and set(self._checksums) & set(self.in_use["refused"]))
 
     @property
     def is_own(self) -> bool:

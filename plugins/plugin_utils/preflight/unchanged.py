@@ -79,6 +79,12 @@ def save(
     elsewhere than a directory of this machine, because only Ansible finds out whether that has changed.
     """
     is_here = all(source.tree and not source.shown.startswith("git+") for source in sources)
+    paths = set(read["for_sources"])
+    for root, entries in ((source.tree.resolve(), source.entries) for source in sources if source.tree):
+        # A source's folders stand for its files.
+        paths -= {entry.path for entry in entries}
+        paths |= {str(root), *(f"{root}/{entry.name}" for entry in entries if entry.kind == "directory")}
+    read = {**read, "for_sources": sorted(paths)}
     with locked(state):
         saved = run_record.read(state)
         before = saved if saved.get("run") == run else {}

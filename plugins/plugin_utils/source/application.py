@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ...module_utils.releases import archive
+from ...module_utils.releases.manifest import Manifest
 from ...module_utils.releases.origin import Origin, git_state, origin_of
 from ...module_utils.virtualenv.pythons import Wish
 from ..collection import SAMPLE
@@ -19,7 +20,19 @@ from ..fingerprint import checksum
 from ..schema.app_types import App
 from ..schema.stack_types import StackVariables
 from ..stack.apps import variable_of
-from . import celery_series, folder, git_origin, groups, location, lock, origins, project, python_wish, wheel
+from . import (
+    celery_series,
+    checksums,
+    folder,
+    git_origin,
+    groups,
+    location,
+    lock,
+    origins,
+    project,
+    python_wish,
+    wheel,
+)
 from .commands import Tools
 from .error import CommandError, NoVersionError, ProjectError
 from .git import Repository
@@ -84,6 +97,7 @@ class Application:
     tree: Path | None = None
     root: Path | None = None
     entries: list[archive.Entry] = field(default_factory=list)
+    listed: Manifest = field(default_factory=Manifest)
     package: str = ""
     existing: str = ""
     packages: Packages = field(default_factory=Packages)
@@ -105,6 +119,12 @@ class Application:
             return None
         is_ancestor = git_origin.is_ancestor(self.tree, other["commit"])
         return is_ancestor or git_origin.has_files_of(self.tree, other) or is_ancestor
+
+    def earlier_checksums(self) -> list[str]:
+        """The checksums that Rabbitry up to 1.3.0 gave to the files, alone and with their packages."""
+        of_files = archive.digest(self.entries)
+        of_packages = self.checksums[1:-1] if git_state(self.origin) else self.checksums[1:]
+        return [of_files, checksum([of_files, *of_packages])]
 
     @property
     def identity(self) -> str:
@@ -276,12 +296,14 @@ class _Resolved(Application):
         decisions = self.decisions
         self.tree = root
         self.entries = folder.read(root, decisions.exclude, status)
-        self.checksums.append(archive.digest(self.entries))
         files = [entry.name for entry in self.entries if entry.kind == "file"]
         pyproject = next((entry.content for entry in self.entries if entry.name == "pyproject.toml"), None)
         project_files = project.read(files, pyproject)
         is_importable = project.has_module(files, decisions.module)
         is_built = project.is_to_be_built(project_files, decisions.module, decisions.install, is_importable)
+        if not is_built:
+            self.listed = checksums.manifest_of(self.entries, root, self.tools.cache)
+        self.checksums.append(archive.digest(self.entries) if is_built else checksums.digest(self.listed))
         if not decisions.requirements and not decisions.venv:
             self.packages = lock.of_project(root, self.tools, decisions.poetry, is_built, decisions.chosen)
         if is_built and not project_files.can_be_built:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from pathlib import PurePosixPath
 
 PARTS = {"**/": "(?:.*/)?", "/**": "/.*", "*": "[^/]*", "?": "[^/]"}
 TOKEN = re.compile(r"\*\*/|/\*\*$|\*+|\?|\[!?\]?[^]]*\]|\\.|.", re.S)
@@ -22,8 +21,8 @@ class Patterns:
         for pattern, only_directories, is_positive in reversed(self.rules):
             if (is_directory or not only_directories) and pattern.fullmatch(path):
                 return is_positive
-        above = str(PurePosixPath(path).parent)
-        return None if above == "." else self.match(above, is_directory=True)
+        above = path.rpartition("/")[0]
+        return self.match(above, is_directory=True) if above and self.rules else None
 
 
 def _rule(line: str) -> tuple[re.Pattern[str], bool, bool]:

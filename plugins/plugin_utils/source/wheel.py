@@ -100,9 +100,7 @@ def of_entries(entries: list[archive.Entry], tools: Tools, root: Path) -> Path:
     """Build a wheel from a copy of these files, so that the build leaves nothing behind in `root`."""
 
     def unpacked(folder: Path) -> Path:
-        packed = folder / "source.tar.gz"
-        packed.write_bytes(archive.pack(entries))
-        archive.unpack(packed, folder / "source")
+        archive.unpack(entries, folder / "source")
         return folder / "source"
 
     with tempfile.TemporaryDirectory(prefix="rabbitry-") as folder:

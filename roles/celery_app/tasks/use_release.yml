@@ -6,6 +6,7 @@
       home: "{{ celery_app_home }}"
       source: "{{ __celery_app_built.source.root }}"
       exclude: "{{ celery_app_exclude }}"
+      cache: "{{ celery_app_cache }}"
       package: "{{ [__celery_app_built.source.shown, __celery_app_built.source.identity] | join(' ') if __celery_app_built.source.package else '' }}"
       existing: "{{ __celery_app_built.source.existing }}"
       origin: "{{ __celery_app_built.source.origin }}"

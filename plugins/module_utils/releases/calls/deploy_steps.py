@@ -43,9 +43,10 @@ class StepResult(TypedDict, total=False):
 
 
 class Locked(TypedDict):
-    """What a host runs at the moment when it is locked."""
+    """What a host runs at the moment when it is locked, and its `offer` of the files that it has."""
 
     in_use: InUse | None
+    offer: str
 
 
 def lock(who: Mapping[str, object], home: str) -> Locked | None:
@@ -54,18 +55,19 @@ def lock(who: Mapping[str, object], home: str) -> Locked | None:
     """
     from ...services import out_of_service
     from ..history import in_use
+    from ..transfer import offer
 
     try:
         out_of_service.read().refuse()
         current_run.begin(who, whole=False)
     except (current_run.Busy, *REPORTED):
         return None
-    return {"in_use": in_use(home)}
+    return {"in_use": in_use(home), "offer": offer(Path(home))}
 
 
 def build(params: ReleaseArguments, archive: str) -> StepResult:
-    """Build a release and run its commands, while the old release runs on. `archive` has its files in base64,
-    and may be "" if the host has them.
+    """Build a release and run its commands, while the old release runs on. `archive` has in base64 what the
+    host's offer lacks, and may be "" if the host has the release.
     """
     from ..install import converge
 

@@ -14,6 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin imp
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import fingerprint, reads, run_record
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import COLLECTION
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import deploy as preflight
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import checksums
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application import sources
 
 from rabbitry import report
@@ -70,7 +71,7 @@ class Site:
     def call(self, connection: Connection, call) -> object:
         self.calls.append((call.function, connection.host.name, call.arguments))
         usual = {
-            "lock": {"in_use": None},
+            "lock": {"in_use": None, "offer": ""},
             "build": {"changed": True, "digest": "new", "venv": "same", "report": REPORT},
             "switch": {"changed": True, "judged": {"tasks.add": {"ended": 1}}},
         }
@@ -131,7 +132,7 @@ def test_a_host_with_all_workers_restarts_its_beat_in_the_same_call(make) -> Non
 def test_hosts_and_record_get_the_digest_that_preflight_would_compute(make) -> None:
     site = make()
     site.deploy()
-    files = archive.digest(archive.read(site.source, lambda *_: False))
+    files = checksums.digest(checksums.manifest_of(archive.read(site.source), site.source, None))
     application = fingerprint.compose({"application:app": [[files], {}]})
     digests = {host: f"{application} variables={host}" for host in GROUPS}
     assert {host: given["digest"] for host, given in site.given("finish")} == digests
@@ -226,7 +227,10 @@ def test_a_newer_commit_on_a_host_is_replaced_only_on_request(make, capsys) -> N
     running = origin_of(
         {"commit": "f" * 40, "source": "/home/ann/shop", "checksum": "x", "ignored": [".env"]}
     )
-    site.answers["lock", "web2"] = {"in_use": {"release": "a" * 16, "origin": running, "refused": []}}
+    site.answers["lock", "web2"] = {
+        "in_use": {"release": "a" * 16, "origin": running, "refused": [], "earlier": []},
+        "offer": "",
+    }
     with pytest.raises(StackError, match=r"ffffffff.* runs on web2") as caught:
         site.deploy()
     assert caught.value.faults[0].kind == "other_commit"

@@ -58,7 +58,7 @@ def environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Environment:
         "sources": [str(team / "projects/shop")],
         "read": {
             "opened": [str(team / name) for name in ("key", "looked-for.txt", "projects/shop/.env")],
-            "for_sources": [str(team / "wheels")],
+            "for_sources": [str(team / "wheels"), str(team / "projects/shop")],
             "tested": {str(team / "flag"): ""},
             "stored": [str(found.state / "token")],
             "environment": ["SHOP_VHOST"],
@@ -105,6 +105,13 @@ def test_nothing_has_changed(environment: Environment) -> None:
 def test_each_input_counts(environment: Environment, change: Callable[[Path], object]) -> None:
     change(environment.root)
     assert not unchanged.are_inputs_unchanged(environment, HOST)
+
+
+def test_a_folder_that_no_release_has_is_not_looked_into(environment: Environment) -> None:
+    (media := environment.root / "projects/shop/media").mkdir()
+    unchanged.remember(environment, time.time() + SOON, HOST)
+    (media / "upload.png").touch()
+    assert unchanged.are_inputs_unchanged(environment, HOST)
 
 
 def test_a_run_that_has_read_what_is_not_recorded_is_left_to_ansible(environment: Environment) -> None:

@@ -120,6 +120,17 @@ def test_a_hard_link_to_anothers_file_is_told_and_not_touched(data: Path) -> Non
     assert shadow.stat().st_uid == 65534
 
 
+@AS_ROOT
+def test_a_file_that_releases_share_is_given_back_to_root(data: Path) -> None:
+    (data / "aof/shared").hardlink_to(data / "dump.rdb")
+    (data.parent / "outside").hardlink_to(data / "dump.rdb")
+    os.chown(data / "dump.rdb", 65534, 65534)
+    assert {type(one) for one in walk(data, act=True, guarded=False)} == {Sign}
+    (data.parent / "outside").unlink()
+    assert [type(one) for one in walk(data, act=True, guarded=False)] == [Deviation]
+    assert (data / "aof/shared").stat().st_uid == 0
+
+
 def test_a_hard_link_to_ones_own_file_only_loses_permissions(data: Path) -> None:
     other = data.parent / "other"
     other.touch(mode=0o600)

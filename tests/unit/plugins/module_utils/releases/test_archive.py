@@ -68,7 +68,7 @@ def test_digest_sees_every_real_change(source: Path, change: str) -> None:
 def test_unpacked_release_is_the_source_and_not_writable_by_others(source: Path, tmp_path: Path) -> None:
     packed, target = tmp_path / "release.tar.gz", tmp_path / "release"
     packed.write_bytes(archive.pack(archive.read(source)))
-    archive.unpack(packed, target)
+    archive.unpack(archive.entries_in(packed), target)
     assert digest(target) == digest(source)
     assert stat.S_IMODE((target / "run").stat().st_mode) == 0o755
     assert stat.S_IMODE((target / "shop" / "__init__.py").stat().st_mode) == 0o644
@@ -86,7 +86,9 @@ def test_what_others_cannot_read_is_for_root_and_the_group(
     packed.write_bytes(archive.pack(archive.read(source)))
     given = []
     monkeypatch.setattr(os, "chown", lambda path, user, group: given.append((path.name, user, group)))
-    archive.unpack(packed, target, 4711)
+    target.mkdir()
+    for entry in archive.entries_in(packed):
+        archive.write(entry, target, 4711)
     found = {name: (target / name).stat() for name in (".env", "keys", "run")}
     assert {name: stat.S_IMODE(one.st_mode) for name, one in found.items()} == {
         ".env": 0o640,
@@ -139,11 +141,19 @@ def test_an_archive_that_leads_out_is_not_unpacked(tmp_path: Path, name: str) ->
     with tarfile.open(packed, "w:gz") as members:
         members.addfile(tarfile.TarInfo(name))
     with pytest.raises(archive.BundleError, match="is outside of the release"):
-        archive.unpack(packed, tmp_path / "release")
+        archive.unpack(archive.entries_in(packed), tmp_path / "release")
 
 
 def test_a_damaged_archive_is_named(tmp_path: Path) -> None:
     packed = tmp_path / "half.tar.gz"
     packed.write_bytes(b"\x1f\x8b half")
     with pytest.raises(archive.BundleError, match=r"half\.tar\.gz` is damaged"):
-        archive.unpack(packed, tmp_path / "release")
+        archive.unpack(archive.entries_in(packed), tmp_path / "release")
+
+
+def test_a_dump_is_refused_by_its_name_before_a_file_is_read(source: Path, monkeypatch) -> None:
+    (source / "dump.sql").touch()
+    os.truncate(source / "dump.sql", 3 << 30)
+    monkeypatch.delattr(archive.Entry, "content")
+    with pytest.raises(archive.SurplusError, match=r"the largest is `dump\.sql`, with 3072 MiB"):
+        archive.read(source)

@@ -2,88 +2,24 @@
 
 from __future__ import annotations
 
-import os
-import pwd
 import shutil
-import sys
-import tempfile
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.drift.differences import drift
-from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import writes
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, import_check, install
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import (
+    archive,
+    import_check,
+    install,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 
-IS_ROOT = os.geteuid() == 0
-# An interpreter that the account `nobody` can run.
-PYTHON = "/usr/bin/python3" if IS_ROOT else sys.executable
-as_root = pytest.mark.root("only root gives an application an account of its own")
-# In place of trial.py, which needs Celery.
-TRIAL = (
-    Path(writes.__file__).read_text()
-    + "\nimport json\nwatch_writes()\n__import__(sys.argv[1])\nprint(json.dumps({'writes': writes()}))\n"
-)
-HERE = "import os, pathlib\nHERE = pathlib.Path(__file__).parent\n"
-
-
-class Host:
-    def __init__(self, root: Path) -> None:
-        self.root, self.app, self.home, self.data = root, root / "app", root / "home", root / "data"
-        self.current, self.user = self.home / "current", "nobody" * IS_ROOT
-        self.data.mkdir()
-        os.chown(self.data, pwd.getpwnam("nobody").pw_uid if IS_ROOT else -1, -1)
-        (root / "celery.env").write_text('GIVEN="yes"\n')
-
-    def ships(self, files: dict[str, str]) -> None:
-        for name, text in files.items():
-            (self.app / name).parent.mkdir(parents=True, exist_ok=True)
-            (self.app / name).write_text(text)
-
-    def up(self, venv: str = "one", is_check: bool = False, **more: object) -> dict:
-        if not (programs := self.home / f"venvs/{venv}/bin").exists():
-            programs.mkdir(parents=True)
-            (programs / "python").symlink_to(PYTHON)
-        entries = archive.read(self.app)
-        (self.root / "archive").write_bytes(archive.pack(entries))
-        given = {
-            "owner": "celery_app", "home": str(self.home), "venv": f"{self.home}/venvs/{venv}", "keep": 2,
-            "switch": True, "commands": [], "command_seconds": 30, "again": False, "queues": [], "pools": [],
-            "programs": [], "module": "shop", "user": self.user, "existing": "", "data": str(self.data),
-            "environment_file": str(self.root / "celery.env"), "archive": str(self.root / "archive"),
-            "digest": archive.digest(entries), "writable": [], "build_commands": [], "collectstatic": True,
-            "public": [], "beat": False, "before_servers": False, "keeps_backend": False,
-        }  # fmt: skip
-        return install.converge(given | more, is_check)
-
-    def runs(self, code: str) -> str:
-        """What the application's account gets of some code in the release in use."""
-        done = import_check.run_as(self.user, [PYTHON, "-c", code], self.current, 30)
-        return (done.stdout + done.stderr).strip()
-
-    def drifts(self) -> list[str]:
-        entries = Ledger("celery_app", self.root / "ledger").entries
-        return [why for entry in entries if entry["kind"] == "release" and (why := drift(entry))]
+from tests.unit.release_host import HERE, TRIAL, Host, as_root, prepared_host
 
 
 @pytest.fixture
 def host(monkeypatch: pytest.MonkeyPatch) -> Iterator[Host]:
-    def imported(module, release, python, user, file, *_):
-        done = import_check.run(python, (TRIAL, module), release, user, file, 30)
-        return import_check.read_result(done, module, release, user, file)
-
-    mask = os.umask(0o022)
-    with tempfile.TemporaryDirectory() as folder:
-        Path(folder).chmod(0o755)
-        monkeypatch.setattr(install, "import_check", imported)
-        monkeypatch.setattr(install, "Ledger", lambda owner: Ledger(owner, Path(folder, "ledger")))
-        monkeypatch.setattr(install, "compile_bytecode", lambda *_: None)
-        host = Host(Path(folder).resolve())
-        host.ships({"shop.py": HERE})
-        yield host
-    os.umask(mask)
+    with prepared_host(monkeypatch) as found:
+        yield found
 
 
 BUILD = [["sh", "-c", "mkdir -p built; id -un > built/by; echo run >> built/runs; touch $HOME/cache"]]
@@ -269,7 +205,7 @@ def test_what_the_release_in_use_has_in_a_folder_moves_with_it(host: Host) -> No
     install.restore.record_built(
         install.VersionedDirectory(host.home, "release"),
         host.current.resolve().name,
-        True,
+        install.Manifest(only_code=True),
         install.Ledger("x"),
     )
     (host.current / "var/cat").write_text("cat")

@@ -176,7 +176,8 @@ def edit_unseen(path: Path) -> None:
 @pytest.fixture
 def shop(home: Home, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The release in use of an application that has an account of its own, and one service."""
-    monkeypatch.setattr(install, "account", lambda _: {"user": os.getuid() or 1, "group": os.getgid()})
+    for module in (install, install.release_files):
+        monkeypatch.setattr(module, "account", lambda _: {"user": os.getuid() or 1, "group": os.getgid()})
     (home.root / "app/billing").mkdir()
     (home.root / "app/billing/rates.py").write_text("rate = 1")
     (home.root / "app/start").write_text("#!/bin/sh")
@@ -287,7 +288,8 @@ def test_records_go_with_their_release(home: Home) -> None:
         (home.root / "app/shop.py").write_text(f"# {number}")
         home.converge(keep=2)
     kept = {f"release-{path.name}" for path in home.path.glob("releases/*")}
-    assert {path.name for path in home.path.glob("repair/*")} == kept and len(kept) == 2
+    assert {path.name for path in home.path.glob("repair/*")} == {*kept, "contents"}
+    assert len(kept) == len([*home.path.glob("repair/contents/*")]) == 2
 
 
 def test_a_lower_number_to_keep_arrives_without_a_new_release(home: Home) -> None:

@@ -6,9 +6,11 @@ import shutil
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import origin_of
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import replacement
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.replacement import Replacement, Verdict
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import checksums
 
 from tests.unit.plugins.plugin_utils.source.projects import Clone
 
@@ -20,8 +22,15 @@ def ann(tmp_path: Path) -> Clone:
     return made
 
 
-def judge(running, source, *, is_local=False, refused=(), deploys=False, any_commit=False, **more) -> Verdict:
-    in_use = running and {"release": running.checksums[0], "origin": running.origin, "refused": refused}
+def judge(
+    running, source, *, is_local=False, refused=(), earlier=(), deploys=False, any_commit=False, **more
+) -> Verdict:
+    in_use = running and {
+        "release": running.checksums[0],
+        "origin": running.origin,
+        "refused": refused,
+        "earlier": earlier,
+    }
     one = Replacement(name="", host="web1", source=source, in_use=in_use, is_local=is_local)
     return replacement.judge({"app": one}, deploys=deploys, any_commit=any_commit, **more)
 
@@ -133,3 +142,12 @@ def test_no_host_gets_the_older_source_while_another_keeps_its_release() -> None
     assert not list(replacement.judge_hosts(work))
     (fault,) = replacement.judge_hosts(work | {"web3": {"replaced": ["app"]}})
     assert fault.message.startswith("web3 would get other code of `app` than web1")
+
+
+def test_a_source_is_known_by_the_checksum_that_1_3_gave_it(ann: Clone, monkeypatch) -> None:
+    with monkeypatch.context() as then:
+        then.setattr(checksums, "manifest_of", lambda entries, *_: entries)
+        then.setattr(checksums, "digest", archive.digest)
+        running = ann.read()
+    assert judge(running, ann.read()).replaced == ["app"]
+    assert judge(running, ann.read(), earlier=running.checksums[:1]) == Verdict()

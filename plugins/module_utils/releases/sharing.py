@@ -1,0 +1,91 @@
+"""Lets a new release share its unchanged files with the release in use, by hard links.
+
+A shared file is never changed: `access.unshare` comes before each change of its content, owner, mode or time.
+"""
+
+from __future__ import annotations
+
+import os
+import stat
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path, PurePosixPath
+
+from . import manifest, privacy, repair
+from .manifest import Manifest
+from .shapes import Account
+from .side_by_side import VersionedDirectory
+from .store import Store
+
+
+@dataclass(frozen=True)
+class Base:
+    """The release at `path`, whose files a new release may share; `group` reads its closed files."""
+
+    path: str
+    recorded: Manifest
+    group: int
+
+    @classmethod
+    def in_use(cls, releases: VersionedDirectory, account: Account, public: Sequence[str]) -> Base | None:
+        """The release in use; None if the application can write to it, or has further `public` paths now."""
+        digest = repair.in_use(releases)
+        recorded = Manifest.read(releases.records(digest))
+        if recorded is None or recorded.only_code or not account.get("user"):
+            return None
+        is_as_open = {str(PurePosixPath(one)) for one in public} <= set(privacy.public_of(releases, digest))
+        return cls(str(releases.path(digest)), recorded, account["group"]) if is_as_open else None
+
+    def link(self, name: str, wanted: Manifest, target: str) -> bool:
+        """Make `target` a further name of the file `name`, if that is as `wanted`; returns whether it is."""
+        item, mode, path = wanted.items[name], wanted.mode(name), f"{self.path}/{name}"
+        if self.recorded.items.get(name) != item or (
+            name in self.recorded.closed and name not in wanted.closed
+        ):
+            return False
+        try:
+            status = os.lstat(path)
+            # privacy.py may have closed it, and would do so again.
+            is_closed = (stat.S_IMODE(status.st_mode), status.st_gid) == (mode & 0o750, self.group)
+            is_open = stat.S_IMODE(status.st_mode) == mode and name not in wanted.closed
+            if (
+                status.st_uid == os.geteuid()
+                and (is_open or is_closed)
+                and self.recorded.has(path, item, status)
+            ):
+                os.link(path, target)
+                return True
+        except OSError:
+            pass  # not each file system has hard links
+        return False
+
+    def link_bytecode(self, release: Path, shared: Collection[str]) -> None:
+        """Share the bytecode of the `shared` modules too."""
+        for folder in {name[: name.rfind("/") + 1] for name in shared if name.endswith(".py")}:
+            with suppress(OSError), os.scandir(f"{self.path}/{folder}__pycache__") as found:
+                (cache := release / folder / "__pycache__").mkdir()
+                cache.chmod(0o755)
+                for entry in found:
+                    if f"{folder}{entry.name.rpartition('.cpython-')[0]}.py" in shared:
+                        os.link(entry.path, f"{cache}/{entry.name}", follow_symlinks=False)
+
+    def replace_copies(self, release: Path, built: Manifest) -> None:
+        """Share the files that a build has left as they were, or has made as it did before."""
+        temporary = release / f".{os.getpid()}.rabbitry"
+        for name, item in built.items.items():
+            path = f"{release}/{name}"
+            if item.is_file and os.lstat(path).st_nlink == 1 and self.link(name, built, str(temporary)):
+                temporary.replace(path)
+
+
+@contextmanager
+def relinking(releases: VersionedDirectory, intact: Sequence[str]) -> Iterator[None]:
+    """A block that adds or removes releases, after which the `intact` ones need not be read again."""
+    try:
+        yield
+    finally:
+        with suppress(OSError):
+            Store(releases.home).prune()
+            for folder in filter(Path.is_dir, map(releases.records, intact)):
+                (folder / manifest.RELINKED).touch(0o600)

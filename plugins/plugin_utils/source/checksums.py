@@ -1,0 +1,55 @@
+"""Lists a source's files with their checksums, and reads only those that have changed since the last time."""
+
+from __future__ import annotations
+
+import json
+import os
+import time
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from ...module_utils import files
+from ...module_utils.releases.archive import Entry
+from ...module_utils.releases.manifest import LAG, Manifest
+from ...module_utils.releases.transfer import item_of
+
+# Seconds between two times of a file system that has no fractions of a second.
+COARSE = 2.0
+
+
+def manifest_of(entries: Sequence[Entry], root: Path, cache: Path | None) -> Manifest:
+    """The manifest of the `entries` of the folder `root`; checksums are remembered in the folder `cache`.
+
+    As for git, a file is unchanged while its inode, size and both times are, and a file that was changed just
+    now may change again within the same tick of the clock. Raises BundleError.
+    """
+    # Each commit of a `git+` source has a new folder in the cache.
+    key = "git" if cache and root.is_relative_to(cache) else files.digest(os.fsencode(root.resolve()))[:16]
+    path, before, now = cache and cache / f"checksums-{key}.json", {}, {}
+    with suppress(OSError, ValueError, TypeError):
+        before = dict(json.loads(path.read_bytes())) if path else {}
+    listed, began = Manifest(closed={entry.name for entry in entries if entry.closed}), time.time()
+    for entry in entries:
+        if not (seen := entry.status):
+            listed.items[entry.name] = item_of(entry)
+            continue
+        state = f"{seen.st_ino} {seen.st_size} {seen.st_mtime_ns} {seen.st_ctime_ns} {entry.name}"
+        item = listed.items[entry.name] = item_of(entry, before.get(state, ""))
+        if seen.st_ctime < began - (LAG if seen.st_ctime % 1 else COARSE):
+            now[state] = item.content
+    if path and now != before:
+        with suppress(OSError):
+            path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+            files.write(path, json.dumps(now).encode(), 0o600)
+    return listed
+
+
+def digest(listed: Manifest) -> str:
+    """A checksum of a source in 16 hexadecimal digits: of names, contents, links and permissions.
+
+    If every file is closed to other accounts, that comes from the umask of a checkout and does not count.
+    """
+    has_permissions = not all(name in listed.closed for name, item in listed.items.items() if item.is_file)
+    closed = sorted(listed.closed) if has_permissions else []
+    return files.digest(json.dumps([listed.items, closed], sort_keys=True).encode())[:16]
