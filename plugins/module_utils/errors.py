@@ -49,11 +49,6 @@ def not_reached(host: str, reason: str, hint: str = "", log: tuple[str, ...] = (
     return Fault(message, hint or f"ssh {host} true", log, kind="unreachable", host=host)
 
 
-def adding(variable: str, *entries: object) -> str:
-    """The hint that adds to a list of the inventory. A whole list, once pasted, would drop the user's own."""
-    return f"add `{', '.join(map(str, entries))}` to the list `{variable}` in your group_vars"
-
-
 def editing(path: Path | str, key: str = "", line: int = 0) -> str:
     """The command that edits a file: at `line`, or where it has the YAML `key`."""
     with suppress(OSError):

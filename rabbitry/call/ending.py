@@ -10,8 +10,6 @@ from collections.abc import Callable
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import adding
-
 from rabbitry import report
 from rabbitry.call.application import Application, Sent
 from rabbitry.errors import Fault, StackError
@@ -107,7 +105,7 @@ def finish(application: Application, sent: Sent, wish: Wish) -> int:
 def _writable(error: str) -> str:
     """The hint for an error of a task that has written to a folder of its release; else ""."""
     denied = DENIED_IN_RELEASE.search(error)
-    return f"{adding('stack_app_writable', denied[1])}, then: ./inv up" if denied else ""
+    return f"write `stack_app_writable: [{denied[1]}]` in your group_vars, then: ./inv up" if denied else ""
 
 
 def wait(

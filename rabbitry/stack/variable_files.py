@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 import shlex
 from contextlib import suppress
@@ -12,11 +13,18 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import projects
 # How texts speak of that file; hosts and plugins do not know it.
 PLACE = re.compile(r"your group_vars|(?<![\w/])inventory/group_vars/all/stack\.yml")
 VARIABLE = re.compile(r"\b(?:stack|rabbitmq|redis|celery|flower)_[a-z_]+")
+# A list to which a hint adds; a host does not know the user's entries.
+ADDITION = re.compile(
+    r"(?P<before>hint:.*?(?P<variable>stack_app_(?:packages|writable|directories)): )"
+    r"(?P<list>\[[\w ,./+@-]+\])"
+)
 
 
 def with_paths(text: str, env: str, inventory: Path, settings: Path | None) -> str:
     """`text` with a path wherever it speaks of the file of variables. The first variable of each paragraph
     decides between the files of the environment `env` and the `settings` of the command's project.
+
+    A list to which a hint adds keeps the entries that it has in that file.
     """
 
     def with_path(paragraph: str) -> str:
@@ -24,6 +32,11 @@ def with_paths(text: str, env: str, inventory: Path, settings: Path | None) -> s
         variable = named[0] if named else ""
         return PLACE.sub(lambda _: _described(file_for(variable, env, inventory, settings)), paragraph)
 
+    def with_entries(hint: re.Match[str]) -> str:
+        path = file_for(hint["variable"], env, inventory, settings)
+        return hint["before"] + _with_entries(hint["list"], hint["variable"], path)
+
+    text = ADDITION.sub(with_entries, text)
     return "\n\n".join(map(with_path, text.split("\n\n"))) if PLACE.search(text) else text
 
 
@@ -42,6 +55,27 @@ def file_for(variable: str, env: str, inventory: Path, settings: Path | None) ->
     if settings and is_of_app:
         return settings
     return own if _has_key(inventory, env) or own.exists() else common
+
+
+def _with_entries(added: str, variable: str, path: Path) -> str:
+    """The YAML list `added`, after the entries that the file has for `variable`."""
+    import yaml
+
+    def entries(node: object) -> list[str]:
+        if not isinstance(node, dict):
+            return []
+        own = node.get(variable)
+        return (
+            [*map(str, own)]
+            if isinstance(own, list)
+            else [name for part in node.values() for name in entries(part)]
+        )
+
+    with suppress(OSError, yaml.YAMLError):
+        # This loader ignores tags such as `!vault`.
+        names = [*entries(yaml.load(path.read_bytes(), yaml.BaseLoader)), *yaml.safe_load(added)]
+        return yaml.safe_dump([*dict.fromkeys(names)], default_flow_style=True, width=math.inf).strip()
+    return added
 
 
 def _group_file(group: Path) -> Path:

@@ -6,7 +6,6 @@ import re
 from collections.abc import Iterable
 from pathlib import Path
 
-from ..errors import adding
 from . import versions
 
 # {family of systems: its package manager}
@@ -101,11 +100,11 @@ def system_packages(names: Iterable[str], family: str = "Debian") -> list[str]:
 
 
 def hint_for(said: str) -> str:
-    """The hint that installs the system packages whose absence caused the error message `said`; ""
+    """An inventory line that installs the system packages whose absence caused the error message `said`; ""
     when the message is not recognised.
     """
     names = packages_for(said)
-    return adding("celery_app_packages", *names) if names else ""
+    return f"celery_app_packages: [{', '.join(names)}]   # added to those that it has" if names else ""
 
 
 def packages_for(said: str, root: Path = Path("/")) -> list[str]:

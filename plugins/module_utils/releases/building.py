@@ -9,7 +9,6 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from ..errors import adding
 from . import commands, data_folders
 from .access import unshare_all, writable
 from .data_folders import DataFolders
@@ -91,13 +90,13 @@ class Build:
             name: task for name, task in written.items() if (release / name).resolve().is_relative_to(release)
         }
         named = data_folders.outermost(name for name in left if not data_folders.has_code(release / name))
-        hint = adding("celery_app_writable", *named)
+        line = f"celery_app_writable: [{', '.join([*self.steps.writable, *named])}]"
         for name, task in sorted(left.items()):
             has_code = data_folders.has_code(release / name)
             place = "beside its code" if name == "." else f"to `{name}`"
             yield {
                 "message": f"the task {task} writes {place}, which is read-only in a release",
-                "hint": "let the task write below $RABBITRY_DATA" if has_code else hint,
+                "hint": "let the task write below $RABBITRY_DATA" if has_code else line,
             }
 
     def _import(self, *, is_open: bool) -> Imported:
@@ -138,7 +137,7 @@ class Build:
             return []
         if not is_inside and not static["writable"]:
             message = f"static files are not collected: `{self.place.user}` cannot write to {static['root']}"
-            hint = f"{adding('celery_app_directories', static['root'])}; or celery_app_collectstatic: false"
+            hint = f"celery_app_directories: [{static['root']}]   # or celery_app_collectstatic: false"
             self.notes += [{"message": message, "hint": hint}] if self.steps.has_programs else []
             self.uncollected = True
             return []

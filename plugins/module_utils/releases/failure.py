@@ -9,7 +9,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from ..errors import adding
 from ..packages import libraries
 from ..tracebacks import MESSAGE_LINES, fatal_exceptions, with_first_cause
 
@@ -164,13 +163,13 @@ def _time_zone(output: str, links: Path) -> str:
     if not missing:
         return ""
     if not links.is_file():
-        return adding("celery_app_packages", "tzdata")
+        return "celery_app_packages: [tzdata]"
     rows = [
         line.split() for line in links.read_text(encoding="utf-8").splitlines() if line[:2] in ("Z ", "L ")
     ]
     zones = {row[2 if row[0] == "L" else 1]: row[1] for row in rows}
     if missing[1] in zones:
-        return f"{adding('celery_app_packages', 'tzdata-legacy')}; or call the zone {zones[missing[1]]}"
+        return f"celery_app_packages: [tzdata-legacy]   # or write its present name, {zones[missing[1]]}"
     similar = difflib.get_close_matches(missing[1], zones, 1)
     return f"write a zone that exists, such as `{zones[similar[0]] if similar else 'UTC'}`"
 
@@ -206,13 +205,13 @@ def _folder_hint(output: str, release: Path, environment_file: str) -> str:
         inside = path.relative_to(release if release in (path, *path.parents) else home).parts
         folder = next((part for part in inside if part not in ("current", "..")), "FOLDER")
         return (
-            f"a release is read-only: {own}{adding('celery_app_writable', folder)}; a command that builds "
+            f"a release is read-only: {own}write `celery_app_writable: [{folder}]`; a command that builds "
             "files of the release belongs in celery_app_build_commands"
         )
     if path.exists():
         return f"ls -ld {path}"
     creates = re.search(r"\bmk(?:dir|dirs)\(|\bmakedirs\(", output)
-    return adding("celery_app_directories", path if creates else path.parent)
+    return f"celery_app_directories: [{path if creates else path.parent}]"
 
 
 def _missing_folder_hint(output: str, release: Path) -> str:
@@ -224,7 +223,7 @@ def _missing_folder_hint(output: str, release: Path) -> str:
     folder = parent.relative_to(release)
     return (
         f"the release has no folder `{folder}`: if the application writes there, "
-        f"{adding('celery_app_writable', folder)}; otherwise put the folder into the source"
+        f"write `celery_app_writable: [{folder}]`; otherwise put the folder into the source"
     )
 
 

@@ -11,6 +11,7 @@ import pytest
 
 from rabbitry.errors import editing, paging
 from rabbitry.installation import for_this_installation
+from rabbitry.stack.variable_files import ADDITION, with_paths
 from tests.support.repository import python_files, text
 
 OF_ROOT = (
@@ -57,7 +58,12 @@ def test_no_hint_has(fault: str) -> None:
     assert re.search(pattern, example) and hints()
     found = [(path, hint) for path, hint in hints() if re.search(pattern, hint) and hint != "$EDITOR "]
     if "list" in fault:
-        found = [(path, hint) for path, hint in found if not path.startswith(NEW_LISTS)]
+        found = [
+            (path, hint)
+            for path, hint in found
+            if not path.startswith(NEW_LISTS)
+            and not ADDITION.search(f"hint: {hint.replace('celery_', 'stack_')}")
+        ]
     assert not found, "\n".join(map(str, found))
 
 
@@ -71,6 +77,14 @@ def test_an_editor_opens_the_line_of_a_key(tmp_path: Path, key: str, line: str) 
 def test_a_log_is_shown_without_less(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setenv("PATH", str(tmp_path))
     assert paging("up.log") == "more up.log"
+
+
+@pytest.mark.parametrize("own", ["[libmagic1, gcc]", "\r\n  - libmagic1\r\nsecret: !vault x"])
+def test_a_list_keeps_the_users_entries(tmp_path: Path, own: str) -> None:
+    settings = tmp_path / "settings.yml"
+    settings.write_text(f"stack_app_packages: {own}\n", encoding="utf-8-sig")
+    hint = with_paths("hint: stack_app_packages: [gcc, g++]", "local", tmp_path / "local.yml", settings)
+    assert hint == "hint: stack_app_packages: [libmagic1, gcc, g++]"
 
 
 def test_an_editor_is_named_for_who_has_chosen_none(monkeypatch: pytest.MonkeyPatch) -> None:

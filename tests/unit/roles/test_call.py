@@ -323,4 +323,4 @@ class TestSchedule:
 )
 def test_a_write_to_the_release_gets_its_line(path, folder):
     hint = ending._writable(f"PermissionError: [Errno 13] Permission denied: '{path}'")
-    assert f"add `{folder}` to the list `stack_app_writable`" in hint if folder else not hint
+    assert f"`stack_app_writable: [{folder}]`" in hint if folder else not hint

@@ -117,10 +117,7 @@ def test_a_failed_collectstatic_stops_only_a_site(host: Host, django) -> None:
 
 def test_a_static_root_outside_is_filled_as_soon_as_it_can_be_written(host: Host, django) -> None:
     django |= {"root": "/srv/static", "writable": False}
-    assert (
-        "add `/srv/static` to the list `celery_app_directories`"
-        in host.up(programs=["sh"])["notes"][0]["hint"]
-    )
+    assert "celery_app_directories: [/srv/static]" in host.up(programs=["sh"])["notes"][0]["hint"]
     django["writable"] = True
     assert host.up(programs=["sh"])["changed"] and (host.current / "static/calls").exists()
 
@@ -263,10 +260,7 @@ def test_a_folder_that_a_task_writes_to_gets_its_line(host: Host, monkeypatch: p
     monkeypatch.setitem(globals(), "TRIAL", TRIAL.replace("'writes': writes()", f"'writes': {found}"))
     host.ships({"shop.py": "", "pictures/one.txt": ""})
     hints = [note["hint"] for note in host.up(writable=["media"])["notes"] if note["hint"]]
-    assert hints == [
-        "let the task write below $RABBITRY_DATA",
-        "add `pictures` to the list `celery_app_writable` in your group_vars",
-    ]
+    assert hints == ["let the task write below $RABBITRY_DATA", "celery_app_writable: [media, pictures]"]
 
 
 @as_root

@@ -182,18 +182,14 @@ def test_a_write_into_a_release_is_told_where_to_write(tmp_path: Path) -> None:
     ):
         hint = explain([said], release, str(file)).hint
         assert "release is read-only" in hint and "/var/lib/rabbitry/data" in hint
-        assert f"add `{'media' if 'media' in said else 'FOLDER'}` to the list `celery_app_writable`" in hint
+        assert f"celery_app_writable: [{'media' if 'media' in said else 'FOLDER'}]" in hint
 
 
 def test_a_folder_elsewhere_is_to_be_declared(tmp_path: Path) -> None:
     said = ["PermissionError: [Errno 13] Permission denied: '/srv/no-such-media/new.txt'"]
-    assert explain(said, tmp_path).hint.startswith(
-        "add `/srv/no-such-media` to the list `celery_app_directories`"
-    )
+    assert explain(said, tmp_path).hint == "celery_app_directories: [/srv/no-such-media]"
     made = ["Traceback (most recent call last):", "    os.mkdir(path)", said[0].replace("/new.txt", "")]
-    assert explain(made, tmp_path).hint.startswith(
-        "add `/srv/no-such-media` to the list `celery_app_directories`"
-    )
+    assert explain(made, tmp_path).hint == "celery_app_directories: [/srv/no-such-media]"
     there = ["PermissionError: [Errno 13] Permission denied: '/dev/null'"]
     assert explain(there, tmp_path).hint == "ls -ld /dev/null"
 
@@ -202,7 +198,7 @@ def test_packages_of_the_system_are_named(tmp_path: Path, monkeypatch: pytest.Mo
     monkeypatch.setattr(libraries.versions, "manager", lambda root: "apt")
     monkeypatch.setattr(libraries.versions, "candidates", lambda root, names: {})
     said = "ImportError: failed to find libmagic.  Check your installation"
-    assert explain([said], tmp_path).hint.startswith("add `libmagic1` to the list `celery_app_packages`")
+    assert explain([said], tmp_path).hint == "celery_app_packages: [libmagic1]   # added to those that it has"
 
 
 def test_a_missing_part_of_a_package_is_no_missing_package(tmp_path: Path) -> None:
@@ -250,9 +246,9 @@ def test_a_missing_time_zone_has_its_package_or_its_spelling(tmp_path, monkeypat
         return explain([f"ValueError: Incorrect timezone setting: {zone}"], tmp_path).hint
 
     monkeypatch.setattr(failure, "ZONES", tmp_path / "tzdata.zi")
-    assert hint("US/Pacific").startswith("add `tzdata` to the list `celery_app_packages`")
+    assert hint("US/Pacific") == "celery_app_packages: [tzdata]"
     failure.ZONES.write_text("Z Europe/Berlin 0:53:28 - LMT 1893 Ap\nL America/Los_Angeles US/Pacific\n")
-    assert "`tzdata-legacy`" in hint("US/Pacific") and "America/Los_Angeles" in hint("US/Pacific")
+    assert "[tzdata-legacy]" in hint("US/Pacific") and "America/Los_Angeles" in hint("US/Pacific")
     assert hint("Europe/Berln") == "write a zone that exists, such as `Europe/Berlin`"
 
 
@@ -263,4 +259,4 @@ def test_a_missing_time_zone_has_its_package_or_its_spelling(tmp_path, monkeypat
 def test_a_folder_that_the_release_lacks_is_named(tmp_path, path, folder) -> None:
     said = f"FileNotFoundError: [Errno 2] No such file or directory: '{path.format(tmp_path)}'"
     hint = explain([said], tmp_path).hint
-    assert f"add `{folder}` to the list `celery_app_writable`" in hint if folder else hint == ""
+    assert f"`celery_app_writable: [{folder}]`" in hint if folder else hint == ""
