@@ -63,6 +63,8 @@ class RunRecord(TypedDict, total=False):
     hosts: dict[str, HostRecord]
     sources: list[str]
     """The folders of the applications."""
+    files: int
+    """The number of files in the largest source."""
     read: Read
     """What preflight has read on the controller."""
     inputs: str

@@ -19,7 +19,9 @@ from typing import Any
 # Methods that take options of `apply_async`; the first argument of those in BY_NAME may be a task's name.
 BY_NAME = ("send_task", "signature", "subtask", "Signature")
 SENDING = (*BY_NAME, "apply_async", "apply_async_on_commit", "set", "retry")
-RELEVANT = re.compile(r"\b(?:queue|countdown|eta)\s*=|send_task|[Ss]ignature\(|@[\w.]*task\b")
+# Patterns that begin with a fixed text are searched many times faster than their union.
+RELEVANT = [re.compile(rb"%s(?<!\w%s)\s*=" % (name, name)) for name in (b"queue", b"countdown", b"eta")]
+RELEVANT += map(re.compile, (rb"send_task", rb"ignature\(", rb"@[\w.]*task\b"))
 SKIPPED = re.compile(
     r"\..*|tests?|testing|test_.*|.*_tests?|conftest|docs?|examples?|migrations|node_modules"
 )
@@ -149,7 +151,7 @@ def files(root: Path) -> Iterator[Path]:
 def project_files(app: Any) -> dict[str, Path]:
     """{name: path} of the release's Python files, or of the application's package where that is installed."""
     here = Path.cwd()
-    found = {str(path.relative_to(here)): path for path in files(here)} if here != here.parent else {}
+    found = {str(path).removeprefix(f"{here}/"): path for path in files(here)} if here != here.parent else {}
     package = sys.modules.get(str(app.main).partition(".")[0])
     folders = map(Path, getattr(package, "__path__", ()))
     return found or {
@@ -157,20 +159,23 @@ def project_files(app: Any) -> dict[str, Path]:
     }
 
 
-def sources(app: Any) -> Iterator[Source]:
+@lru_cache
+def sources(app: Any) -> list[Source]:
     """The project's files that define or send tasks."""
     variables = [
         getattr(module, "__dict__", {}) for module in sys.modules.copy().values() if type(module) is type(sys)
     ]
     with_file = [variable for variable in variables if isinstance(variable.get("__file__"), str)]
+    found = []
     for name, path in project_files(app).items():
         with suppress(OSError, SyntaxError, ValueError), warnings.catch_warnings():
             warnings.simplefilter("ignore")
             content = path.read_bytes()
-            if RELEVANT.search(content.decode(errors="replace")):
+            if any(pattern.search(content) for pattern in RELEVANT):
                 same = (module for module in with_file if module["__file__"].endswith(name))
                 imported = next((module for module in same if path.samefile(module["__file__"])), None)
-                yield Source(name, ast.parse(content), imported)
+                found.append(Source(name, ast.parse(content), imported))
+    return found
 
 
 def task_of_call(source: Source, call: ast.Call) -> tuple[str, str]:
@@ -192,7 +197,7 @@ def read(app: Any) -> Calls:
 
     A queue is left out if its task may be another application's: a worker here would take it and drop it.
     """
-    found, parsed = Calls(), list(sources(app))
+    found, parsed = Calls(), sources(app)
     own = {getattr(task, "__name__", name): name for name, task in app.tasks.items()}
     others = {name for source in parsed for name in source.defined_tasks()} - own.keys()
     for source in parsed:

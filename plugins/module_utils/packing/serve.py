@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import gc
 import importlib
 import json
 import os
@@ -53,6 +54,8 @@ def _function(module: str, name: str) -> Any:
 
 
 def main() -> None:
+    # A large manifest has many small objects, and no cycles.
+    gc.set_threshold(50_000)
     request = json.loads(sys.stdin.buffer.read())
     # What root writes must not depend on the umask of whoever logged in.
     os.umask(0o022)

@@ -60,6 +60,7 @@ class Manifest:
     only_code: bool = False
     closed: set[str] = field(default_factory=set)
     relinked: float = 0.0
+    has_read_files: bool = False
 
     @classmethod
     def of(cls, directory: Path, before: Manifest | None = None) -> Manifest:
@@ -132,7 +133,10 @@ class Manifest:
             return False
         if item.kind == PROGRAM and not status.st_mode & stat.S_IXUSR:
             return False
-        return self._is_untouched(status) or item_at(Path(path)).content == item.content
+        if self._is_untouched(status):
+            return True
+        self.has_read_files = True
+        return item_at(Path(path)).content == item.content
 
     def _is_untouched(self, status: os.stat_result) -> bool:
         # uv links a package's files into each new environment, which changes their ctime in all others.

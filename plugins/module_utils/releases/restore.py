@@ -91,8 +91,9 @@ def restore(
         repair.outdate_services(releases, digest, ledger)
         put_back(releases, digest, recorded, differences, group)
         repair.outdate_services(releases, digest, ledger)
-    recorded.verified = began
-    recorded.save(repair.make_records(releases, digest, ledger))
+    recorded.verified, folder = began, repair.make_records(releases, digest, ledger)
+    if recorded.has_read_files:
+        recorded.save(folder)
     return differences, notes
 
 

@@ -85,6 +85,7 @@ def save(
         paths -= {entry.path for entry in entries}
         paths |= {str(root), *(f"{root}/{entry.name}" for entry in entries if entry.kind == "directory")}
     read = {**read, "for_sources": sorted(paths)}
+    counts = [sum(entry.kind == "file" for entry in source.entries) for source in sources]
     with locked(state):
         saved = run_record.read(state)
         before = saved if saved.get("run") == run else {}
@@ -93,6 +94,7 @@ def save(
             "run": run,
             "hosts": {name: kept for name, kept in hosts.items() if kept},
             "sources": sorted({*before.get("sources", ()), *(str(app.tree) for app in sources if app.tree)}),
+            "files": max([before.get("files", 0), *counts]),
             "read": reads.merged([before.get("read", read), read]),
         }
         run_record.write(state, document)

@@ -6,6 +6,8 @@ import shlex
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
+
 from rabbitry import report
 from rabbitry.connections import connect
 from rabbitry.stack import changes, size
@@ -134,4 +136,6 @@ def show(environment: Environment, stack: Stack, log: Path | None = None) -> Non
         ]
     )
     report.line(report.wrapped("\n".join(lines)))
-    size.note_excess(environment, hosts=len(stack.hosts), workers=sum(len(app.workers) for app in stack.apps))
+    workers = sum(len(app.workers) for app in stack.apps)
+    files = run_record.read(environment.state).get("files", 0)
+    size.note_excess(environment, hosts=len(stack.hosts), workers=workers, files=files)
