@@ -5,6 +5,7 @@ from __future__ import annotations
 import getpass
 import os
 import re
+import shlex
 import socket
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -161,7 +162,8 @@ class _Resolved(Application):
         except ProjectError as error:
             self._refuse("source", self.shown, error, error.hint)
         except archive.SurplusError as error:
-            hint = f"du -a {self.shown} | sort -n | tail   # `{names['exclude']}` leaves files out"
+            place = shlex.quote(str(self.tree or self.shown))
+            hint = f"du -a {place} | sort -n | tail   # `{names['exclude']}` leaves files out"
             self._refuse("source", self.shown, error, hint)
         except archive.BundleError as error:
             self._refuse("source", self.shown, error, f"ls -la {self.shown}")
