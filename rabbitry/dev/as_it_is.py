@@ -265,7 +265,7 @@ class AsItIs:
     def _command(self, start: Start, more: Mapping[str, str] = {}) -> Command:
         argv, given = in_shell(start.line, {**self._with_loader(self.variables(start)), **more})
         shown = f"{start.line}   # {start.origin}"
-        return Command(start.name, argv, given, start.folder, shown, may_serve=start.kind == "web")
+        return Command(start.name, argv, given, start.folder, shown, start.kind)
 
     def _write_for_loader(self) -> None:
         """Write the files that dev_loader.py reads."""

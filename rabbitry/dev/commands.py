@@ -19,6 +19,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shell_environment import (
     process_environment,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.site import is_web
 
 from rabbitry.controller import programs
 from rabbitry.dev import dotenv_files
@@ -37,8 +38,8 @@ STACKS = "as the stack's service"
 @dataclass(frozen=True)
 class Command:
     """A process for `dev` to start. `name` prefixes its lines in the log, and `shown` is its command line as
-    printed for the user. `may_serve` is true for a program that may be a web server, and `is_worker` for a
-    worker of a project that runs as it is.
+    printed for the user. `kind` is `beat`, `web`, `program` for one that may listen, or another word.
+    `is_worker` is true for a worker of a project that runs as it is.
     """
 
     name: str
@@ -46,7 +47,7 @@ class Command:
     variables: Mapping[str, str]
     folder: Path
     shown: str
-    may_serve: bool = False
+    kind: str = ""
     is_worker: bool = False
 
     @property
@@ -145,7 +146,7 @@ class Workplace:
                 # It would wait a second for other workers, which all start at the same time.
                 rest.insert(0, "--without-mingle")
             argv = [self.python, str(celery), "--quiet", option, module, kind, *rest]
-            found.append(Command(name, argv, shared | own, self.folder, shown))
+            found.append(Command(name, argv, shared | own, self.folder, shown, kind))
         return found
 
     def words(self, service: Service) -> list[str]:
@@ -161,7 +162,7 @@ class Workplace:
         words = self.words(service)[1:]
         shown = f"{shlex.join(words[words.index('--') + 1 :])}   # {origin}"
         argv = [sys.executable, "-IS", str(LAUNCH), *words]
-        return Command(name, argv, given, self.folder, shown, may_serve=True)
+        return Command(name, argv, given, self.folder, shown, "web" if is_web(name, words) else "program")
 
     def _names(self) -> dict[str, str]:
         """Return the name that each service has in the log of `dev`, such as `worker-mails`, `beat` or

@@ -222,8 +222,9 @@ class Session:
         if process.code is not None:
             ending = programs.describe_exit(process.code)
             line = f"`{process.command.name}` {ending}; the next save starts it again"
-            if line not in self._state.ended:
-                self._state = replace(self._state, ended=[*self._state.ended, line])
+            if line not in (state := self._state).ended:
+                needed = [*state.needed, line] if process.command.kind in ("beat", "web") else state.needed
+                self._state = replace(state, ended=[*state.ended, line], needed=needed)
                 self._state.save(self._environment, self._app)
             self._say_once([line])
 

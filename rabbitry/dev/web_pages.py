@@ -5,17 +5,13 @@ from __future__ import annotations
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import ports, processes
-from ansible_collections.rabbitry.stack.plugins.module_utils.services import site
 
 from rabbitry.dev.processes import Process
 
 ANY = ("0.0.0.0", "::", "*")
-# By these words a program that listens is known to speak HTTP.
-WEB = {*site.SERVERS, "web", "runserver", "flask", "fastapi"}
 
 
 def address(pid: int, preferred: str = "") -> str:
@@ -33,7 +29,7 @@ class WebPages:
     """Follows the web servers among the processes of one start until each listens or has ended."""
 
     def __init__(self, started: Sequence[Process]) -> None:
-        self._waiting = [process for process in started if process.command.may_serve]
+        self._waiting = [process for process in started if process.command.kind in ("web", "program")]
         self.urls: dict[str, str] = {}
         self._began = self._look = time.monotonic()
 
@@ -47,6 +43,6 @@ class WebPages:
             with suppress(OSError, HintedError):
                 if url := address(process.pid, process.command.variables.get("PORT", "")):
                     self._waiting.remove(process)
-                    if WEB & {Path(word).name for word in (process.command.name, *process.command.argv)}:
+                    if process.command.kind == "web":
                         self.urls[process.command.name] = url
                     yield f"`{process.command.name}` is at {url}"

@@ -36,6 +36,8 @@ class DevState:
     hint: str = ""
     pages: dict[str, str] = field(default_factory=dict)
     """The URL of each web server that has begun to listen, by its process."""
+    needed: Sequence[str] = ()
+    """Those of `ended` that are about beat or a web server."""
 
     def save(self, environment: Environment, app: str) -> None:
         files.write(_path(environment, app), json.dumps(asdict(self)).encode(), 0o600)
@@ -49,13 +51,14 @@ def read(environment: Environment, app: str) -> DevState | None:
     return DevState(**json.loads(files.read(_path(environment, app)) or b'{"phase": "started"}'))
 
 
-def faults(environment: Environment, app: str) -> list[Fault]:
-    """Why the `dev` that runs an application has no worker; [] if it has one, or does not run."""
-    state = read(environment, app)
-    if not state or state.phase != "failed":
+def faults(environment: Environment, app: str, *, only_workers: bool = True) -> list[Fault]:
+    """Why the `dev` of an application has no worker, or else no beat or page; [] if it does not run."""
+    if not (state := read(environment, app)):
         return []
     hint = state.hint or "./inv dev   # after Ctrl-C in its terminal, which shows more"
-    return [Fault(f"`dev` runs no worker of `{app}`, because {state.reason}", hint)]
+    if state.phase == "failed":
+        return [Fault(f"`dev` runs no worker of `{app}`, because {state.reason}", hint)]
+    return [] if only_workers else [Fault(f"in `dev`, {line}", hint) for line in state.needed]
 
 
 def _path(environment: Environment, app: str) -> Path:

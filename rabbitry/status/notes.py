@@ -10,7 +10,7 @@ from rabbitry.stack.model import Stack
 def of(environment: Environment, stack: Stack) -> list[str]:
     lines = [_servers_only(environment, stack, app.name) for app in stack.apps if app.servers_only]
     states = filter(None, (dev_state.read(environment, app.name) for app in stack.apps))
-    lines += [f"In `dev`, {line}." for state in states for line in state.ended]
+    lines += [f"In `dev`, {line}." for state in states for line in state.ended if line not in state.needed]
     return [*lines, f"The default logins are {default_logins.ON}."] if stack.default_logins else lines
 
 

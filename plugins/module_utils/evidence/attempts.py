@@ -9,7 +9,6 @@ import http.client
 import time
 from collections.abc import Callable, Mapping
 from functools import partial
-from pathlib import Path
 from urllib.parse import urlsplit
 
 from .. import tls
@@ -27,6 +26,14 @@ from .question import Question
 # Seconds for an answer; a web program may import the application at its first request.
 SECONDS = 8.0
 DONE = Attempt(fault="", is_sure=True)
+ALARM = "sudo rabbitmq-diagnostics status   # on its host; then free the disk or memory that its alarm names"
+# {an error of Redis: the command after which it takes writes again, or that shows who does}
+REDIS_FIXES = {
+    "OOM": "CONFIG SET maxmemory 0   # lifts the limit until its next start",
+    "MISCONF": "BGSAVE   # once its directory has room, and is writable",
+    "NOREPLICAS": "CONFIG SET min-replicas-to-write 0   # or start its replicas",
+    "READONLY": "ROLE   # names the master, whose address the application needs",
+}
 
 
 def collect(question: Question, states: Mapping[str, ServiceState], *, sends: bool) -> dict[str, Attempt]:
@@ -35,16 +42,16 @@ def collect(question: Question, states: Mapping[str, ServiceState], *, sends: bo
         f"send {own.app.name}": partial(send, own) for own in question.per_app() if sends
     }
     acts |= {f"page {name}": partial(request, url, [""]) for name, url in question.pages.items()}
-    names = [one.service for app in question.stack.apps for one in app.programs if one.service in states]
-    for name, entry in supervisor.recorded(names, question.ledgers).items() if names else ():
+    programs = (one for app in question.stack.apps for one in app.programs if one.service in states)
+    names = {one.service: one.name for one in programs if states[one.service]["running"]}
+    for name, entry in supervisor.recorded(list(names), question.ledgers).items() if names else ():
         service = supervisor.service_of_entry(entry)
         ready = service.ready
-        if states[name]["running"] and (ready.http or ready.tcp or ready.file):
+        if ready.http or ((ready.tcp or ready.file) and site.is_web(names[name], service.command)):
             url = ready.http or (f"http://{ready.tcp}/" if ready.tcp else f"{site.UNIX}{ready.file}:/")
-            is_web = bool(ready.http) or any(Path(word).name in site.SERVERS for word in service.command)
             domains = site.domains(ready.domain or site.OF_RELEASE, service.working_dir)
             is_settled = (states[name]["since"] or 0) < time.time() - START_TIME
-            acts[f"page {name}"] = partial(request, url, domains, is_web=is_web, is_settled=is_settled)
+            acts[f"page {name}"] = partial(request, url, domains, is_settled=is_settled)
     acts = {key: act for key, act in acts.items() if not question.stack.alerts.ignores(key.partition(" ")[2])}
     answers = in_time(acts, SECONDS + 1)
     return {
@@ -66,30 +73,29 @@ def send(question: Question) -> Attempt:
                 session.call("SET", CHECK, "", "XX")
     except AmqpError as error:
         # The account of a managed broker may write to the application's own exchanges only.
-        return Attempt(
-            fault=str(error), is_sure=error.code != REFUSED or BROKER not in question.stack.managed
-        )
+        is_sure = error.code != REFUSED or BROKER not in question.stack.managed
+        return Attempt(fault=str(error), is_sure=is_sure, command="" if error.code else ALARM)
     except Refused as error:
-        return Attempt(fault=str(error), is_sure=error.code != "NOPERM")
+        end, fix = question.redis, REDIS_FIXES.get(error.code, "")
+        options = (" --tls" if end.tls else "") + (" --askpass" if question.login("redis")[1] else "")
+        command = fix and f"redis-cli -h {end.host} -p {end.port}{options} {fix}"
+        return Attempt(fault=str(error), is_sure=error.code != "NOPERM", command=command)
     except (OSError, NotReady) as error:
         return Attempt(fault=str(error), is_sure=True)
     return DONE
 
 
-def request(url: str, domains: list[str], *, is_web: bool = True, is_settled: bool = False) -> Attempt:
+def request(url: str, domains: list[str], *, is_settled: bool = False) -> Attempt:
     """Request a page; a status from 500 on is a fault.
 
-    Unless the program `is_web`, it may speak another protocol. Unless it `is_settled`, it may be silent
-    because it is starting, or stands at a breakpoint.
+    Unless the program `is_settled`, it may be silent because it is starting, or stands at a breakpoint.
     """
     try:
         answer = site.ask(url, domains, SECONDS)
     except (http.client.HTTPException, ConnectionResetError):
-        if not is_web:
-            return DONE
         place = urlsplit(url)
         has_tls = place.port and tls.served_certificate(str(place.hostname), place.port, 1)
         return Attempt(fault=f"gives no page for {url}, and hangs up", is_sure=not has_tls)
     except (OSError, ValueError) as error:
-        return Attempt(fault=f"does not answer at {url}: {error}", is_sure=is_web and is_settled)
+        return Attempt(fault=f"does not answer at {url}: {error}", is_sure=is_settled)
     return Attempt(fault=f"answers {answer}", is_sure=True) if answer.status >= 500 else DONE

@@ -57,6 +57,14 @@ class Answer:
         return f"{self.status} {self.reason}".strip() + f"{more} when asked for {self.url}"
 
 
+def is_web(name: str, command: Sequence[str]) -> bool:
+    """Whether a program is known to speak HTTP: by its command, or by a Procfile's name for that."""
+    words = {Path(word).name for word in command}
+    if "uwsgi" in words:  # it has a protocol of its own too
+        return any(word.startswith("--http") for word in command)
+    return name == "web" or {"flask", "run"} <= words or bool(words & {*SERVERS, "runserver", "fastapi"})
+
+
 def domains(domain: str, working_dir: str) -> list[str]:
     """The names to try in turn as the Host header of a web program's health check; "" stands for its address.
     That is just `domain`, or for `*` the domains found in the release `working_dir` and those beside it.

@@ -39,7 +39,8 @@ def status(environment: Environment, as_json: bool = False, html: str = "") -> i
     overview = Overview(stack, host_states(environment, stack)).without(others)
     changing = _changing(environment, overview)
     overview = overview if changing else _with_causes(environment, overview)
-    of_dev = [fault for app in overview.stack.apps for fault in dev_state.faults(environment, app.name)]
+    apps = overview.stack.apps
+    of_dev = [fault for app in apps for fault in dev_state.faults(environment, app.name, only_workers=False)]
     faults, now = [*of_dev, *faults_of(overview)], time.time()
     if html:
         page = str(Page(overview, faults, now, History.read(environment, overview.stack)))
@@ -49,7 +50,7 @@ def status(environment: Environment, as_json: bool = False, html: str = "") -> i
             hint = "./inv status --html page.html"
             raise StackError(f"`{html}` cannot be written: {error.strerror}", hint) from error
     if as_json:
-        report.document(**overview.document(), at_work=changing)
+        report.document(**{**overview.document(), "healthy": not faults}, at_work=changing)
         report.warnings(of_dev)
     elif html:
         report.line(f"written: {html}")

@@ -15,7 +15,6 @@ from ..finding import ENTRY, Finding, not_checked, subject_of
 from ..limits import MOST_FINDINGS, RARE_ENTRY
 from ..work import Work
 
-POSTPONED = "./inv help beat/entry_overdue   # has the fix for each cause"
 UNDER_DEV = "./inv schedule   # the terminal of `dev` has the log of beat"
 
 
@@ -52,21 +51,15 @@ def entry_overdue(stack: Stack, evidence: Evidence) -> list[Finding]:
             how = ": beat could not send it" if entry.error else f" by {age(late)}"
             wrong = f"the entry `{entry.name}` of the schedule ({entry.schedule}) is overdue{how}"
             subject = subject_of(stack, ENTRY, entry.name)
-            lines = (entry.error, _postponed(entry, evidence.time))
-            hint = POSTPONED if entry.due_by and not entry.error else command
-            found.append(Finding(wrong, lines, subject=subject, unless=tuple(services), command=hint))
+            line, hint = entry.error, command
+            if entry.due_by and entry.next_run and not entry.error:
+                line = f"the scheduler plans its next run in {age(max(0.0, entry.next_run - evidence.time))}"
+                fix = "clear its `last_run_at`" if entry.last_run else "use a crontab, and `USE_TZ = True`"
+                hint = f"./inv schedule --run {shlex.quote(entry.name)}   # sends it now; then {fix}"
+            found.append(Finding(wrong, (line,), subject=subject, unless=tuple(services), command=hint))
         elif entry.fault:
             found.append(not_checked(f"the entry `{entry.name}` of `{name}`", entry.fault, logs))
     return sorted(found, key=lambda finding: finding.blind)[:MOST_FINDINGS]
-
-
-def _postponed(entry: Entry, now: float) -> str:
-    if entry.due_by is None or entry.next_run is None:
-        return ""
-    ahead = age(max(0.0, entry.next_run - now))
-    causes = "restarts of beat and `USE_TZ = False` put a first run off"
-    cause = "compare the time zone and the entry's last run" if entry.last_run else causes
-    return f"the scheduler plans its next run in {ahead}: {cause}"
 
 
 def _gap(entry: Entry) -> float:

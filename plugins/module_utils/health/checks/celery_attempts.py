@@ -8,6 +8,7 @@ from ...model import BACKEND, BROKER, Stack
 from ..evidence import Evidence
 from ..finding import Finding, not_checked
 from ..limits import STALLED
+from ..sections import Attempt
 from .service import reason_line
 
 
@@ -20,7 +21,8 @@ def cannot_send(stack: Stack, evidence: Evidence) -> Finding | None:
     if not attempt["is_sure"]:
         return replace(not_checked("the sending of tasks", attempt["fault"], "./inv smoke"), unless=servers)
     wrong = f"the broker at {stack.broker_endpoint} takes no task of `{name}`: {attempt['fault']}"
-    return Finding(wrong, subject=name, unless=servers, patience=STALLED)
+    command = (Attempt(command="") | attempt)["command"]
+    return Finding(wrong, subject=name, unless=servers, command=command, patience=STALLED)
 
 
 def page_failing(stack: Stack, evidence: Evidence) -> list[Finding]:

@@ -8,7 +8,7 @@ import pytest
 
 from rabbitry.call.dev_watch import DevWatch
 from rabbitry.errors import StackError
-from rabbitry.stack import dev_lock
+from rabbitry.stack import dev_lock, dev_state
 from rabbitry.stack.dev_state import DevState
 from rabbitry.stack.environment import Environment
 
@@ -25,6 +25,14 @@ def test_a_failed_import_ends_the_wait_only_while_dev_runs(environment: Environm
     DevWatch(environment, "shop").wait()
     with dev_lock.held(environment, "shop"), pytest.raises(StackError, match="because no tea"):
         DevWatch(environment, "shop").wait()
+
+
+def test_an_ended_beat_is_a_fault_of_status_and_not_of_call(environment: Environment) -> None:
+    DevState("started", needed=["`beat` was killed"]).save(environment, "shop")
+    with dev_lock.held(environment, "shop"):
+        DevWatch(environment, "shop").wait()
+        (fault,) = dev_state.faults(environment, "shop", only_workers=False)
+    assert fault.message == "in `dev`, `beat` was killed"
 
 
 def test_code_from_before_a_save_is_named_once(

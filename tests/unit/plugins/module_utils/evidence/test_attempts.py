@@ -7,11 +7,12 @@ import struct
 import threading
 from contextlib import contextmanager, suppress
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import attempts
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
-from ansible_collections.rabbitry.stack.plugins.module_utils.model import BROKER, Endpoint, Endpoints
+from ansible_collections.rabbitry.stack.plugins.module_utils.model import BROKER, Endpoint, Endpoints, Program
 
 from tests.unit.stack_document import SECRETS, stack
 
@@ -59,20 +60,44 @@ def test_the_answer_of_a_managed_broker(answer, fault, is_sure):
         own = replace(stack(), endpoints=ends, brokers=(), managed=(BROKER,))
         found = attempts.send(Question(own, SECRETS, "localhost"))
     assert fault in found["fault"] and (bool(found["fault"]), found["is_sure"]) == (bool(fault), is_sure)
+    if fault == "READONLY":
+        assert found["command"].startswith(f"redis-cli -h 127.0.0.1 -p {port} --askpass ROLE")
+
+
+@pytest.mark.parametrize(
+    ("name", "command", "health", "is_requested"),
+    [
+        ("mail", "python -m aiosmtpd", "", False),
+        ("mail", "python -m aiosmtpd", "http://127.0.0.1:8000/up", True),
+        ("web", "python serve.py", "", True),
+        ("web", "uwsgi --socket :8000", "", False),
+        ("api", "/opt/venv/bin/uvicorn shop:app", "", True),
+    ],
+)
+def test_only_a_known_web_program_gets_a_request(monkeypatch, name, command, health, is_requested):
+    ready = SimpleNamespace(http=health, tcp="127.0.0.1:8000", file="", domain="shop.example")
+    service = SimpleNamespace(ready=ready, command=command.split(), working_dir="")
+    monkeypatch.setattr(attempts.supervisor, "recorded", lambda names, _: dict.fromkeys(names))
+    monkeypatch.setattr(attempts.supervisor, "service_of_entry", lambda _: service)
+    monkeypatch.setattr(attempts, "request", lambda *_, **__: attempts.DONE)
+    app = replace(stack().app, programs=(Program(name, "program", "localhost", 8000),))
+    question = Question(replace(stack(), apps=(app,)), SECRETS, "localhost")
+    found = attempts.collect(question, {"program": {"running": True, "since": 0}}, sends=False)
+    assert bool(found) == is_requested
 
 
 @pytest.mark.parametrize(
     ("line", "fails"),
-    [("HTTP/1.1 500 Oh", True), ("HTTP/1.1 503 Oh", True), ("HTTP/1.1 404 No", False), ("220 SMTP", False)],
+    [("HTTP/1.1 500 Oh", True), ("HTTP/1.1 503 Oh", True), ("HTTP/1.1 404 No", False), ("220 SMTP", True)],
 )
-def test_only_a_server_error_is_a_fault_of_a_page(line, fails):
+def test_a_server_error_or_no_http_is_a_fault_of_a_page(line, fails):
     with answering(f"{line}\r\nContent-Length: 0\r\n\r\n".encode()) as port:
-        assert bool(attempts.request(f"http://127.0.0.1:{port}/", [""], is_web=False)["fault"]) == fails
+        assert bool(attempts.request(f"http://127.0.0.1:{port}/", [""])["fault"]) == fails
 
 
 @pytest.mark.parametrize("must_answer", [True, False])
-def test_silence_is_a_fault_only_of_a_web_server(monkeypatch, must_answer):
+def test_silence_is_a_fault_only_after_the_start(monkeypatch, must_answer):
     monkeypatch.setattr(attempts, "SECONDS", 0.01)
     with answering(b"") as port:
-        found = attempts.request(f"http://127.0.0.1:{port}/", [""], is_web=must_answer, is_settled=True)
+        found = attempts.request(f"http://127.0.0.1:{port}/", [""], is_settled=must_answer)
     assert "does not answer" in found["fault"] and found["is_sure"] == must_answer
