@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import TASK_MARGIN
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import workers as recorded
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import is_busy
 
 from rabbitry.messages import redis_session, workers
 from rabbitry.servers.check_result import Broken
@@ -34,10 +35,6 @@ class Load:
     processes: int
     ended: int
     ages: Collection[float]
-
-    @property
-    def is_full(self) -> bool:
-        return len(self.ages) >= max(1, self.processes)
 
 
 @dataclass(frozen=True)
@@ -95,9 +92,9 @@ class Activity:
         for first, now in pairs:
             if queue not in now.queues:
                 continue
-            if now.ended > first.ended and (ready or now.is_full):
+            if now.ended > first.ended and (ready or is_busy(now.ages, now.processes)):
                 moving.add(now.node)
-            elif now.is_full and now.time - first.time >= LONG:
+            elif is_busy(now.ages, now.processes) and now.time - first.time >= LONG:
                 if min(now.ages) < longest:
                     occupied.add(now.node)
                 else:

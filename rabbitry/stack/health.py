@@ -32,6 +32,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.server_secti
     has_fault,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.work import Work
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import HistoryAnswer
 
 from rabbitry.stack.model import BACKEND, BROKER, EPMD, App, Host, Stack, Worker
@@ -203,7 +204,7 @@ class Overview:
         ages, parts = [one.seconds for flow in self._flows for one in flow.ages.values()], []
         if records and all(records) and all(app.task_outcomes for app in self.stack.apps):
             ended = sum((NO_WORK | record)["ended"] for record in records)
-            parts.append(f"{ended:,} {'task' if ended == 1 else 'tasks'} in 5 min")
+            parts.append(f"{counted(ended, 'task')} in 5 min")
         if any(ages):
             parts.append(f"longest wait {rough(max(ages))}")
         elif not ages and self.broker_figures["queues"]:

@@ -9,7 +9,7 @@ from ..broker_figures import QueueFigures
 from ..default_logins import GUEST_VHOST
 from ..health.limits import SHORT
 from ..health.sections import NO_FLOW, FlowRecord, WorkerLoad
-from ..health.server_sections import NO_BROKER, NO_QUEUE, BrokerAnswer
+from ..health.server_sections import NO_QUEUE, BrokerAnswer
 from ..model import App
 from ..outcomes import workers
 from ..outcomes.record import HOUR
@@ -155,16 +155,3 @@ def _replace(
             for queue in (NO_QUEUE | one for one in former if one["name"] != app.dead_letters)
             if queue["ready"] and not queue["consumers"] and queue["for_tasks"]
         ]
-
-
-def note_shorter(
-    flow: dict[str, FlowRecord], question: Question, before: BrokerAnswer, now: BrokerAnswer
-) -> None:
-    """Note in `flow` the queues that have become shorter between two looks; a held message is not gone."""
-    old, new = (
-        {(one["vhost"], one["name"]): one["ready"] + one["unacknowledged"] for one in answer["queues"]}
-        for answer in (before, NO_BROKER | now)
-    )
-    shorter = [place for place, length in new.items() if length < old.get(place, 0)]
-    for app in (one for one in question.stack.apps if one.name in flow):
-        flow[app.name]["shorter"] = [name for vhost, name in shorter if vhost == app.vhost]

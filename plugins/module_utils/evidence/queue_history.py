@@ -17,9 +17,9 @@ from pathlib import Path
 
 from .. import files
 from ..broker_figures import QueueFigures
-from ..health.limits import INTERNAL_QUEUES, LONGEST_GAP, NEW_DEAD_LETTER
+from ..health.limits import LONGEST_GAP, NEW_DEAD_LETTER
 from ..health.sections import QueueChanges
-from ..health.server_sections import NO_QUEUE
+from ..health.servers import Queue
 from ..layout import HERE
 from ..rabbitmq.management_api import ApiError, Management
 from ..redis.client import NotReady, Refused, Session
@@ -90,7 +90,7 @@ class QueueHistory:
             for queue in queues
             # A search may hold all of them for a moment.
             if queue["ready"] or (queue["unacknowledged"] and self._flows.get(_place(queue)))
-            if _has_tasks(queue) and _place(queue) not in dead
+            if Queue.of(queue).has_tasks and _place(queue) not in dead
         ]
         followed = sorted(waiting, key=lambda queue: -queue["ready"])[:FOLLOWED]
         flows = {}
@@ -195,12 +195,6 @@ def _in_rabbitmq(api: Management, queues: Sequence[QueueFigures], now: float) ->
 
 def _place(queue: QueueFigures) -> Place:
     return queue["vhost"], queue["name"]
-
-
-def _has_tasks(queue: QueueFigures) -> bool:
-    """Whether a queue is for the application's tasks. A stream is not: it keeps messages that were read."""
-    is_internal = queue["name"].startswith(INTERNAL_QUEUES)
-    return (NO_QUEUE | queue)["for_tasks"] and queue["type"] != "stream" and not is_internal
 
 
 def read(now: float, file: Path = FILE) -> QueueChanges:

@@ -158,18 +158,16 @@ def _queues(
     """Ask the broker and the workers' records, and again if these leave a doubt; the watcher's next look is
     its second. Returns (the broker's answer, the management API that gave it, each application's flow).
     """
-    before = None
+    is_last = is_watcher
     while True:
         broker, end = rabbitmq.collect(question, Depth.QUICK)
         if not (broker and has_queues(broker) and question.reaches(question.stack.broker.service)):
             return broker, end, {}
         flows = flow.collect(question, broker, everywhere=not is_watcher)
-        if before:
-            flow.note_shorter(flows, question, before, broker)
         seen = Evidence(question.host, time.time(), {"servers": {"broker": broker, "flow": flows}})
-        if before or is_watcher or not any(Flow(own, seen).is_in_doubt for own in question.stack.per_app()):
+        if is_last or not any(Flow(own, seen).is_in_doubt for own in question.stack.per_app()):
             return broker, end, flows
-        before = broker
+        is_last = True
         time.sleep(SECOND_LOOK)
 
 

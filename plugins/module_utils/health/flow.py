@@ -8,11 +8,12 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from ..durations import age
-from ..model import Stack
+from ..model import WATCHER, Stack
+from ..outcomes import record_format
 from ..phrases import some_names
 from ..services.control import TEMPORARY
 from .evidence import Evidence
-from .limits import INTERNAL_QUEUES, SHORT, START_TIME
+from .limits import SHORT, START_TIME
 from .sections import NO_FLOW, NO_QUEUE_CHANGES, FlowRecord, WorkerLoad
 from .server_sections import NO_BROKER
 from .servers import Queue
@@ -65,8 +66,8 @@ class Age:
 
 
 def is_busy(worker: WorkerLoad) -> bool:
-    """Whether each process of a worker runs a task."""
-    return not worker["is_silent"] and len(worker["running"]) >= worker["processes"]
+    """Whether a worker is alive, and has no free process."""
+    return not worker["is_silent"] and record_format.is_busy(worker["running"], worker["processes"])
 
 
 @dataclass(frozen=True)
@@ -81,24 +82,20 @@ class Flow:
         return NO_FLOW | self.evidence.status["flow"].get(self.stack.app.name, NO_FLOW)
 
     @cached_property
+    def task_queues(self) -> list[Queue]:
+        """The application's queues whose messages are tasks to run."""
+        own = self.evidence.broker.queues_of(self.stack.app.vhost).values()
+        return [one for one in own if one.has_tasks and one.name != self.stack.app.dead_letters]
+
+    @cached_property
     def queues(self) -> Mapping[str, Queue]:
         """The queues of tasks that the user has not told Rabbitry to ignore."""
-        own = self.evidence.broker.queues_of(self.stack.app.vhost).items()
-        return {
-            name: one for name, one in own if self._has_tasks(one) and not self.stack.alerts.ignores(name)
-        }
-
-    def _has_tasks(self, queue: Queue) -> bool:
-        """Whether a queue's messages must leave; a stream keeps those that were read."""
-        is_ours = queue.name.startswith(INTERNAL_QUEUES) or queue.name == self.stack.app.dead_letters
-        return queue.for_tasks and queue.type != "stream" and not is_ours
+        return {one.name: one for one in self.task_queues if not self.stack.alerts.ignores(one.name)}
 
     @cached_property
     def ages(self) -> dict[str, Age]:
         """The age of the oldest task of each queue for which tasks wait, in the broker or inside a worker."""
-        own = self.evidence.broker.queues_of(self.stack.app.vhost)
-        ages = {name: self._age(queue) for name, queue in own.items() if self._has_tasks(queue)}
-        return {name: one for name, one in ages.items() if one.seconds or own[name].ready}
+        return {one.name: found for one in self.task_queues if (found := self._age(one)).seconds or one.ready}
 
     @property
     def waits(self) -> dict[str, float]:
@@ -120,10 +117,12 @@ class Flow:
         watched = (NO_QUEUE_CHANGES | self.evidence.status["queue_history"])["waits"].get(queue.vhost, {})
         if name in self.record["oldest"]:
             return Age(max(seconds, self.record["oldest"][name]))
-        if name in watched:
-            return Age(max(seconds, then, watched[name]))
+        seconds = max(seconds, then, watched.get(name, 0.0))
+        # Of a backlog that is older than the watcher, its count is only a lower bound.
+        if watched.get(name, math.inf) + SHORT < self.evidence.time - self.evidence.service(WATCHER)["since"]:
+            return Age(seconds)
         if heads or not own:
-            return Age(max(seconds, then), now)
+            return Age(seconds, now)
         full_for = min(one["full_for"] for one in own)
         # One task is no pace: a long one says nothing of those behind it.
         pace = sum(one["received"] / max(1.0, one["full_for"]) for one in own if one["received"] > 1)
@@ -147,11 +146,6 @@ class Flow:
             if own and tasks and not self.stack.alerts.ignores(*(run["task"] for run in worker["running"])):
                 yield Wait(worker, tuple(queue.name for queue in blocked), tasks)
 
-    @cached_property
-    def _overdue(self) -> list[Wait]:
-        quiet = [worker for worker in self.record["workers"] if worker["quiet"] > self.patience(worker)]
-        return list(self._waits(quiet))
-
     def _may_be_held_back(self, wait: Wait) -> bool:
         """Whether a worker with a free process may hold its tasks back for a rate limit or countdown."""
         holds = any(self.queues[name].unacknowledged for name in wait.queues)
@@ -163,12 +157,8 @@ class Flow:
     @cached_property
     def stalled(self) -> list[Wait]:
         """The waits that are longer than a task may take, or wait."""
-        moving = set(self.record["shorter"])
-        return [
-            wait
-            for wait in self._overdue
-            if not self._may_be_held_back(wait) and (wait.is_busy or moving.isdisjoint(wait.queues))
-        ]
+        quiet = [worker for worker in self.record["workers"] if worker["quiet"] > self.patience(worker)]
+        return [wait for wait in self._waits(quiet) if not self._may_be_held_back(wait)]
 
     @property
     def long(self) -> list[Wait]:

@@ -95,12 +95,14 @@ class QueueChanges(TypedDict, total=False):
     """{vhost: {queue: seconds in which its workers hold tasks and have ended none}}."""
 
 
-class Attempt(TypedDict):
+class Attempt(TypedDict, total=False):
     """What came of sending a message or requesting a page; `fault` is "" after a success."""
 
     fault: str
     is_sure: bool
     """Whether the application's users meet that fault too."""
+    command: str
+    """What mends the fault, if the answer tells."""
 
 
 class WorkRecord(TypedDict, total=False):
@@ -157,8 +159,6 @@ class FlowRecord(TypedDict, total=False):
     strays: list[Stray]
     is_starting: bool
     """Whether `dev` is starting the workers, as after a save."""
-    shorter: list[str]
-    """The queues that have become shorter between two looks."""
     unseen: dict[str, str]
     """{what could not be looked at: why}."""
 
@@ -303,15 +303,10 @@ NO_SERVICE: ServiceState = {
 NO_FLOWER: FlowerAnswer = {"healthy": True, "fault": ""}
 NO_QUEUE_CHANGES: QueueChanges = {"waits": {}, "new_dead_letters": {}, "idle": {}}
 NO_WORK: WorkRecord = {
-    "tasks": [],
-    "schedule": None,
-    "entries": [],
-    "totals": [],
-    "unfinished": {},
-    "ended": 0,
-}
+    "tasks": [], "schedule": None, "entries": [], "totals": [], "unfinished": {}, "ended": 0,
+}  # fmt: skip
 NO_FLOW: FlowRecord = {
-    "workers": [], "readers": None, "strays": [], "is_starting": False, "shorter": [], "unseen": {},
+    "workers": [], "readers": None, "strays": [], "is_starting": False, "unseen": {},
     "backlogs": {}, "oldest": {},
 }  # fmt: skip
 NO_STATUS: Status = {

@@ -195,7 +195,6 @@ NO_PERSISTENCE: RedisPersistence = {
 }  # fmt: skip
 NO_UNACKNOWLEDGED: Unacknowledged = {"database": 0, "count": 0, "oldest": 0.0, "longest": 0.0}
 NO_REPLICA: Replica = {"role": "", "master": "", "link": "", "fault": ""}
-NO_SENTINEL: Sentinel = {"master": "", "others": 0, "flags": "", "fault": ""}
 NO_REDIS: RedisAnswer = {
     "fault": "", "code": "", "left_out": "", "versions": {}, "clients": 0, "uptime": 0, "keys": 0,
     "memory": {}, "persistence": {}, "info": {}, "settings": {}, "open": False, "modules": [], "locks": [],

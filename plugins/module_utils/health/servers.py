@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ..broker_figures import ConsumerFigures, NodeFigures, QueueFigures
+from .limits import INTERNAL_QUEUES
 from .server_sections import (
     NO_BROKER,
     NO_MEMORY,
@@ -43,6 +44,11 @@ class Queue:
     bytes: int = 0
     """Of the messages' bodies; only known for dead letters."""
     expires: bool = False
+
+    @property
+    def has_tasks(self) -> bool:
+        """Whether it is for the application's tasks. A stream is not: it keeps messages that were read."""
+        return self.for_tasks and self.type != "stream" and not self.name.startswith(INTERNAL_QUEUES)
 
     @classmethod
     def of(cls, figures: QueueFigures) -> Queue:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import os
 import socket
+from collections.abc import Sized
 from datetime import datetime, timezone
 from pathlib import Path
 
@@ -41,6 +42,11 @@ REVOKED, REVOKED_KEPT = "revoked", 30 * DAY
 KILLED = "its worker was killed"
 # The beginning of the key of a task's result, if the application keeps its results in the same database.
 RESULT = "celery-task-meta-"
+
+
+def is_busy(running: Sized, processes: int) -> bool:
+    """Whether each of a worker's processes runs a task; a worker that does not tell their number has one."""
+    return len(running) >= max(1, processes)
 
 
 def has_result(stored: str | bytes | None, start: float) -> bool:

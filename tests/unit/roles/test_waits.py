@@ -7,6 +7,7 @@ import json
 import sys
 from datetime import UTC, datetime
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 
@@ -23,8 +24,9 @@ def worker(monkeypatch):
     waits = module.Waits()
 
     def receive(sent=None, eta=None):
-        request = SimpleNamespace(request_dict={"rabbitry_sent": sent}, delivery_info={"routing_key": "m.1"})
+        request = Mock(request_dict={"rabbitry_sent": sent}, delivery_info={"routing_key": "m.1"})
         request.eta = eta and datetime.fromtimestamp(eta, UTC)
+        request.time_start, request.acknowledged, request.message.channel = None, False, "open"
         waits.receive(request)
         return request
 
@@ -32,7 +34,7 @@ def worker(monkeypatch):
         own.now = now
         return waits.look(set(running), waiting, 1, {"m.1": "mails"})
 
-    return SimpleNamespace(receive=receive, look=look, inherit=waits.inherit)
+    return SimpleNamespace(receive=receive, look=look, inherit=waits.inherit, held_back=waits.held_back)
 
 
 @pytest.mark.parametrize(
@@ -40,6 +42,12 @@ def worker(monkeypatch):
 )
 def test_a_task_waits_since_it_was_sent_or_due_or_else_received(worker, sent, eta, age):
     assert worker.look(1100, "a", worker.receive(sent, eta))["held"] == {"mails": age}
+
+
+def test_a_rate_limit_holds_back_what_is_due_and_still_the_workers(worker):
+    held, begun, revoked, returned, _later = (worker.receive(eta=eta) for eta in (*[None] * 4, 2000))
+    begun.time_start, revoked.acknowledged, returned.message.channel = 1000, True, "closed"
+    assert worker.held_back("open") == {held}
 
 
 def test_a_backlog_ends_with_a_free_process(worker):

@@ -231,16 +231,12 @@ def _idle_workers(stack: Stack, evidence: Evidence) -> Iterator[Finding]:
 
 def _queues_without_consumer(stack: Stack, evidence: Evidence) -> set[str]:
     """Queues in which tasks wait without a consumer, declared or not, except those of local workers."""
-    if not evidence.speaks_for(stack) or Flow(stack, evidence).record["is_starting"]:
+    flow = Flow(stack, evidence)
+    if not evidence.speaks_for(stack) or flow.record["is_starting"]:
         return set()
     running = [worker for worker in workers(stack, evidence) if evidence.runs(worker.service)]
-    excepted = {stack.app.dead_letters, *(queue for worker in running for queue in worker.queues)}
-    return {
-        name
-        for name, queue in evidence.broker.queues_of(stack.app.vhost).items()
-        if queue.ready and not queue.consumers and queue.for_tasks
-        if name not in excepted and not name.startswith(INTERNAL_QUEUES)
-    }
+    excepted = {queue for worker in running for queue in worker.queues}
+    return {queue.name for queue in flow.task_queues if queue.ready and not queue.consumers} - excepted
 
 
 def _not_consumed(stack: Stack, evidence: Evidence) -> set[str]:

@@ -112,28 +112,25 @@ class Collector:
         try:
             requests = {*active_requests}
             reserved = {*reserved_requests} - requests
-        except RuntimeError:
-            # The set has changed while it was read: the last look stays.
-            return
-        try:
             self.tally.note_running(
                 [one for one in requests if one.time_start and not one.name.startswith(PROBES)]
             )
             if self.controller:
                 self.note_consumer(requests, reserved)
+        except RuntimeError:
+            pass  # a set has changed while it was read: the last look stays
         except Exception as error:
             rabbitry_call.complain(error)
 
     def note_consumer(self, running: set[Any], reserved: set[Any]) -> None:
         """Note the worker's queues, of which it has none without a connection, and what waits in it."""
-        consumer, runs = self.controller.consumer, self.tally.runs
-        queues = list(consumer.task_consumer.queues) if consumer.task_consumer else []
+        consumer, runs = self.controller.consumer.task_consumer, self.tally.runs
+        queues = list(consumer.queues) if consumer else []
         runs.note_consumer(sorted(queue.name for queue in queues), self.processes(), len(reserved))
         if state.should_stop is not None or self.stopping.is_set():
             return  # its free processes no longer show that the queues are empty
-        buckets = filter(None, list(consumer.task_buckets.values()))
-        limited = (request for bucket in buckets for request, _ in list(bucket.contents))
-        waiting = [request for request in (*reserved, *limited) if not request.name.startswith(PROBES)]
+        limited = self.waits.held_back(consumer and consumer.channel)
+        waiting = [request for request in reserved | limited if not request.name.startswith(PROBES)]
         names = {**{one.routing_key: one.name for one in queues}, **{one.name: one.name for one in queues}}
         runs.note_backlog(self.waits.look({one.id for one in running}, waiting, runs.processes, names))
 

@@ -6,8 +6,10 @@ import json
 import time
 from collections.abc import Collection, Mapping
 from typing import Any
+from weakref import WeakSet
 
 from rabbitry_loader import SENT
+from rabbitry_record_format import is_busy
 
 # Seconds with a free process, after which the worker's queues must have been empty.
 RESTED = 2.0
@@ -31,6 +33,8 @@ class Waits:
         self.received = 0
         # The identifiers of the tasks that ran at the last look, if no other task waited.
         self.ran_alone: set[str] | None = None
+        # Celery lists a request with a rate limit as reserved only once its turn has come.
+        self.limited: WeakSet[Any] = WeakSet()
 
     def inherit(self, record: str | bytes | None) -> None:
         """Go on with the backlog in the `record` of this worker's last process: a restart ends no wait."""
@@ -44,10 +48,17 @@ class Waits:
         now, sent = time.time(), request.request_dict.get(SENT)
         request.rabbitry_due = min(sent, now) if isinstance(sent, float) else now
         self.received += 1
+        if request.task.rate_limit:
+            self.limited.add(request)
         if request.eta:
             request.rabbitry_due = max(request.rabbitry_due, request.eta.timestamp())
         elif isinstance(sent, float) and len(self.latest) < MOST_KEYS:
             self.latest[routing_key(request)] = sent, now
+
+    def held_back(self, channel: object) -> set[Any]:
+        """The due requests that a rate limit holds; those of an earlier `channel` are back in the broker."""
+        unbegun = (one for one in self.limited if not (one.time_start or one.acknowledged))
+        return {one for one in unbegun if one.message.channel is channel and one.rabbitry_due <= time.time()}
 
     def look(
         self, running: set[str], waiting: Collection[Any], processes: int, queues: Mapping[str, str]
@@ -57,7 +68,7 @@ class Waits:
         `waiting` are the due requests that have not begun, and `queues` has each routing key's queue.
         """
         now = time.time()
-        if waiting or len(running) >= processes:
+        if waiting or is_busy(running, processes):
             self.seen_full = now
         # A worker that receives a task without having ended one has had room for it.
         if (waiting and running == self.ran_alone) or now - self.seen_full > RESTED:

@@ -73,32 +73,17 @@ def test_of_a_shared_broker_only_the_project_s_own_queues_are_judged(monkeypatch
     assert [tuple(one.values()) for one in record["strays"]] == [("the virtual host `app`", "old", 3)]
 
 
-def test_a_queue_is_not_shorter_because_a_search_holds_its_messages():
-    flows = {"app": {}}
-    before, now = with_queue("mails", ready=9), with_queue("mails", ready=2, unacknowledged=7)
-    flow.note_shorter(flows, Question(stack(), SECRETS, "localhost"), before, now)
-    assert flows["app"]["shorter"] == []
-
-
 def test_the_chosen_broker_arrives_on_the_host():
     chosen = Chosen.of(stack(), stack().app)
     sent = {"stack": document(), "secrets": {}, "host": "localhost", "chosen": [asdict(chosen)]}
     assert Question.from_data(json.loads(json.dumps(sent))).chosen == (chosen,)
 
 
-@pytest.mark.parametrize(
-    ("waiting", "is_watcher", "left", "shorter"),
-    [
-        ([0, 9], False, 1, None),
-        ([9, 8, 7], False, 1, ["default"]),
-        ([9, 9], False, 0, []),
-        ([9, 8], True, 1, None),
-    ],
-)
-def test_only_a_doubt_costs_a_second_look(monkeypatch, waiting, is_watcher, left, shorter):
+@pytest.mark.parametrize(("waiting", "is_watcher"), [([0, 9], False), ([9, 8, 7], False), ([9, 8], True)])
+def test_only_a_doubt_costs_a_second_look(monkeypatch, waiting, is_watcher):
     answers = [rabbitmq.Reply(broker(count)) for count in waiting]
     monkeypatch.setattr(status, "SECOND_LOOK", 0)
     monkeypatch.setattr(rabbitmq, "collect", lambda *_: answers.pop(0))
     monkeypatch.setattr(flow, "collect", lambda *_, **__: {"app": {}})
-    _, _, flows = status._queues(Question(stack(), SECRETS, "localhost"), is_watcher=is_watcher)
-    assert (len(answers), flows["app"].get("shorter")) == (left, shorter)
+    status._queues(Question(stack(), SECRETS, "localhost"), is_watcher=is_watcher)
+    assert len(answers) == 1

@@ -82,9 +82,7 @@ def test_each_standstill_is_a_finding_whatever_its_cause(workers, answer):
         pytest.param(
             [worker(900, 900)], {"answer": broker(9), "alerts": {"ignore": ["default"]}}, id="queue"
         ),
-        pytest.param(
-            [worker(quiet=900)], {"answer": broker(9), "flow": {"shorter": ["default"]}}, id="shorter"
-        ),
+        pytest.param([worker(quiet=900)], {"answer": HOLDS}, id="another consumer takes the tasks"),
     ],
 )
 def test_healthy_work_is_no_finding_and_is_checked(workers, parts):
@@ -218,6 +216,19 @@ def test_a_failed_attempt_is_a_finding_and_a_doubtful_one_is_not_checked(app, ke
     assert slugs(app=app, attempts={key: {"fault": "no", "is_sure": True}}) == [slug]
     overview = seen(app=app, attempts={key: {"fault": "no", "is_sure": False}})
     assert not overview.findings and len(overview.unseen) == 1
+
+
+@pytest.mark.parametrize(("watched_for", "found"), [(40, ["celery/tasks_waiting"]), (9000, [])])
+def test_the_watchers_count_replaces_the_estimate_only_if_it_saw_the_backlog_begin(watched_for, found):
+    overview = seen(
+        worker(1, 2),
+        answer=broker(99828),
+        flow=behind(full_for=400, received=4000),
+        queue_history={"waits": {"app": {"default": 30.0}}},
+    )
+    watcher = {"running": True, "state": "running", "since": NOW - watched_for}
+    overview.states["localhost"]["services"]["stack-watch"] = watcher
+    assert [finding.slug for finding in overview.findings] == found
 
 
 def test_a_measure_that_the_record_lacks_is_not_checked():
