@@ -213,11 +213,15 @@ def _idle_workers(stack: Stack, evidence: Evidence) -> Iterator[Finding]:
     exists.
     """
     queues = evidence.broker.queues_of(stack.app.vhost)
+    recorded = [] if stack.has_amqp else Flow(stack, evidence).record["workers"]
     for worker in workers(stack, evidence):
         name = worker.service
         if not evidence.runs(name) or seconds_since_start(evidence, name) <= START_TIME:
             continue
-        taken = consumed_queues(stack, worker, evidence)
+        taken = set(consumed_queues(stack, worker, evidence))
+        # Redis does not tell for which queues a client waits; the worker's record does.
+        if told := [one["queues"] for one in recorded if one["name"].partition("@")[0] == worker.name]:
+            taken -= {one.name for one in queues.values() if one.ready}.difference(*told)
         if missing := [queues[queue] for queue in worker.queues if queue in queues and queue not in taken]:
             waiting = sum(queue.ready for queue in missing)
             listed = " and ".join(f"`{queue.name}`" for queue in missing)

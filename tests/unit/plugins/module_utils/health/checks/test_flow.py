@@ -120,6 +120,12 @@ def test_a_known_cause_and_the_watchers_count_add_no_second_finding():
     assert slugs(worker(400, 400), **hangs, services={WORKER: {"frozen": True}}) == ["celery/worker_frozen"]
 
 
+def test_in_redis_the_record_shows_a_cancelled_consumer(monkeypatch):
+    monkeypatch.setattr(Stack, "has_amqp", False)
+    assert slugs(worker(quiet=1, queues=["rabbitry.ticks"]), answer=broker(5)) == [UNCONSUMED]
+    assert not slugs(worker(quiet=1), answer=broker(5))
+
+
 def test_under_dev_a_queue_without_a_worker_is_a_finding():
     (found,) = seen(worker(quiet=1), answer=with_queue("reports", ready=1), app=DEV).findings
     assert found.slug == UNCONSUMED and found.command.startswith("./inv dev")
