@@ -55,6 +55,21 @@ def read(path: Path) -> bytes | None:
         return stream.read()
 
 
+def statuses(folder: Path) -> dict[str, os.stat_result]:
+    """{name: status} of what is in a folder, where no link is followed. Raises OSError."""
+    # By a descriptor, the system need not look up the folder again for each file.
+    descriptor, found = os.open(folder, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC), {}
+    try:
+        for name in sorted(os.listdir(descriptor)):  # noqa: PTH208
+            try:
+                found[name] = os.lstat(name, dir_fd=descriptor)
+            except FileNotFoundError:
+                continue
+    finally:
+        os.close(descriptor)
+    return found
+
+
 def write(
     path: Path,
     content: bytes,

@@ -10,6 +10,7 @@ from contextlib import suppress
 from pathlib import Path
 
 import yaml
+from ansible_collections.rabbitry.stack.plugins.module_utils.files import statuses
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive import IGNORED_DIRECTORIES
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import reads
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.reads import Read
@@ -59,28 +60,33 @@ def of_inventory(environment: Environment, read: Read, unused: Collection[str] =
     return hashlib.sha256(whole.encode(errors="surrogateescape")).hexdigest()
 
 
-def of_paths(paths: Iterable[str | Path], began: float = 0.0) -> str:
-    """The digest of files and folders; "" if a file was changed after `began`."""
-    total = hashlib.sha256()
-    for path in dict.fromkeys(map(str, paths)):
-        state, changed = _state_of(path)
-        if began and changed >= began:
+def of_paths(paths: Iterable[str | Path], began: float = 0.0, sources: Iterable[Path] = ()) -> str:
+    """The digest of files and folders; "" if a file was changed after `began`.
+
+    A folder in one of the `sources` stands for its files too.
+    """
+    total, roots = hashlib.sha256(), tuple(f"{source.resolve()}/" for source in sources)
+    for name in dict.fromkeys(map(str, paths)):
+        state, found = _state_of(Path(name), with_files=f"{name}/".startswith(roots))
+        if began and any(status.st_ctime >= began for status in found):
             return ""
-        total.update(f"{path}\0{state}\n".encode(errors="surrogateescape"))
+        # Unlike the time of modification, ctime cannot be kept by `cp -p`; a link may lead to another inode.
+        of_files = [(status.st_ino, status.st_size, status.st_ctime_ns) for status in found]
+        total.update(ascii((name, state, of_files)).encode())
     return total.hexdigest()
 
 
-def _state_of(name: str) -> tuple[object, float]:
-    """Return a cheap fingerprint of a file or folder, and the time of a file's last change."""
+def _state_of(path: Path, *, with_files: bool) -> tuple[object, list[os.stat_result]]:
+    """Return what is at `path` unless it is a file, and the status of that file or of a folder's files."""
     try:
-        status = os.stat(name)  # noqa: PTH116  a Path costs more than the call
-        if stat.S_ISREG(status.st_mode):
-            # Unlike mtime, ctime cannot be kept by `cp -p`; a link may lead to another inode.
-            return f"{status.st_ino} {status.st_size} {status.st_ctime_ns}", status.st_ctime
-        state: object = sorted({inner.name for inner in os.scandir(name)} - IGNORED_DIRECTORIES)
+        if stat.S_ISREG((status := path.stat()).st_mode):
+            return None, [status]
+        inner = statuses(path)
     except OSError as error:
-        state = error.errno
-    return (state, Path(name).is_symlink() and Path(name).readlink()), 0.0
+        return (error.errno, path.is_symlink() and path.readlink()), []
+    names = [name for name in inner if name not in IGNORED_DIRECTORIES]
+    found = [status for status in inner.values() if with_files and not stat.S_ISDIR(status.st_mode)]
+    return (names, path.is_symlink() and path.readlink()), found
 
 
 def _without(text: str, unused: Collection[str]) -> str:

@@ -6,7 +6,6 @@ import hashlib
 import os
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import suppress
 from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
@@ -173,10 +172,11 @@ def inputs(environment: Environment, recorded: RunRecord, key: Inputs, before: f
     if not inventory_digest.is_lasting(environment, read, before):
         return ""
     paths: Iterator[str | Path] = chain(_files([PRODUCT / part for part in PARTS]), read["opened"])
+    sources = []
     if key != "deploy_inputs":
         sources = [*map(Path, recorded["sources"])]
-        paths = chain(paths, sources, _above(sources), _with_files(read["for_sources"], sources))
-    if not (of_paths := inventory_digest.of_paths(paths, before)):
+        paths = chain(paths, sources, _above(sources), read["for_sources"])
+    if not (of_paths := inventory_digest.of_paths(paths, before, sources)):
         return ""
     # So a command that records another digest for a host drops all inputs that it does not renew.
     hosts = sorted((name, host["digest"]) for name, host in recorded["hosts"].items())
@@ -197,18 +197,6 @@ def _files(roots: Sequence[Path]) -> Iterator[str]:
             names[:] = sorted(name for name in kept if not f"{folder}/{name}".endswith(SAMPLE))
             yield from (f"{folder}/{name}" for name in sorted(found))
             yield from (f"{folder}/{name}" for name in names if Path(folder, name).is_symlink())
-
-
-def _with_files(paths: Sequence[str], sources: Sequence[Path]) -> Iterator[str]:
-    """Yield the paths that a run has read, and the files in those that are folders of the `sources`."""
-    roots = tuple(f"{source.resolve()}/" for source in sources)
-    for path in paths:
-        yield path
-        if f"{path}/".startswith(roots):
-            with suppress(OSError):
-                yield from sorted(
-                    one.path for one in os.scandir(path) if not one.is_dir(follow_symlinks=False)
-                )
 
 
 def _above(sources: Sequence[Path]) -> Iterator[Path]:

@@ -19,8 +19,8 @@ GATE = f"{HOST}gate/"
 SOURCE = ("plugins/", "rabbitry/", "roles/", "playbooks/", "compose/")
 # {reason: lines of a file and its functions}; a file of `HOST` is named from there.
 EXCEPTIONS = {
-    "it is the one function that deletes trees, whose callers are listed here or in the gate": """
-        host/trees.py delete
+    "it deletes or moves trees, and its callers are listed here or in the gate": """
+        host/trees.py delete move
     """,
     "it runs only after the gate has agreed": """
         accounts.py remove
@@ -60,7 +60,7 @@ EXCEPTIONS = {
         releases/data_folders.py _take_over keep_databases link
         releases/restore.py _replace put_back record_built
         releases/sharing.py replace_copies
-        releases/side_by_side.py _delete discard
+        releases/side_by_side.py _delete move_away
         virtualenv/build.py fill
         virtualenv/pythons.py download
         virtualenv/rebuild.py _rebuild

@@ -8,7 +8,6 @@ import shlex
 import stat
 from collections import Counter
 from collections.abc import Collection, Iterator
-from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
@@ -165,27 +164,29 @@ class Walk:
         if level == (DEEPEST if self.tree.depth is None else self.tree.depth):
             return
         subdirectories: list[tuple[str, str, Standard]] = []
-        for entry in sorted(os.scandir(directory), key=lambda one: one.name):
+        top = f"{self.tree.path}/"
+        for name in sorted(os.listdir(directory)):
             self.seen += 1
             if self.seen > self.limit:
                 return
-            relative = prefix + entry.name
-            path = f"{self.tree.path}/{relative}"
-            with suppress(FileNotFoundError):
-                status = entry.stat(follow_symlinks=False)
+            relative = prefix + name
+            path = top + relative
+            try:
+                status = os.lstat(name, dir_fd=directory)
                 if status.st_dev != self.device or path in self.trees:
                     continue
                 standard = self.tree.of(relative, above)
                 # Thousands of files have the same owner and mode: each combination is checked once.
                 combination = (status.st_mode, status.st_uid, status.st_gid, id(standard))
-                if combination not in self.checked or entry.name in SSH_KEYS:
-                    sign = self._sign(directory, entry.name, path, status)
-                    if sign:
+                if combination not in self.checked or name in SSH_KEYS:
+                    if sign := self._sign(directory, name, path, status):
                         yield sign
                     elif path not in self.single and _is_file_or_directory(status):
-                        yield from self._compare(directory, entry.name, path, status, standard)
-                if stat.S_ISDIR(status.st_mode):
-                    subdirectories.append((entry.name, f"{relative}/", standard))
+                        yield from self._compare(directory, name, path, status, standard)
+            except FileNotFoundError:
+                continue
+            if stat.S_ISDIR(status.st_mode):
+                subdirectories.append((name, f"{relative}/", standard))
         for name, deeper, standard in subdirectories:
             try:
                 descriptor = os.open(name, DIRECTORY | os.O_NOFOLLOW, dir_fd=directory)

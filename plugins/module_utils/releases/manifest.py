@@ -67,9 +67,8 @@ class Manifest:
         """The manifest of a directory as it is now; files that are as they were `before` are not read."""
         known = before or cls()
         found = cls(verified=time.time(), only_code=known.only_code)
-        for name in _names(directory):
+        for name, status in _paths(directory):
             item, path = known.items.get(name), f"{directory}/{name}"
-            status = os.lstat(path)
             is_same = item and known._is_untouched(status) and known.has(path, item, status)
             found.items[name] = item if item and is_same else item_at(Path(path))
         return found
@@ -79,7 +78,7 @@ class Manifest:
         """The manifest that was saved in `folder`; None when it is missing or damaged."""
         try:
             document = json.loads((folder / NAME).read_bytes())
-            items = {name: Item(*item) for name, item in document["items"].items()}
+            items = {name: Item._make(item) for name, item in document["items"].items()}
             manifest = cls(items, float(document["verified"]), bool(document["only_code"]))
             manifest.closed = set(document.get("closed", ()))
             manifest.relinked = status.st_mtime if (status := files.status(folder / RELINKED)) else 0.0
@@ -101,15 +100,12 @@ class Manifest:
         """The paths in `directory` that were changed or removed, and with `added` also the new ones. A folder
         that differs as a whole is listed without its content.
         """
-        root = f"{directory}/"
-        found = [
-            Difference(name, how)
-            for name, item in self.items.items()
-            if (how := self._differs(root + name, item))
-        ]
-        found += (
-            [Difference(name, ADDED) for name in _names(directory) if name not in self.items] if added else []
-        )
+        root, left, found = f"{directory}/", dict(self.items), []
+        for name, status in _paths(directory):
+            item = left.pop(name, None)
+            if not self.has(root + name, item, status) if item else added:
+                found.append(Difference(name, CHANGED if item else ADDED))
+        found += [Difference(name, GONE) for name in left if not os.path.lexists(root + name)]
         if self.only_code:
             found = [difference for difference in found if difference.name.endswith(CODE)]
         names = {difference.name for difference in found}
@@ -118,12 +114,6 @@ class Manifest:
             for difference in found
             if not names.intersection(map(str, Path(difference.name).parents))
         )
-
-    def _differs(self, path: str, item: Item) -> str:
-        try:
-            return "" if self.has(path, item, os.lstat(path)) else CHANGED
-        except (FileNotFoundError, NotADirectoryError):
-            return GONE
 
     def has(self, path: str, item: Item, status: os.stat_result) -> bool:
         """Whether the `path` with this `status` is as its `item` says; it is read only if it was touched."""
@@ -161,15 +151,13 @@ def item_at(path: Path) -> Item:
     return Item(PROGRAM if status.st_mode & stat.S_IXUSR else FILE, status.st_size, checksum)
 
 
-def _names(directory: Path, above: str = "") -> Iterator[str]:
-    """Yield all paths below a directory, except for bytecode and Rabbitry's own `.rabbitry.json`."""
-    with os.scandir(directory / above) as entries:
-        for entry in entries:
-            name = above + entry.name
-            if entry.name != "__pycache__" and name != NOTE:
-                yield name
-                if entry.is_dir(follow_symlinks=False):
-                    yield from _names(directory, f"{name}/")
+def _paths(directory: Path, above: str = "") -> Iterator[tuple[str, os.stat_result]]:
+    """Yield each path below a directory with its status, except for bytecode and `.rabbitry.json`."""
+    for inner, status in files.statuses(directory / above).items():
+        if inner != "__pycache__" and (name := above + inner) != NOTE:
+            yield name, status
+            if stat.S_ISDIR(status.st_mode):
+                yield from _paths(directory, f"{name}/")
 
 
 def sentence(directory: Path, differences: list[Difference]) -> str:

@@ -257,7 +257,9 @@ def test_a_name_in_the_project_s_own_words_counts_if_the_variable_helps(host: Ho
 
 def test_a_folder_that_a_task_writes_to_gets_its_line(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     found = "{'of_tasks': {'pictures': '`small`', 'media/x': '`small`', '.': '`log`'}}"
-    monkeypatch.setitem(globals(), "TRIAL", TRIAL.replace("'writes': writes()", f"'writes': {found}"))
+    monkeypatch.setattr(
+        "tests.unit.release_host.TRIAL", TRIAL.replace("'writes': writes()", f"'writes': {found}")
+    )
     host.ships({"shop.py": "", "pictures/one.txt": ""})
     hints = [note["hint"] for note in host.up(writable=["media"])["notes"] if note["hint"]]
     assert hints == ["let the task write below $RABBITRY_DATA", "celery_app_writable: [media, pictures]"]

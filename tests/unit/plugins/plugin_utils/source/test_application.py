@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.action import release
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import application, wheel
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import application, checksums, wheel
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.commands import Tools
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import CommandError
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.git import Repository
@@ -57,7 +57,7 @@ def resolve(app: Path, source: str, **more: Any) -> application.Application:
 def test_a_directory_is_copied(app: Path) -> None:
     found = resolve(app, str(app))
     assert (found.root, found.package, found.existing, found.faults) == (app, "", "", [])
-    assert found.checksums == [archive.digest(archive.read(app))]
+    assert found.checksums == [checksums.digest(checksums.manifest_of(archive.read(app), app, None))]
 
 
 def test_a_project_that_must_be_installed_is_built_once(app: Path, built: list[tuple[str, ...]]) -> None:
