@@ -131,8 +131,7 @@ class _Steps:
             with host_lock.renewing(lambda: self._mark(hosts, "renewed")):
                 lock = Call.of(deploy_steps.lock, who=who, home=self.stack.app.home)
                 locked = connect.at_once(hosts, lambda host: host.call(lock, DEADLINE))
-                # The playbook finds out whether a release with an earlier kind of name has these files.
-                if not all(one and not (one["in_use"] and one["in_use"]["earlier"]) for one in locked):
+                if not all(locked):
                     return False
                 offers = {}
                 for host, answer in zip(hosts, locked, strict=True):

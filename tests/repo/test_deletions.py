@@ -58,7 +58,7 @@ EXCEPTIONS = {
         compose/fill.py main
         releases/access.py _seal unshare
         releases/data_folders.py _take_over keep_databases link
-        releases/restore.py _replace put_back record_built
+        releases/restore.py _replace record_built
         releases/sharing.py replace_copies
         releases/side_by_side.py _delete move_away
         virtualenv/build.py fill

@@ -184,7 +184,10 @@ def converge(params: ReleaseArguments, check: bool) -> dict[str, Any]:
     """
     releases, digest = VersionedDirectory(Path(params["home"]), "release"), params["digest"]
     is_there = releases.note(digest) is not None
-    earlier = running["earlier"] if (running := history.in_use(params["home"])) else []
+    # Only `up` keeps an earlier kind of name, so that `deploy` gives old and new hosts the same one.
+    earlier = (
+        running["earlier"] if not params["again"] and (running := history.in_use(params["home"])) else []
+    )
     is_lacking = not restore.recorded_whole(releases, digest) if is_there else bool(earlier) or not check
     if digest and is_lacking and not params["archive"]:
         return {"changed": False, "needed": True, "offer": transfer.offer(releases.home), "earlier": earlier}

@@ -197,3 +197,10 @@ def test_a_release_of_1_3_is_repaired_from_its_archive(host: Host) -> None:
     (rates := host.current / "rates/euro.py").unlink()
     host.up(archive="")
     assert (rates.read_text(), rates.stat().st_mode & 0o777) == ("RATE = 1", 0o640)
+
+
+def test_only_up_is_told_the_name_that_1_3_gave_a_release(host: Host) -> None:
+    name = deploy(host).name
+    assert host.up(digest="new", archive="")["earlier"] == []
+    install.VersionedDirectory(host.home, "release").complete(name, named_by_manifest=False)
+    assert [host.up(digest="new", archive="", again=one)["earlier"] for one in (False, True)] == [[name], []]
