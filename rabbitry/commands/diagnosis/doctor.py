@@ -11,7 +11,7 @@ from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health import judge
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import celery_dead_letters
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks, judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import (
     with_broker,
     with_gone_hosts,
@@ -23,7 +23,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import coun
 from rabbitry import report
 from rabbitry.doctor import collect
 from rabbitry.doctor.collect import StackEvidence
-from rabbitry.doctor.entries import entries
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.stack import pins
 from rabbitry.stack.environment import Environment
@@ -92,7 +91,7 @@ def examine(collected: StackEvidence, chosen: Mapping[str, Check], host: str = "
     unreachable = [name for name in names if name not in {evidence.host for evidence in every}]
     # Only the other hosts can tell what became of one that gave no evidence.
     wanted = [evidence for evidence in every if host in ("", evidence.host, *unreachable)]
-    judged = judge.Judge(collected.stack, chosen, entries(), collected.others).findings(wanted)
+    judged = replace(judge_of(collected.stack, collected.others), checks=chosen).findings(wanted)
     gone = {finding.subject: finding for finding in judged if finding.slug == judge.GONE}
     findings = [finding for finding in judged if finding.slug != judge.GONE]
     for name in unreachable:

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health import judge
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import redis_replication
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import catalog, redis_replication
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
@@ -165,7 +165,7 @@ def test_the_exit_code_is_the_verdict(
 ) -> None:
     collect.write(seen(evidence()), tmp_path / "e.json")
     monkeypatch.setattr(doctor, "checks", lambda: checks)
-    monkeypatch.setattr(doctor, "entries", lambda: KNOWN)
+    monkeypatch.setattr(catalog, "KNOWN", KNOWN.values())
     assert doctor.doctor(ENVIRONMENT, from_=str(tmp_path / "e.json")) == code
     said = capsys.readouterr().out
     assert said.startswith("no problem found: 0 checks" if not checks else "x b/other   localhost")
