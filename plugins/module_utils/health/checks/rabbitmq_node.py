@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import UTC, datetime
 
 from ...model import BROKER, Stack
@@ -250,11 +251,15 @@ def inequivalent_arg(stack: Stack, evidence: Evidence) -> Finding | None:
     for name, queue in evidence.broker.queues_of(stack.app.vhost).items():
         if name in declared and queue.type not in ("", stack.app.queue_type):
             lines = (evidence.last_line(service, "inequivalent arg") for service in evidence.services)
-            return Finding(
+            found = Finding(
                 f"the queue `{name}` is of type {queue.type}, workers declare it as {stack.app.queue_type}",
                 (next(filter(None, lines), ""),),
                 subject=QUEUE + name,
             )
+            # The fix replaces only an empty queue, and no worker can empty this one.
+            hint = f"declare `{name}` as {queue.type}, in your code or by `stack_queue_type`, then: ./inv up"
+            is_stuck = queue.ready and not queue.consumers
+            return replace(found, command=hint, by_hand=True) if is_stuck else found
     return None
 
 

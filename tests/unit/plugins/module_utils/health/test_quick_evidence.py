@@ -52,6 +52,14 @@ def test_a_worker_that_ends_its_tasks_is_shown_and_neither_alerts_nor_gets_a_fix
     assert (one.slug, one.patience, one.by_hand) == ("celery/worker_down", NEVER, True)
 
 
+@pytest.mark.parametrize(("ready", "begins"), [(0, "./inv fix "), (5, "declare `default` as classic")])
+def test_a_queue_of_another_type_gets_the_fix_only_if_that_can_replace_it(ready: int, begins: str) -> None:
+    answer = broker(ready, 0)
+    answer["queues"][0]["type"] = "classic"
+    (one,) = found(quick(answer=answer))
+    assert one.command.startswith(begins)
+
+
 def test_a_broker_that_is_gone_hides_what_follows() -> None:
     down = {name: {"state": "failed"} for name in ("rabbitmq-server", WORKER, BEAT, "stack-flower")}
     assert slugs(services=down, answer={"fault": "refused"}) == ["rabbitmq/node_down"]
