@@ -15,8 +15,8 @@ PLACE = re.compile(r"your group_vars|(?<![\w/])inventory/group_vars/all/stack\.y
 VARIABLE = re.compile(r"\b(?:stack|rabbitmq|redis|celery|flower)_[a-z_]+")
 # A list to which a hint adds; a host does not know the user's entries.
 ADDITION = re.compile(
-    r"(?P<before>hint:.*?(?P<variable>stack_app_(?:packages|writable|directories)): )"
-    r"(?P<list>\[[\w ,./+@-]+\])"
+    r"(?P<before>hint:.*?(?:stack_app_|stack_apps \((?P<app>[\w-]+)\)\.)"
+    r"(?P<key>packages|writable|directories): )(?P<list>\[[\w ,./+@-]+\])"
 )
 
 
@@ -33,8 +33,8 @@ def with_paths(text: str, env: str, inventory: Path, settings: Path | None) -> s
         return PLACE.sub(lambda _: _described(file_for(variable, env, inventory, settings)), paragraph)
 
     def with_entries(hint: re.Match[str]) -> str:
-        path = file_for(hint["variable"], env, inventory, settings)
-        return hint["before"] + _with_entries(hint["list"], hint["variable"], path)
+        path = file_for(f"stack_app_{hint['key']}", env, inventory, settings)
+        return hint["before"] + _with_entries(hint["list"], hint["key"], hint["app"], path)
 
     text = ADDITION.sub(with_entries, text)
     return "\n\n".join(map(with_path, text.split("\n\n"))) if PLACE.search(text) else text
@@ -57,24 +57,22 @@ def file_for(variable: str, env: str, inventory: Path, settings: Path | None) ->
     return own if _has_key(inventory, env) or own.exists() else common
 
 
-def _with_entries(added: str, variable: str, path: Path) -> str:
-    """The YAML list `added`, after the entries that the file has for `variable`."""
+def _with_entries(added: str, key: str, app: str | None, path: Path) -> str:
+    """The YAML list `added`, after the file's entries for `key` of `app`, or else for `stack_app_KEY`."""
     import yaml
 
-    def entries(node: object) -> list[str]:
+    def entries(node: object) -> list[object]:
         if not isinstance(node, dict):
             return []
-        own = node.get(variable)
-        return (
-            [*map(str, own)]
-            if isinstance(own, list)
-            else [name for part in node.values() for name in entries(part)]
-        )
+        apps = (one for one in node.get("stack_apps", ()) if isinstance(one, dict))
+        own = next((one.get(key) for one in apps if one.get("name") == app), node.get(f"stack_app_{key}"))
+        return own if isinstance(own, list) else [name for part in node.values() for name in entries(part)]
 
     with suppress(OSError, yaml.YAMLError):
         # This loader ignores tags such as `!vault`.
-        names = [*entries(yaml.load(path.read_bytes(), yaml.BaseLoader)), *yaml.safe_load(added)]
-        return yaml.safe_dump([*dict.fromkeys(names)], default_flow_style=True, width=math.inf).strip()
+        names = entries(yaml.load(path.read_bytes(), yaml.BaseLoader))
+        names += [name for name in yaml.safe_load(added) if name not in names]
+        return yaml.safe_dump(names, default_flow_style=True, width=math.inf).strip()
     return added
 
 

@@ -74,6 +74,15 @@ def test_an_editor_opens_the_line_of_a_key(tmp_path: Path, key: str, line: str) 
     assert editing(path, key) == f"$EDITOR {line}'{path}'"
 
 
+@pytest.mark.parametrize(("app", "own"), [("shop", "{mode: '0750', path: /srv/a}, "), ("blog", "")])
+def test_a_list_in_stack_apps_keeps_the_entries_of_its_app(tmp_path: Path, app: str, own: str) -> None:
+    (tmp_path / "group_vars").mkdir()
+    apps = "[{name: blog}, {name: shop, directories: [{path: /srv/a, mode: '0750'}]}]"
+    (tmp_path / "group_vars/local.yml").write_text(f"stack_apps: {apps}")
+    hint = f"hint: stack_apps ({app}).directories: "
+    assert with_paths(f"{hint}[/srv/b]", "local", tmp_path / "local.yml", None) == f"{hint}[{own}/srv/b]"
+
+
 def test_a_log_is_shown_without_less(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setenv("PATH", str(tmp_path))
     assert paging("up.log") == "more up.log"
