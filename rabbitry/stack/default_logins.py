@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from rabbitry import report
@@ -14,7 +14,6 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
 VARIABLE = "stack_default_logins"
-LINE = re.compile(rf"^{VARIABLE} *:.*\n?", re.M)
 WHO = (
     "The default logins are Redis without a password, and `guest` on `/` in RabbitMQ. They let in every\n"
     "account of this machine, which can then read and change the keys of all projects in Redis."
@@ -95,10 +94,10 @@ def written(environment: Environment, is_on: bool | None) -> Iterator[None]:
     path = _variables_file(environment)
     line = f"{VARIABLE}: {str(is_on).lower()}"
     text = user_files.text_to_rewrite(path, f"the line `{line}`")
-    before, others = path.read_bytes() if path.exists() else None, LINE.sub("", text).rstrip()
+    before = path.read_bytes() if path.exists() else None
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(f"{others}\n{line}\n".encode() if others else f"{line}\n".encode())
+        path.write_bytes(_with_line(text, line).encode())
     except OSError as error:
         hint = f"{editing(path, VARIABLE)}   # {line}"
         raise StackError(f"`{path}` cannot be written: {error.strerror}", hint) from error
@@ -108,6 +107,23 @@ def written(environment: Environment, is_on: bool | None) -> Iterator[None]:
         if not environment.stack.exists() or Stack.load(environment.stack).default_logins != is_on:
             path.unlink() if before is None else path.write_bytes(before)
         raise
+
+
+def _with_line(text: str, line: str) -> str:
+    """The YAML or JSON `text`, in which `line` sets the variable."""
+    import yaml
+
+    with suppress(yaml.YAMLError):  # the run names that fault
+        if isinstance(top := yaml.compose(text), yaml.MappingNode):
+            for key, value in reversed(top.value):
+                if key.value == VARIABLE and value.end_mark.index > key.end_mark.index:  # no alias
+                    return text[: key.start_mark.index] + line + text[value.end_mark.index :]
+            if top.flow_style:
+                at = text.index("{", top.start_mark.index) + 1
+                return f"{text[:at]}{line}, {text[at:]}"
+            at, indent = top.end_mark.index, " " * top.start_mark.column
+            return f"{text[:at].rstrip()}\n{indent}{line}\n{text[at:]}"
+    return f"{text.rstrip()}\n{line}\n".lstrip()
 
 
 def _variables_file(environment: Environment) -> Path:

@@ -6,6 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+import yaml
 
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import StackError
@@ -38,4 +39,12 @@ def test_the_variable_replaces_its_line_and_a_refused_run_takes_it_back(tmp_path
     assert path.read_text() == "stack_default_logins: false\nstack_watch: true"
     with default_logins.written(environment, True):
         pass
-    assert path.read_text() == "stack_watch: true\nstack_default_logins: true\n"
+    assert path.read_text() == "stack_default_logins: true\nstack_watch: true"
+
+
+@pytest.mark.parametrize(
+    "text", ['{"a": 1}', "# {\n{}", "---\na: 1\n...\n", "  a: 1", '{"stack_default_logins": false, "a": 1}']
+)
+def test_the_variable_is_set_in_any_form_of_yaml(text: str) -> None:
+    after = default_logins._with_line(text, "stack_default_logins: true")
+    assert yaml.safe_load(after) == yaml.safe_load(text) | {"stack_default_logins": True}
