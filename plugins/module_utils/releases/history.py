@@ -14,7 +14,8 @@ from typing import TypedDict, cast
 
 from .. import current_run, files
 from ..ledger import Entry, Ledger
-from . import repair, sharing
+from . import repair
+from .contents import sharing
 from .error import DeploymentError
 from .origin import Origin, git_state, origin_of, store, stored
 from .side_by_side import VersionedDirectory, switch, target

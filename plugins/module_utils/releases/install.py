@@ -20,9 +20,10 @@ from ..ledger import Ledger
 from ..masking import masked
 from ..model_settings import is_own_backend, replaced_backend
 from ..services.environment_file import secrets_in
-from . import history, manifest, privacy, release_files, repair, restore, sharing, transfer
+from . import history, manifest, privacy, repair
 from .building import Build, Steps, is_collectstatic
 from .commands import Place, command_hashes, name_of, run_all, run_due, words_of
+from .contents import release_files, restore, sharing, transfer
 from .data_folders import DataFolders, make_missing
 from .error import DeploymentError, ServersNeededError
 from .import_check import Imported, account, import_check, trial_words, unconsumed_queue_warnings

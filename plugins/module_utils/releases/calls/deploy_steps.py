@@ -54,8 +54,8 @@ def lock(who: Mapping[str, object], home: str) -> Locked | None:
     is at work, or the host is out of service.
     """
     from ...services import out_of_service
+    from ..contents.transfer import offer
     from ..history import in_use
-    from ..transfer import offer
 
     try:
         out_of_service.read().refuse()

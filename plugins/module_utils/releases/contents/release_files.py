@@ -6,13 +6,14 @@ import os
 import time
 from pathlib import Path
 
-from ..arguments.release import ReleaseArguments
-from ..ledger import Ledger
-from . import manifest, repair, restore, transfer
-from .import_check import account
-from .manifest import Difference, Manifest
+from ...arguments.release import ReleaseArguments
+from ...ledger import Ledger
+from .. import manifest, repair
+from ..import_check import account
+from ..manifest import Difference, Manifest
+from ..side_by_side import VersionedDirectory
+from . import restore, transfer
 from .sharing import Base
-from .side_by_side import VersionedDirectory
 from .store import Store
 
 

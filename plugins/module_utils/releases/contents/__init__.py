@@ -1,0 +1,1 @@
+"""The files of releases on a host: received, stored, shared and restored."""
