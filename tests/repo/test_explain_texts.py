@@ -157,3 +157,42 @@ def test_a_symptom_that_leaves_the_error_open_is_a_guess() -> None:
     text = "beat raised exception <class '_gdbm.error'>: error(28, 'No space left')"
     assert not any(match.is_sure for match in explain.rank(text, entries()))
     assert explain.rank(f"{text}\n  in _destroy_open_corrupted_schedule", entries())[0].is_sure
+
+
+LOGS = {
+    "journalctl": "Dec 31 06:00:01 web1 python[812]: {}\n",
+    "short-iso": "2026-12-31T06:00:01+01:00 web1 python[812]: {}\n",
+    "short-monotonic": "[  512.004711] web1 python[812]: {}\n",
+    "compose": "\x1b[36mworker-1  | \x1b[0m2026-12-31T06:00:01.123456789Z {}\r\n",
+    "kubectl": "[pod/worker-7d9f-x2k/worker] {}\n",
+    "CI": "test\tRun the tests\t2026-12-31T06:00:01.1234567Z {}\r\n",
+}
+RARER_LOGS = {
+    "verbose": "Thu 2026-12-31 06:00:01 UTC [s=1]\n    _UID=0\n    MESSAGE={}\n    _PID=812\n    _GID=0\n",
+    "json": '{{"_PID":"812","MESSAGE":"{}","_UID":"0"}}\n',
+    "syslog": "{}#012",
+    "unknown": "<14>1 somewhere ~ {}\n",
+    "two services": "worker-1 | {}\nweb-1    | GET /\n",
+}
+AS_ROOT = "You're running the worker with superuser privileges: this is\nabsolutely not recommended!"
+
+
+def answer(text: str, form: str = "{}\n") -> list[str]:
+    log = "".join(map(form.format, text.splitlines()))
+    return [match.entry.slug for match in explain.rank(log, entries())]
+
+
+@pytest.mark.parametrize("log", LOGS | RARER_LOGS)
+def test_a_message_of_two_lines_is_found_in_any_log(log: str) -> None:
+    assert answer(AS_ROOT, (LOGS | RARER_LOGS)[log]) == ["host/daemon_as_root"]
+
+
+@pytest.mark.parametrize("log", LOGS)
+@pytest.mark.parametrize("text", ["Too many open files", "running the worker with superuser privileges"])
+def test_a_prefix_changes_no_guess(log: str, text: str) -> None:
+    assert answer(text, LOGS[log]) == answer(text) != []
+
+
+@pytest.mark.parametrize("between", [" fine\n", "\none\ntwo\nthree\n"])
+def test_parts_of_different_messages_are_no_symptom(between: str) -> None:
+    assert answer(AS_ROOT.replace("\n", between), LOGS["journalctl"]) == []

@@ -40,8 +40,14 @@ LONGEST_LINE = 300
 RAISED = re.compile(r"(?P<module>(?:[a-z_]\w*\.)*)(?P<name>[A-Z][a-z]+[A-Z]\w+|OSError): ")
 ERRNO = re.compile(r"\[Errno (-?\d+)\]")
 TOKEN = re.compile(r"\[Errno -?\d+\]|\S+")
-# In a `repr` an end of line is written out, and a quote follows the number of an OSError.
-BLANKS = r"(?:\s|\\n)+(?:(?<=, )['\"])?"
+# Where a message goes on in another line, a log may have put anything before it, also two lines of others.
+NEXT_LINE = r"[ \t]*(?:\n[^\n]{0,300}?){1,3}?(?<!\w)"
+# A `repr` and syslog write an end of line out, and in a `repr` a quote follows the number of an OSError.
+BLANKS = rf"(?:(?:\s|\\n|#012)+(?:(?<=, )['\"])?|{NEXT_LINE})"
+# What says where and when a line was logged: up to a bar, a process's number or a time, or all in brackets.
+PREFIX = re.compile(r"(?m)^(?:.{0,200}?(?: \||\[\d+\]:|\dT\d\d:\d\d\S+) +|\[\S+\] )+")
+# The message in a log that has a record of fields for each line, as journalctl's `verbose` and `json` do.
+FIELD = re.compile(r'MESSAGE(?:=(.*)|" ?: ?"((?:[^"\\\n]|\\.)*))')
 # What errors of all kinds have in common: a class, and the operating system's words.
 OF_THE_SYSTEM = (*map(os.strerror, errorcode), "Name or service not known", "nodename nor servname provided")
 COMMONPLACE = re.compile(rf"[\w.]*(?:error|exception)\b|\[errno -?\d+\]|{'|'.join(OF_THE_SYSTEM).lower()}")
@@ -155,8 +161,8 @@ def rank(text: str | Iterable[str], known: Mapping[str, Entry]) -> list[Match]:
     found = [match for entry in known.values() if (match := _match(lines, entry, _strong(entry), True))]
     if not found:
         found = [match for entry in known.values() if (match := _match(lines, entry, _weak(entry), False))]
-    if not found and length <= OVERLAP:
-        found = [match for entry in known.values() if (match := _match_part(plain.strip(), entry))]
+    if not found and length <= OVERLAP and (message := PREFIX.sub("", plain).strip()):
+        found = [match for entry in known.values() if (match := _match_part(message, entry))]
     found.sort(key=lambda match: (-match.weight, match.entry.slug))
     # Only causes that are in the text themselves come before their effects.
     slugs = {match.entry.slug for match in found}
@@ -180,7 +186,7 @@ def pattern(symptom: str) -> re.Pattern[str]:
     if raised:
         name, module = raised["name"], re.escape(raised["module"])
         # Another module's exception of the same name is another error.
-        printed = rf"(?:(?<![\w.]){f'|{module}' if module else '|'}){name}:\s+"
+        printed = rf"(?:(?<![\w.]){f'|{module}' if module else '|'}){name}:{BLANKS}"
         head = rf"(?:{printed}|\b{name}\)\s+|\b{name}\((?:\w+\()*[\"']?)"
         symptom = symptom[raised.end() :]
     parts = [BLANKS.join(map(_word, TOKEN.findall(part))) for part in symptom.split(PLACEHOLDER)]
@@ -202,7 +208,8 @@ def _word(word: str) -> str:
 def _plain(text: str) -> str:
     # To look for escape sequences takes as long as all the rest.
     is_clean = text.replace("\n", " ").replace("\t", " ").isprintable()
-    return (text if is_clean else report.plain(text)).replace("\u2019", "'")
+    text = (text if is_clean else report.plain(text)).replace("\u2019", "'")
+    return "\n".join([text, *map("".join, FIELD.findall(text))])
 
 
 def _words(text: str) -> set[bytes]:
@@ -229,7 +236,7 @@ def _first_lines(text: str, symptoms: Iterable[Symptom]) -> dict[Symptom, str]:
         for found in pattern(symptom.text).finditer(text):
             start, end = text.rfind("\n", 0, found.start()) + 1, text.find("\n", found.start())
             line = text[start : end if end >= 0 else None].strip()
-            is_bare = len(found[0]) >= MOST_OF_IT * len(text.strip()) if len(text) <= OVERLAP else False
+            is_bare = len(text) <= OVERLAP and len(found[0]) >= MOST_OF_IT * len(PREFIX.sub("", text).strip())
             if is_bare or re.search(symptom.mark, _traceback_before(text, start) + line, re.I):
                 lines[symptom] = line[:LONGEST_LINE]
                 break
