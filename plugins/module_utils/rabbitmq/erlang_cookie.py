@@ -11,6 +11,8 @@ from typing import Any
 from ..layout import HERE
 
 NAME = ".erlang.cookie"
+# The name of a single broker, which no other node has to reach; it stays when the host is renamed.
+SINGLE_NODE = "rabbit@localhost"
 # The file with the options by which a node starts, and what is in it when nodes speak TLS with each other.
 OPTIONS, ENCRYPTION = "etc/rabbitmq/rabbitmq-env.conf", "inet_tls"
 
@@ -55,9 +57,15 @@ def refusal(seen: Mapping[str, Any], cookie: str, host: str) -> tuple[str, str] 
     """
     if not cookie or not seen["members"] or not seen["digest"] or seen["digest"] == digest(cookie):
         return None
+    if SINGLE_NODE in seen["members"]:
+        return (
+            f"host {host} has data of the single broker `{SINGLE_NODE}`, which it cannot keep in a cluster",
+            './inv help hosts.md   # undo your edit, then follow "Turn one broker into a cluster"',
+        )
     data = " and ".join(f"`{name}`" for name in seen["members"])
     message = (
         f"host {host} has data of the RabbitMQ node {data} and another Erlang cookie than this cluster: "
         "with a new cookie the node could not connect to its old cluster"
     )
-    return message, f"write `rabbitmq_replace_cookie: true` for {host}   # only when its old cluster is gone"
+    condition = "only when its old cluster is gone, and the node keeps its name"
+    return message, f"write `rabbitmq_replace_cookie: true` for {host}   # {condition}"

@@ -6,10 +6,8 @@ import zlib
 from collections.abc import Iterable, Sequence
 
 from ...module_utils.host.ports import Listener
+from ...module_utils.rabbitmq.erlang_cookie import SINGLE_NODE
 from ..fault import Fault
-
-# The name of a single broker, which no other node has to reach; it stays when the host is renamed.
-SINGLE_NODE = "rabbit@localhost"
 
 
 def node_name(address: str, clustered: bool) -> str:

@@ -97,7 +97,7 @@ argument_specs:
       rabbitmq_replace_cookie:
         type: bool
         default: false
-        description: Whether the cookie is written over another one beside data, whose old cluster is gone.
+        description: Whether the cookie is written over another one beside data, whose old cluster is gone. The node keeps that data only under the same name.
       rabbitmq_net_ticktime:
         type: int
         default: 8

@@ -25,6 +25,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import cluste
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_settings import celery_settings
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.urls import amqp_urls
 
+from tests.support.repository import text
+
 TRIO = ["rabbit@q1", "rabbit@q2", "rabbit@q3"]
 
 
@@ -84,6 +86,14 @@ def host(tmp_path: Path) -> Path:
     (tmp_path / "var/lib/rabbitmq/mnesia/rabbit@old-plugins-expand").mkdir()
     (tmp_path / "var/lib/rabbitmq/.erlang.cookie").write_text("OLD\n", encoding="utf-8")
     return tmp_path
+
+
+def test_a_single_broker_is_shown_the_way_into_a_cluster(host: Path) -> None:
+    (host / "var/lib/rabbitmq/mnesia/rabbit@localhost/msg_stores").mkdir(parents=True)
+    (fault,) = judge_cookie(erlang_cookie.cookie_facts(host), "NEW", "q1")
+    assert "single broker" in fault.message and "cookie" not in fault.hint
+    page, heading = fault.hint.split()[2], fault.hint.split('"')[1]
+    assert f"## {heading}\n" in text(f"docs/{page}")
 
 
 def test_data_of_another_cluster_is_not_parted_from_it(host: Path) -> None:
