@@ -86,7 +86,8 @@ def near_misses(app: Any, names: Collection[object]) -> Iterator[dict[str, str]]
         # A name that is much longer or shorter is another one, perhaps of a later Celery.
         similar = [known for known in DEFAULTS if abs(len(known) - len(bare)) <= 2]
         for new in difflib.get_close_matches(bare, similar, 1, 0.9):
-            if not differ(app.conf.get(new), DEFAULTS[new]):
+            # Celery reads `CELERY_TIME_ZONE` as Django's `TIME_ZONE` with the namespace.
+            if name != f"{prefix}TIME_ZONE" and not differ(app.conf.get(new), DEFAULTS[new]):
                 yield {"name": name, "new": spellings(app, new)[0 if is_prefixed else 1], "why": "misspelt"}
 
 

@@ -168,6 +168,7 @@ class TestSchedule:
         wait_until(lambda: user.entries("club").get("greeting", {}).get("last_run"), SOON, "it has run")
         entries, then = user.entries("club"), datetime(2040, 1, 2, tzinfo=UTC).timestamp()
         assert [entries[name]["next_run"] for name in ("off", "later", "one day")] == [None, then, then]
+        assert entries["greeting"]["timezone"] == "America/New_York", "Django's TIME_ZONE alone sets it"
         tokyo = entries["tokyo"]
         due = datetime.fromtimestamp(tokyo["next_run"], ZoneInfo("Asia/Tokyo"))
         assert (tokyo["schedule"], tokyo["timezone"]) == (f"cron 5 {due.hour} * * *", "Asia/Tokyo")

@@ -7,5 +7,5 @@ INSTALLED_APPS = ["django_celery_beat"]
 DATABASES = {
     "default": {"ENGINE": "django.db.backends.sqlite3", "NAME": f"{os.environ['RABBITRY_DATA']}/club.sqlite3"}
 }
-TIME_ZONE = CELERY_TIMEZONE = "America/New_York"
+TIME_ZONE = "America/New_York"
 CELERY_BEAT_SCHEDULER = "django_celery_beat.schedulers:DatabaseScheduler"

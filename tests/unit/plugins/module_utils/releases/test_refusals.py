@@ -118,11 +118,19 @@ def test_a_near_miss_of_a_setting_is_named(tmp_path, closed):
     notes = tried(tmp_path, code, closed).notes
     assert [note["hint"] for note in notes] == ["rename it to `task_acks_late`", "rename it to `timezone`"]
     assert "`time_zone` (shop.py:7)" in notes[1]["message"]
-    code = "class Settings: CELERY_TIME_ZONE = TIME_ZONE = 'UTC'\n"
+    code = "class Settings: CELERY_TIMEZON = TIME_ZONE = 'UTC'\n"
     code += "app.config_from_object(Settings, namespace='CELERY')"
     assert [note["hint"] for note in tried(tmp_path, code, closed).notes] == [
         "rename it to `CELERY_TIMEZONE`"
     ]
+
+
+@pytest.mark.parametrize("name", ["TIME_ZONE", "CELERY_TIME_ZONE"])
+def test_a_crontab_follows_djangos_time_zone_without_a_warning(tmp_path, closed, name):
+    code = f"class Settings: {name} = 'Europe/Berlin'\n"
+    code += "app.config_from_object(Settings, namespace='CELERY')\n"
+    code += "assert str(crontab(hour=6, app=app).tz) == 'Europe/Berlin'"
+    assert not tried(tmp_path, code, closed).notes
 
 
 @pytest.mark.parametrize("client", ["redis.Redis", "redis.asyncio.Redis"])
