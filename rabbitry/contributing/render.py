@@ -41,8 +41,8 @@ On each host, Ansible first looks for a supported `python3.N`, unless you name a
 ## Derived systems and WSL
 
 Rabbitry treats a distribution that is derived from Debian, Ubuntu, RHEL or Fedora like its base system,
-which it reads from `ID_LIKE` in `/etc/os-release`. For example, it treats Linux Mint 22 like Ubuntu 24.04,
-and Amazon Linux 2023 like RHEL 9. Derived distributions are not tested.
+which it reads from `ID_LIKE` in `/etc/os-release`. For example, it treats Linux Mint 22 like Ubuntu 24.04.
+Amazon Linux 2023 is checked like RHEL 9, but gets RHEL 10's package names. None of them is tested.
 
 Under WSL, the entry for the installed Linux distribution applies. WSL shuts down soon after you close its
 last terminal, which also stops the workers, beat, alerts and daily backups.
@@ -119,8 +119,8 @@ def releases(table: Mapping[str, Any]) -> str:
     opens = [f"| {series} | {', '.join(older)} |\n" for series, older in table["opens"].items()]
     return (
         f"# Supported versions\n\n<!-- Written by `./inv render` from {TABLE}; edit that. -->\n\n"
-        "`up` also accepts versions that are not in this table. For an unlisted operating system, RabbitMQ "
-        "or Redis, it prints a note.\n\n"
+        "`up` accepts unlisted versions, with a note for an operating system, RabbitMQ or Redis. "
+        "It refuses unrelated systems, such as Arch, openSUSE and Alpine.\n\n"
         f"| software | versions | status |\n| --- | --- | --- |\n{''.join(rows)}\n"
         f"{OTHER_SYSTEMS}\n"
         "## Pinned versions\n\nRabbitry pins the following versions. `doctor` warns you if you use one "
