@@ -89,6 +89,8 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/ansible/": ("rabbitry", *PURE, "ansible.parsing.vault", "ansible.errors", "yaml"),
     "rabbitry/connections/": ("rabbitry", *PURE),
     "rabbitry/hosts/": ("rabbitry", *PURE),
+    # It tells the number of files that preflight has recorded.
+    "rabbitry/commands/setup/addresses.py": ("rabbitry", *PURE),
     # It names its run as the playbooks do.
     "rabbitry/maintenance/turn.py": ("rabbitry", *PURE),
     # It describes a project on found servers as the playbooks would.

@@ -151,7 +151,7 @@ def files(root: Path) -> Iterator[Path]:
 def project_files(app: Any) -> dict[str, Path]:
     """{name: path} of the release's Python files, or of the application's package where that is installed."""
     here = Path.cwd()
-    found = {str(path).removeprefix(f"{here}/"): path for path in files(here)} if here != here.parent else {}
+    found = {str(path)[len(f"{here}/") :]: path for path in files(here)} if here != here.parent else {}
     package = sys.modules.get(str(app.main).partition(".")[0])
     folders = map(Path, getattr(package, "__path__", ()))
     return found or {

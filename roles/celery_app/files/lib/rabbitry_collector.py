@@ -130,7 +130,7 @@ class Collector:
         if state.should_stop is not None or self.stopping.is_set():
             return  # its free processes no longer show that the queues are empty
         limited = self.waits.held_back(consumer and consumer.channel)
-        waiting = [request for request in reserved | limited if not request.name.startswith(PROBES)]
+        waiting = [request for request in {*reserved, *limited} if not request.name.startswith(PROBES)]
         names = {**{one.routing_key: one.name for one in queues}, **{one.name: one.name for one in queues}}
         runs.note_backlog(self.waits.look({one.id for one in running}, waiting, runs.processes, names))
 
