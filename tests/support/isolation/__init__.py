@@ -30,6 +30,8 @@ def isolated(*programs: str) -> Iterator[None]:
     temporary = tempfile.gettempdir()
     with tempfile.TemporaryDirectory(prefix="home-") as home, pytest.MonkeyPatch.context() as patch:
         folders = (sys.prefix, temporary, os.path.realpath(temporary))
+        # A Python of pyenv or uv has a folder of its own, which Ansible looks at.
+        folders += () if hidden_machine.EMPTY.match(sys.base_prefix) else (sys.base_prefix,)
         view = hidden_machine.View(str(ROOT), folders, programs, _folder("empty").name, os.getpid())
         for name in filter(USER_VARIABLES.match, list(os.environ)):
             patch.delenv(name)
