@@ -13,10 +13,11 @@ pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
 
 @pytest.mark.parametrize("seed", [1, 2], ids=["rabbitmq", "redis"])
-@pytest.mark.parametrize("place", ["up", "watched"])
+@pytest.mark.parametrize("place", ["up", "watched", "watched_dev"])
 def test_status_has_a_finding_exactly_when_the_work_does_not_flow(place: str, seed: int) -> None:
-    with Checkout.fresh(f"ledger-{place}", bare=True) as checkout:
+    with Checkout.fresh(f"ledger-{place.replace('_', '-')}", bare=True) as checkout:
         checkout.host.copy_in(Path(__file__).with_name("ledger"), LEDGER)
+        checkout.host.run("apt-get install -y -qq --no-install-recommends procps", seconds=600)
         judge = [f"{CLONE}/.venv/bin/python", "-B", f"{LEDGER}/judge.py", place, str(seed)]
         check(checkout.host.run(judge, env=ENVIRONMENT, seconds=3600).out)
 

@@ -113,3 +113,14 @@ class Deployed(Project):
             for queue in {"celery", "tasks.dead", *(queue for queue, _ in self.sent)}:
                 with suppress(*connection.channel_errors):
                     connection.channel().queue_purge(queue)
+
+
+class Developed(Deployed):
+    """One of the stack's applications, whose services rest while `dev` runs it."""
+
+    save_code = restart_beat = Project.save_code
+
+    def start(self):
+        super().start()
+        self.code.with_name(".venv").symlink_to(f"/opt/rabbitry/apps/{self.folder.name}/venv")
+        self.run("dev", ["./inv", "dev", self.folder.name], " ready.", len(self.situation.workers), CLONE)

@@ -1,6 +1,7 @@
 """Runs seeded situations, and prints what `status` and the ledger say of each, as JSON.
 
-Arguments: `dev`, `up` or `watched`, the seed, and optionally names of situations. It runs in a test host.
+Arguments: `dev`, `up`, `watched` or `watched_dev`, the seed, and optionally names of situations.
+It runs in a test host.
 """
 
 import json
@@ -9,6 +10,8 @@ import re
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from threading import Lock
 
 import deployed
 from project import WAIT, Project
@@ -16,13 +19,18 @@ from situations import SITUATIONS
 
 AT_ONCE, BROKERS = 6, ("redis", "rabbitmq")
 WAITING = "celery/tasks_waiting"
+# For `tail -f`: pytest shows the rows only at the end.
+RESULTS = Path("/var/tmp/situations.jsonl")
 # Seconds by which a worker's record may be behind, and the default of `wait_seconds`.
 SLACK, USUAL_WAIT = 3, 300
+# Each `status` examines the whole host: several at once miss its deadline on a small machine.
+LOOKING = Lock()
 
 
 def verdict(project):
     """Look, and compare. Only a finding counts: "not checked" beside a fault is a miss."""
-    look, done = time.time(), project.status()
+    with LOOKING:
+        look, done = time.time(), project.status()
     waits = [project.longest_wait(moment) for moment in range(int(look) - SLACK, int(time.time()) + 2)]
     first_line, slugs = done.stdout.partition("\n")[0], set(re.findall(r"\[(\w+/\w+)\]", done.stderr))
     assert re.search("finding|nothing wrong", first_line), done
@@ -48,7 +56,10 @@ def try_one(project):
     except Exception as error:
         row |= {"is_right": False, "error": repr(error)}
     finally:
-        print(json.dumps(row), flush=True)
+        line = json.dumps(row) + "\n"
+        print(line, end="", flush=True)
+        with RESULTS.open("a") as results:
+            results.write(line)
         project.stop()
 
 
@@ -67,11 +78,12 @@ def main(place, seed, *chosen):
         numbers = {name: list(SITUATIONS).index(name) for name in names}
         try_all([Project(seed, at, name, BROKERS[(at + int(seed)) % 2]) for name, at in numbers.items()])
         return
+    kind = deployed.Developed if place == "watched_dev" else deployed.Deployed
     for first in range(0, len(names), AT_ONCE):
         # The last round is filled up, so that no application leaves the stack.
         batch = enumerate([*names[first:], *["an_idle_night"] * AT_ONCE][:AT_ONCE])
-        projects = [deployed.Deployed(seed, at, name, BROKERS[int(seed) % 2]) for at, name in batch]
-        deployed.up(projects, has_watcher=place == "watched")
+        projects = [kind(seed, at, name, BROKERS[int(seed) % 2]) for at, name in batch]
+        deployed.up(projects, has_watcher=place != "up")
         try_all(projects)
 
 

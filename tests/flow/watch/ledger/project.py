@@ -54,16 +54,17 @@ class Project:
             self.pause(0.5)
         return condition()
 
-    def run(self, name, words, ready, count=1):
+    def run(self, name, words, ready, count=1, cwd=None):
         log = self.folder / f"{name}.log"
         with log.open("w") as output:
             streams = {"stdin": subprocess.DEVNULL, "stdout": output, "stderr": output}
-            self.started.append(subprocess.Popen(words, cwd=self.folder, start_new_session=True, **streams))
+            process = subprocess.Popen(words, cwd=cwd or self.folder, start_new_session=True, **streams)
+        self.started.append(process)
         assert self.until(lambda: log.read_text().count(ready) >= count, START), log.read_text()
 
     def write_code(self, folder):
         folder.mkdir(parents=True, exist_ok=True)
-        shutil.copy(HERE / "shop.py", folder)
+        self.code = Path(shutil.copy(HERE / "shop.py", folder))
         if self.situation.time_zone:
             shutil.copy(HERE / "table.py", folder)
         own = {"ledger": str(self.folder), "time_zone": self.situation.time_zone}
@@ -86,7 +87,7 @@ class Project:
         self.run("stranger", [sys.executable, "-m", "celery", *words, "--without-mingle"], " ready.")
 
     def save_code(self):
-        with (self.folder / "shop.py").open("a") as code:
+        with self.code.open("a") as code:
             code.write(f"VERSION = {time.time()}\n")
 
     def restart_beat(self):
@@ -154,10 +155,14 @@ class Project:
             "no effect": not self.until(lambda: self.flows(look), PATIENCE),
             "lost": not self.until(lambda: begun <= dict(self.lines("effects")).keys(), PATIENCE),
             "twice": max(Counter(number for number, _ in self.lines("effects")).values(), default=0) > 1,
-            "not sent": "beat_schedule" in self.settings and not self.lines("periodic"),
+            "not sent": "beat_schedule" in self.settings and not self.has_periodic_run(look),
             "no page": self.situation.has_page and self.page() >= 500,
         }
         return [name for name, is_so in wrong.items() if is_so]
+
+    def has_periodic_run(self, look):
+        (entry,) = self.settings["beat_schedule"].values()
+        return any(moment > look - 3 * entry["schedule"] - PATIENCE for _, moment in self.lines("periodic"))
 
     def page(self):
         with closing(HTTPConnection("127.0.0.1", self.port, timeout=START)) as connection, suppress(OSError):

@@ -2,6 +2,7 @@
 
 import fcntl
 import json
+import os
 import socket
 import time
 from importlib import import_module
@@ -25,6 +26,7 @@ def note(name, number):
 
 
 def page(_, respond):
+    note("servers", os.getppid())
     respond((LEDGER / "page").read_text(), [])
     return []
 
@@ -75,6 +77,12 @@ def lock_twice():
 @app.task
 def wait_for_subtask():
     work.apply_async((-1,), countdown=2).get(disable_sync_subtasks=False)
+
+
+@signals.before_task_publish.connect(sender="shop.periodic")
+def crash(**_):
+    if (LEDGER / "beat-crashes").exists():
+        os._exit(1)
 
 
 @signals.task_prerun.connect

@@ -86,6 +86,20 @@ def new_code_during_a_backlog(project):
     project.save_code()
 
 
+@situation(before_look=0)
+def quick_tasks_behind_long_ones(project):
+    project.send(14, seconds=7)
+    for _ in range(15):
+        project.send(1)
+        project.pause(2)
+
+
+@situation()
+def thousands_of_quick_tasks(project):
+    project.send(3000, seconds=0.03)
+
+
+# From here on `status` often looks for a cause. A backlog in the same round would end before its own look.
 @situation()
 def a_request_without_a_timeout(project):
     project.cause("fetch")
@@ -171,19 +185,6 @@ def a_forgotten_worker_of_another_project(project):
     project.send(20)
 
 
-@situation(before_look=0)
-def quick_tasks_behind_long_ones(project):
-    project.send(14, seconds=7)
-    for _ in range(15):
-        project.send(1)
-        project.pause(2)
-
-
-@situation()
-def thousands_of_quick_tasks(project):
-    project.send(3000, seconds=0.03)
-
-
 @situation(before_look=0, is_alone=True)
 def the_broker_blocks_senders(project):
     project.send(1)
@@ -242,6 +243,20 @@ def a_table_without_time_zones(project):
 )
 def the_table_refuses_an_entry(project):
     pass
+
+
+@situation(settings={"beat_schedule": in_table(5)["beat_schedule"]}, before_look=45)
+def beat_crashes(project):
+    (project.folder / "beat-crashes").touch()
+
+
+@situation(has_page=True)
+def the_web_server_is_killed(project):
+    (project.folder / "page").write_text("200 OK")
+    assert project.until(lambda: project.page() == 200, 60)
+    pid, _ = project.lines("servers")[-1]
+    for one in (pid, *project.children(pid)):
+        os.kill(one, signal.SIGKILL)
 
 
 @situation(has_page=True, before_look=10)
