@@ -48,8 +48,7 @@ def undo_changes(
     Returns the changes by release, and the notes of their repair. With `check` they are only found. A wanted
     release that `lacks_records` gets them from its archive.
     """
-    digest, group = params["digest"], account(params["user"]).get("group", -1)
-    found, notes = {}, []
+    digest, found, notes = params["digest"], {}, []
     for name in dict.fromkeys(one for one in (repair.in_use(releases), digest) if one and releases.note(one)):
         is_new = name == digest and lacks_records
         if check:
@@ -61,6 +60,7 @@ def undo_changes(
                 folder = repair.make_records(releases, name, ledger)
                 _received(releases, params, check).save(folder)
                 (folder / restore.ARCHIVE).unlink(missing_ok=True)
+            group = account(params["user"]).get("group", -1)
             found[name], repaired = restore.restore(releases, name, group, ledger)
             notes += repaired
             if is_new and found[name]:
