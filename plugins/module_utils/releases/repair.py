@@ -48,7 +48,7 @@ def make_records(versions: VersionedDirectory, digest: str, ledger: Ledger) -> P
     root.mkdir(mode=0o700, exist_ok=True)
     status = root.stat()
     if files.mode_of(status) != "0700" or status.st_uid != os.geteuid():
-        # After a `chmod -R` or `chown -R` of the home: the archives have files such as `.env`.
+        # After a `chmod -R` or `chown -R` of the home: the stored contents have files such as `.env`.
         for path in (path for path in (root, *root.rglob("*")) if not path.is_symlink()):
             os.chown(path, os.geteuid(), os.getegid())
             path.chmod(0o700 if path.is_dir() else 0o600)
