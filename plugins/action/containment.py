@@ -17,7 +17,7 @@ from ansible.plugins.action import ActionBase
 from ..module_utils import files
 from ..module_utils.packing import pack
 from ..module_utils.releases import archive
-from ..module_utils.releases import image as release_image
+from ..module_utils.releases.installing import image as release_image
 from ..module_utils.services import description
 from ..module_utils.virtualenv.chosen_python import unfit_note
 from ..module_utils.virtualenv.pythons import Python, Wish

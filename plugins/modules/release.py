@@ -209,7 +209,7 @@ notes:
 
 from ..module_utils.arguments.release import ARGUMENTS
 from ..module_utils.module import ansible_module
-from ..module_utils.releases.install import converge
+from ..module_utils.releases.installing.install import converge
 
 
 def main() -> None:

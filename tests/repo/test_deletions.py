@@ -50,16 +50,16 @@ EXCEPTIONS = {
         containers/compose_project.py forget_images
         containers/release_commands.py _import_application end
         containers/remove.py _images application_data remove
-        releases/data_folders.py _copy
+        releases/installing/data_folders.py _copy
         rabbitry/dev/install_question.py write
         rabbitry/found/environment.py forget
     """,
     "it is inside of a release or an environment that Rabbitry has built": """
         compose/fill.py main
         releases/access.py _seal unshare
-        releases/data_folders.py _take_over keep_databases link
-        releases/contents/restore.py _replace record_built
-        releases/contents/sharing.py replace_copies
+        releases/installing/data_folders.py _take_over keep_databases link
+        releases/restore.py _replace record_built
+        releases/sharing.py replace_copies
         releases/side_by_side.py _delete move_away
         virtualenv/build.py fill
         virtualenv/pythons.py download
@@ -69,8 +69,8 @@ EXCEPTIONS = {
     "it is Rabbitry's own record, log, lock, cache or temporary file on a host": """
         backup/archive.py staging_directory
         backup/service.py take_away
-        releases/contents/release_files.py undo_changes
-        releases/contents/store.py prune read
+        releases/installing/release_files.py undo_changes
+        releases/store.py prune read
         backup/writer.py write
         current_run.py _write
         dev/hold.py _serve

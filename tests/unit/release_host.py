@@ -14,8 +14,8 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.drift.differences import drift
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import writes
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, import_check, install
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.contents import transfer
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, import_check, transfer
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import checksums
 
 IS_ROOT = os.geteuid() == 0

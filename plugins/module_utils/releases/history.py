@@ -14,8 +14,7 @@ from typing import TypedDict, cast
 
 from .. import current_run, files
 from ..ledger import Entry, Ledger
-from . import repair
-from .contents import sharing
+from . import repair, sharing
 from .error import DeploymentError
 from .origin import Origin, git_state, origin_of, store, stored
 from .side_by_side import VersionedDirectory, switch, target

@@ -12,8 +12,7 @@ from .. import seal
 from ..ledger import ROOT, Ledger, unseal
 from ..services import resting, supervisor
 from ..services.description import Service
-from . import history, privacy
-from .contents import restore
+from . import history, privacy, restore
 from .error import DeploymentError
 from .handover import temporary_of
 from .history import History, Release

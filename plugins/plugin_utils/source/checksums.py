@@ -11,8 +11,8 @@ from pathlib import Path
 
 from ...module_utils import files
 from ...module_utils.releases.archive import Entry
-from ...module_utils.releases.contents.transfer import item_of
 from ...module_utils.releases.manifest import LAG, Manifest
+from ...module_utils.releases.transfer import item_of
 
 # Seconds between two times of a file system that has no fractions of a second.
 COARSE = 2.0

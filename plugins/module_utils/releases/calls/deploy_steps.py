@@ -54,8 +54,8 @@ def lock(who: Mapping[str, object], home: str) -> Locked | None:
     is at work, or the host is out of service.
     """
     from ...services import out_of_service
-    from ..contents.transfer import offer
     from ..history import in_use
+    from ..transfer import offer
 
     try:
         out_of_service.read().refuse()
@@ -69,7 +69,7 @@ def build(params: ReleaseArguments, archive: str) -> StepResult:
     """Build a release and run its commands, while the old release runs on. `archive` has in base64 what the
     host's offer lacks, and may be "" if the host has the release.
     """
-    from ..install import converge
+    from ..installing.install import converge
 
     # Also after a failure the running services are as they were.
     with seal.resealed_afterwards(), tempfile.TemporaryDirectory(prefix="rabbitry-") as folder:

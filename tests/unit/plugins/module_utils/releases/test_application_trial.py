@@ -7,13 +7,13 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import data_folders
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import (
     Imported,
     import_check,
     unconsumed_queue_warnings,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import data_folders
 
 from tests.support.celery_faults.library import LIB
 

@@ -6,12 +6,9 @@ import shutil
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import (
-    archive,
-    import_check,
-    install,
-)
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, import_check
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
 
 from tests.unit.release_host import HERE, TRIAL, Host, as_root, prepared_host
 

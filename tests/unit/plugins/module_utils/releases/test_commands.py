@@ -11,9 +11,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, install
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.commands import name_of, words_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import (
     environment_file,

@@ -10,12 +10,13 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.drift.differences import drift
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, install, repair
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, repair
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import (
     DeploymentError,
     ServersNeededError,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import Imported
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import deadlines
 

@@ -10,13 +10,15 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, install, manifest
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.contents import transfer
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.contents.store import Store
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, manifest, transfer
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import Release
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.install import compile_bytecode
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing.install import (
+    compile_bytecode,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.rollout import Rollout
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.store import Store
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import checksums
 
 from tests.support.wait import wait_until

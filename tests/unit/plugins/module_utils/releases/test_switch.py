@@ -7,8 +7,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, history, install
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, history
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import History, Release
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
 
 
 class Host:

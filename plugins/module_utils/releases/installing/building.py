@@ -9,13 +9,14 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from . import commands, data_folders
-from .access import unshare_all, writable
+from .. import commands
+from ..access import unshare_all, writable
+from ..error import DeploymentError
+from ..import_check import Imported
+from ..shapes import StaticFiles
+from . import data_folders
 from .data_folders import DataFolders
-from .error import DeploymentError
-from .import_check import Imported
 from .missing_variables import MissingVariablesError
-from .shapes import StaticFiles
 
 COLLECT = ("python", "-m", "django", "collectstatic", "--noinput")
 DENIED = re.compile(

@@ -11,12 +11,12 @@ import socket
 from collections.abc import Iterable
 from pathlib import Path
 
-from ... import files
-from .. import archive, manifest, repair
-from ..archive import BundleError, Entry
-from ..error import DeploymentError
-from ..manifest import Item, Manifest
-from ..side_by_side import VersionedDirectory
+from .. import files
+from . import archive, manifest, repair
+from .archive import BundleError, Entry
+from .error import DeploymentError
+from .manifest import Item, Manifest
+from .side_by_side import VersionedDirectory
 from .store import Store
 
 # In a folder that no source has.

@@ -9,10 +9,10 @@ import zlib
 from contextlib import suppress
 from pathlib import Path
 
-from ... import files
-from .. import manifest
-from ..error import DeploymentError
-from ..side_by_side import REPAIR
+from .. import files
+from . import manifest
+from .error import DeploymentError
+from .side_by_side import REPAIR
 
 
 class Store:

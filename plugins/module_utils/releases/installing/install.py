@@ -14,25 +14,25 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ..arguments.release import ReleaseArguments
-from ..changes import removal
-from ..ledger import Ledger
-from ..masking import masked
-from ..model_settings import is_own_backend, replaced_backend
-from ..services.environment_file import secrets_in
-from . import history, manifest, privacy, repair
+from ...arguments.release import ReleaseArguments
+from ...changes import removal
+from ...ledger import Ledger
+from ...masking import masked
+from ...model_settings import is_own_backend, replaced_backend
+from ...services.environment_file import secrets_in
+from .. import history, manifest, privacy, repair, restore, sharing, transfer
+from ..commands import Place, command_hashes, name_of, run_all, run_due, words_of
+from ..error import DeploymentError, ServersNeededError
+from ..import_check import Imported, account, import_check, trial_words, unconsumed_queue_warnings
+from ..manifest import Manifest
+from ..origin import origin_of
+from ..refusals import refuse_addresses
+from ..shapes import Note
+from ..side_by_side import VersionedDirectory, switch, target
+from . import release_files
 from .building import Build, Steps, is_collectstatic
-from .commands import Place, command_hashes, name_of, run_all, run_due, words_of
-from .contents import release_files, restore, sharing, transfer
 from .data_folders import DataFolders, make_missing
-from .error import DeploymentError, ServersNeededError
-from .import_check import Imported, account, import_check, trial_words, unconsumed_queue_warnings
-from .manifest import Manifest
 from .missing_variables import import_naming_missing_variables
-from .origin import origin_of
-from .refusals import refuse_addresses
-from .shapes import Note
-from .side_by_side import VersionedDirectory, switch, target
 
 
 def environment_link(params: ReleaseArguments) -> str:

@@ -12,15 +12,15 @@ import sys
 from functools import partial
 from pathlib import Path
 
-from .. import programs
+from ... import programs
+from ..commands import Place, words_of
+from ..error import CannotImportError, DeploymentError, refusal
+from ..import_check import account, import_check
+from ..manifest import Item, Manifest
+from ..shapes import ImageRecipe
 from .building import Build, Steps
-from .commands import Place, words_of
 from .data_folders import DataFolders
-from .error import CannotImportError, DeploymentError, refusal
-from .import_check import account, import_check
-from .manifest import Item, Manifest
 from .missing_variables import import_naming_missing_variables
-from .shapes import ImageRecipe
 
 # The volume of the application's data, and the folder of the image with what the build has put there.
 DATA, SHIPPED = Path("/var/tmp"), "shipped"

@@ -8,13 +8,12 @@ from pathlib import Path
 
 from ...arguments.release import ReleaseArguments
 from ...ledger import Ledger
-from .. import manifest, repair
+from .. import manifest, repair, restore, transfer
 from ..import_check import account
 from ..manifest import Difference, Manifest
+from ..sharing import Base
 from ..side_by_side import VersionedDirectory
-from . import restore, transfer
-from .sharing import Base
-from .store import Store
+from ..store import Store
 
 
 def create(releases: VersionedDirectory, params: ReleaseArguments, ledger: Ledger) -> None:

@@ -9,12 +9,12 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
-from .. import files
-from ..host import trees
-from .access import acting_as
-from .error import DeploymentError
-from .manifest import Item, item_at
-from .shapes import Account, Writes
+from ... import files
+from ...host import trees
+from ..access import acting_as
+from ..error import DeploymentError
+from ..manifest import Item, item_at
+from ..shapes import Account, Writes
 
 # In the data directory: the checksums of the files there as the project has last shipped them.
 SHIPPED = ".rabbitry-shipped.json"

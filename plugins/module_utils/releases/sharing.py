@@ -12,10 +12,10 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
-from .. import manifest, privacy, repair
-from ..manifest import Manifest
-from ..shapes import Account
-from ..side_by_side import VersionedDirectory
+from . import manifest, privacy, repair
+from .manifest import Manifest
+from .shapes import Account
+from .side_by_side import VersionedDirectory
 from .store import Store
 
 

@@ -9,14 +9,13 @@ import time
 from collections.abc import Iterable
 from pathlib import Path
 
-from ... import files
-from ...host import trees
-from ...ledger import Ledger
-from .. import archive, manifest, repair
-from ..manifest import Difference, Item, Manifest
-from ..side_by_side import VersionedDirectory
-from . import transfer
+from .. import files
+from ..host import trees
+from ..ledger import Ledger
+from . import archive, manifest, repair, transfer
+from .manifest import Difference, Item, Manifest
 from .sharing import Base
+from .side_by_side import VersionedDirectory
 from .store import Store
 
 # Up to Rabbitry 1.3.0 each release had its contents in this file, beside its manifest.

@@ -9,10 +9,10 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import TypeVar
 
-from ..services.environment_file import environment_file
-from .error import DeploymentError
-from .failure import variables_hint
-from .shapes import Account
+from ...services.environment_file import environment_file
+from ..error import DeploymentError
+from ..failure import variables_hint
+from ..shapes import Account
 
 Result = TypeVar("Result")
 # A variable that is read without a default and used at once: `os.environ.get("HOSTS").split()`.

@@ -1,1 +1,0 @@
-"""The files of releases on a host: received, stored, shared and restored."""
