@@ -203,7 +203,7 @@ class AsItIs:
     def _celery(self, name: str, words: list[str], origin: str) -> Start:
         """Celery's command without its banner, of which `dev` has said what matters."""
         line = shlex.join(["celery", "-q", "-A", self.module, *words])
-        return Start(name, "other", line, self.place.folder, origin)
+        return Start(name, "beat" if words[0] == "beat" else "worker", line, self.place.folder, origin)
 
     def _workers(self) -> Iterator[Command]:
         if "stack_workers" in self.stated and self.module:
