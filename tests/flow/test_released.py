@@ -124,4 +124,4 @@ class TestRelease120(Steps):
 @pytest.mark.long
 class TestRelease130(Steps):
     commit = RELEASES[3]
-    restarted: ClassVar[dict[str, str]] = {}
+    restarted = TestRelease120.restarted

@@ -3,30 +3,15 @@
 from __future__ import annotations
 
 import json
-from collections import Counter
 
 import pytest
 
+from tests.flow.services.stream import APPS, each_task_runs_once
 from tests.support.checkout import CLONE, Checkout
 from tests.support.service import HostService
-from tests.support.wait import wait_until
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
-STEPS = ("charge", "pack", "ship")
-APP = {
-    "source": f"{CLONE}/tests/flow/services/app",
-    "module": "orders",
-    "flower": False,
-    "beat": False,
-    "workers": [{"name": "default", "concurrency": 6}],
-    "programs": [{"name": "sender", "command": "python orders.py"}],
-}
-# One has late acknowledgement; the other has Celery's defaults.
-APPS = [
-    {**APP, "name": "late", "acknowledge": "late"},
-    {**APP, "name": "early", "environment": {"OWN_SETTINGS": "yes"}},
-]
 STARTER = "/opt/rabbitry/libexec/supervisor-start"
 # The test host's own command starts the neighbours, and says that the host has booted.
 ENTRYPOINT = f'#!/bin/sh\n[ -x {STARTER} ] || exec "$@"\nsetsid --fork "$@"\nexec {STARTER} --foreground\n'
@@ -46,29 +31,6 @@ def stack(request, tmp_path_factory):
         if request.param == "noinit":
             checkout.host.reboot()  # from now on the entrypoint runs the services
         yield checkout
-
-
-class Stream:
-    """The chains of one application."""
-
-    def __init__(self, host, app):
-        self.host, self.app = host, app
-        self.data = host.run(f". /etc/rabbitry/celery-{app}.env; echo $RABBITRY_DATA").out.strip()
-        host.run("rm -f sent began ran; touch flowing", cwd=self.data)
-
-    def lines(self, name):
-        return self.host.run(["cat", name], cwd=self.data, check=False).out.split()
-
-    def flows(self, more=8):
-        """Wait until so many more steps have ended, while others run."""
-        goal = len(self.lines("ran")) + more
-        wait_until(lambda: len(self.lines("began")) > len(self.lines("ran")) >= goal, 180, "tasks run")
-
-    def end(self):
-        self.host.run(["rm", "flowing"], cwd=self.data)
-
-    def lost(self):
-        return {f"{order}:{step}" for order in self.lines("sent") for step in STEPS} - {*self.lines("ran")}
 
 
 def reboot(stack):
@@ -102,19 +64,8 @@ def stop_by_hand(stack):
 
 @pytest.mark.parametrize("event", [reboot, down_and_up, restart_broker, stop_by_hand])
 def test_no_task_is_lost_or_runs_twice(stack, event):
-    streams = [Stream(stack.host, app["name"]) for app in APPS]
-    for stream in streams:
-        stream.flows()
-    event(stack)
-    for stream in streams:
-        stream.flows()
-    for stream in streams:
-        stream.end()
-    for stream in streams:
-        wait_until(lambda one=stream: not one.lost(), 120, f"all steps of `{stream.app}` have run")
-        twice = [step for step, count in Counter(stream.lines("began")).items() if count > 1]
-        print(f"{stream.app}: {len(stream.lines('sent'))} chains sent, {len(twice)} steps ran twice")
-        assert not twice
+    with each_task_runs_once(stack.host):
+        event(stack)
 
 
 def test_the_kernel_prefers_every_client_to_the_servers(stack):
