@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
 from pathlib import Path
 
+import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils import projects
 
 from rabbitry.detect.decisions import decisions
 from rabbitry.detect.project import Project, read_project
 from rabbitry.detect.yaml_text import JINJA, Template
+from rabbitry.errors import StackError
 from rabbitry.installation import MARK, for_this_installation
 from rabbitry.stack import user_files
 from rabbitry.stack.project_folder import SETTINGS
@@ -121,11 +124,18 @@ def decided(project: Project, folder: Path) -> dict[str, str]:
 
 def completed(settings: Path, decided: Mapping[str, str]) -> str:
     """The text of a project's settings with the `decided` lines of the variables that it does not set yet.
-    They leave `dev` as it is. StackError if the file is there and cannot be read.
+    They leave `dev` as it is. StackError if the file is there and cannot be read or added to.
     """
     before, own = user_files.text_to_rewrite(settings, "the variables of a release"), stated(settings)
     is_untouched = before.strip() in ("", for_this_installation(OF_DEV).strip())
     head = "" if is_untouched else before.replace("\r\n", "\n").rstrip() + "\n"
     added = [text for name, text in {**decided, "stack_acknowledge": ACKNOWLEDGE}.items() if name not in own]
     between = for_this_installation(RELEASES)
-    return f"{head or for_this_installation(HEAD)}\n{between}" + "".join(f"{text}\n" for text in added)
+    after = f"{head or for_this_installation(HEAD)}\n{between}" + "".join(f"{text}\n" for text in added)
+    try:
+        yaml.compose(after, yaml.SafeLoader)
+    except yaml.YAMLError as error:
+        message = f"`{settings}` stays as it is: with further variables at its end it would not be valid YAML"
+        hint = f"$EDITOR {shlex.quote(str(settings))}   # only lines `NAME: VALUE`, not indented"
+        raise StackError(message, hint) from error
+    return after

@@ -163,9 +163,9 @@ def _add(folder: Path, project: Project | None, join: str) -> list[tuple[str, st
     decided = {name: lines for name, lines in decided.items() if name not in own}
     omissions = (folder / SETTINGS).with_name(".state") / LEFT_OUT
     rows = [("wrote", shown), *summary(project, shown, omissions)] if project else [("exists", shown)]
+    text = own_settings.completed(folder / SETTINGS, decided) if project else text_of_file(folder / SETTINGS)
     if "stack_broker" in decided:
         rows += _choose_broker(environment, decided["stack_broker"], shown)
-    text = own_settings.completed(folder / SETTINGS, decided) if project else text_of_file(folder / SETTINGS)
     record = _record(environment, folder, text, writes=bool(project))
     if project:
         write_left_out(project, omissions)

@@ -18,6 +18,7 @@ from rabbitry.dev import dotenv_files
 from rabbitry.dev.as_it_is import AsItIs, in_shell
 from rabbitry.dev.commands import Workplace
 from rabbitry.env.description import Service
+from rabbitry.errors import StackError
 from rabbitry.stack.own_broker import OwnBroker
 from tests.unit.described import described
 from tests.unit.rabbitry.detect.projects import laid
@@ -290,3 +291,12 @@ def test_beside_another_projects_dev_no_worker_has_the_default_node_name(tmp_pat
     names = lambda own: [one.variables.get("RABBITRY_NODE") for one in own.commands()]  # noqa: E731
     assert names(own) == [None, "b"]
     assert names(replace(own, has_neighbours=True)) == ["a-app", "b-app"]
+
+
+@pytest.mark.parametrize(
+    "text", ["{}", '{"stack_beat": false}', "  stack_beat: false", "stack_beat: false\n..."]
+)
+def test_settings_that_further_lines_would_break_are_refused(tmp_path, text):
+    (settings := tmp_path / "settings.yml").write_text(text)
+    with pytest.raises(StackError, match="stays as it is"):
+        own_settings.completed(settings, {})
