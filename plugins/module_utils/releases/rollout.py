@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import socket
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -87,6 +86,7 @@ class Rollout:
         sealed = seal.current(self.ledgers)
         if before != pair:
             if self.by == "rollback":
+                self.rolling.notes += self._undo_changes(pair.release)
                 self._try(pair)
             with seal.resealed_afterwards(self.ledgers):
                 self._switch_to(pair, History(self.home))
@@ -101,19 +101,26 @@ class Rollout:
         self._seal(sealed)
         return before != pair or bool(self.replaced)
 
+    def _undo_changes(self, digest: str) -> list[dict[str, str]]:
+        """Undo edits by hand in the release of a rollback, whose files later ones share; returns notes."""
+        releases, ids = VersionedDirectory(self.home, "release"), account(self.application.user)
+        try:
+            _, notes = restore.restore(
+                releases, digest, ids.get("group", -1), Ledger(self.owner, self.ledgers)
+            )
+            if notes:
+                privacy.close(releases, ids)
+        except OSError as error:  # a full disk stops no rollback
+            where = f"release `{digest}` on {socket.gethostname()}"
+            return [{"message": f"{where} may have changes made by hand: {error}", "hint": "./inv up"}]
+        return notes
+
     def _try(self, pair: Release) -> None:
         """Import the application from an earlier release and its environment (`pair`) with the present
         settings, before a rollback. Raises DeploymentError if that fails.
         """
         releases, application = VersionedDirectory(self.home, "release"), self.application
         release, venv = releases.path(pair.release), VersionedDirectory(self.home, "venv").path(pair.venv)
-        # An edit by hand in a later release may have changed a shared file. A full disk stops no rollback.
-        with suppress(OSError):
-            ids = account(application.user)
-            if restore.restore(
-                releases, pair.release, ids.get("group", -1), Ledger(self.owner, self.ledgers)
-            )[0]:
-                privacy.close(releases, ids)
         if application.module:
             python = venv / "bin" / "python"
             import_check(application.module, release, python, application.user, application.environment_file)

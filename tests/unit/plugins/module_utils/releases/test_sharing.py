@@ -12,7 +12,6 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, manifest, transfer
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import Release
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing.install import (
     compile_bytecode,
@@ -130,13 +129,27 @@ def test_what_a_build_makes_again_is_shared_and_what_it_closes_stays_closed(host
     assert not (host.current / "rates/euro.py").stat().st_mode & 0o007
 
 
+def undo_for_rollback(host, release):
+    application = type("Application", (), {"user": host.user})
+    return Rollout(host.home, application, None, 2, ledgers=host.root / "ledger")._undo_changes(release.name)
+
+
+@as_root
+def test_a_rollback_that_cannot_undo_an_edit_says_so(host: Host) -> None:
+    first = deploy(host, "")
+    edit_unseen(deploy(host) / "static/a.css")
+    (host.home / "repair/replaced").touch()
+    (note,) = undo_for_rollback(host, first)
+    assert "may have changes made by hand: [Errno 17]" in note["message"]
+
+
 @as_root
 def test_a_rollback_does_not_bring_an_edit_by_hand_along(host: Host) -> None:
     first, second = deploy(host, ""), deploy(host)
     edit_unseen(second / "static/a.css")
     assert host.drifts() == [f"`{host.current}/static/a.css` has other content"]
-    application = type("Application", (), {"module": "", "user": host.user})
-    Rollout(host.home, application, None, 2, ledgers=host.root / "ledger")._try(Release(first.name, "one"))
+    (note,) = undo_for_rollback(host, first)
+    assert note["message"] == f"undid changes made by hand: `{first}/static/a.css` has other content"
     assert [(one / "static/a.css").read_text() for one in (first, second)] == ["a {}", "b {}"]
 
 
