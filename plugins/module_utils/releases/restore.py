@@ -14,7 +14,7 @@ from ..host import trees
 from ..ledger import Ledger
 from . import archive, manifest, repair, transfer
 from .manifest import Difference, Item, Manifest
-from .sharing import Base
+from .sharing import BaseRelease
 from .side_by_side import VersionedDirectory
 from .store import Store
 
@@ -42,7 +42,12 @@ def add_links(recorded: Manifest, release: Path, data: str) -> None:
 
 
 def write(
-    target: Path, names: Iterable[str], recorded: Manifest, store: Store, group: int, base: Base | None = None
+    target: Path,
+    names: Iterable[str],
+    recorded: Manifest,
+    store: Store,
+    group: int,
+    base: BaseRelease | None = None,
 ) -> None:
     """Write these paths of a manifest below `target`, or link those of `base`; `group` reads closed ones."""
     shared = set()

@@ -20,7 +20,7 @@ from .store import Store
 
 
 @dataclass(frozen=True)
-class Base:
+class BaseRelease:
     """The release at `path`, whose files a new release may share; `group` reads its closed files."""
 
     path: str
@@ -28,7 +28,9 @@ class Base:
     group: int
 
     @classmethod
-    def in_use(cls, releases: VersionedDirectory, account: Account, public: Sequence[str]) -> Base | None:
+    def in_use(
+        cls, releases: VersionedDirectory, account: Account, public: Sequence[str]
+    ) -> BaseRelease | None:
         """The release in use; None if the application can write to it, or has further `public` paths now."""
         digest = repair.in_use(releases)
         recorded = Manifest.read(releases.records(digest))

@@ -47,6 +47,7 @@ class Store:
     def prune(self) -> None:
         """Remove the contents that no release's manifest names."""
         unused = self.checksums()
+        # By a pattern: a damaged manifest still keeps the contents that it names.
         for path in self.folder.parent.glob(f"release-*/{manifest.NAME}"):
             unused.difference_update(re.findall(r'"([^"]{64})"\]', path.read_text("latin-1")))
         for checksum in unused:

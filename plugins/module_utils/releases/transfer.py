@@ -79,9 +79,9 @@ def _kept(home: Path, checksum: str, digits: str) -> Manifest:
     return Manifest(items, closed=offered.closed & items.keys())
 
 
-def _ids(listed: Manifest) -> dict[str, str]:
+def _ids(release: Manifest) -> dict[str, str]:
     """{an id that changes with a path's name, kind, content and permissions: that name}."""
     return {
-        files.digest(os.fsencode(f"{name}\0{item.kind}\0{item.content}\0{name in listed.closed}"))[:16]: name
-        for name, item in listed.items.items()
+        files.digest(os.fsencode(f"{name}\0{item.kind}\0{item.content}\0{name in release.closed}"))[:16]: name
+        for name, item in release.items.items()
     }

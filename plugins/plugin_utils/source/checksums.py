@@ -29,27 +29,27 @@ def manifest_of(entries: Sequence[Entry], root: Path, cache: Path | None) -> Man
     path, before, now = cache and cache / f"checksums-{key}.json", {}, {}
     with suppress(OSError, ValueError, TypeError):
         before = dict(json.loads(path.read_bytes())) if path else {}
-    listed, began = Manifest(closed={entry.name for entry in entries if entry.closed}), time.time()
+    source, began = Manifest(closed={entry.name for entry in entries if entry.closed}), time.time()
     for entry in entries:
         if not (seen := entry.status):
-            listed.items[entry.name] = item_of(entry)
+            source.items[entry.name] = item_of(entry)
             continue
         state = f"{seen.st_ino} {seen.st_size} {seen.st_mtime_ns} {seen.st_ctime_ns} {entry.name}"
-        item = listed.items[entry.name] = item_of(entry, before.get(state, ""))
+        item = source.items[entry.name] = item_of(entry, before.get(state, ""))
         if seen.st_ctime < began - (LAG if seen.st_ctime % 1 else COARSE):
             now[state] = item.content
     if path and now != before:
         with suppress(OSError):
             path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             files.write(path, json.dumps(now).encode(), 0o600)
-    return listed
+    return source
 
 
-def digest(listed: Manifest) -> str:
+def digest(source: Manifest) -> str:
     """A checksum of a source in 16 hexadecimal digits: of names, contents, links and permissions.
 
     If every file is closed to other accounts, that comes from the umask of a checkout and does not count.
     """
-    has_permissions = not all(name in listed.closed for name, item in listed.items.items() if item.is_file)
-    closed = sorted(listed.closed) if has_permissions else []
-    return files.digest(json.dumps([listed.items, closed], sort_keys=True).encode())[:16]
+    has_permissions = not all(name in source.closed for name, item in source.items.items() if item.is_file)
+    closed = sorted(source.closed) if has_permissions else []
+    return files.digest(json.dumps([source.items, closed], sort_keys=True).encode())[:16]

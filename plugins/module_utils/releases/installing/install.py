@@ -108,7 +108,11 @@ def trial_run(
     is_built = bool(build.linked or build.has_run or recorded.differences(path, added=True))
     if is_built:
         built = restore.record_built(releases, digest, recorded, ledger)
-        if build.has_run and old != digest and (base := sharing.Base.in_use(releases, ids, params["public"])):
+        if (
+            build.has_run
+            and old != digest
+            and (base := sharing.BaseRelease.in_use(releases, ids, params["public"]))
+        ):
             base.replace_copies(path, built)
         compile_bytecode(path, params)
     if build.has_run:

@@ -11,7 +11,7 @@ from ...ledger import Ledger
 from .. import manifest, repair, restore, transfer
 from ..import_check import account
 from ..manifest import Difference, Manifest
-from ..sharing import Base
+from ..sharing import BaseRelease
 from ..side_by_side import VersionedDirectory
 from ..store import Store
 
@@ -23,7 +23,7 @@ def create(releases: VersionedDirectory, params: ReleaseArguments, ledger: Ledge
     folder = repair.make_records(releases, params["digest"], ledger)
     recorded, group = _received(releases, params, check=False), ids.get("group", -1)
     path.mkdir(mode=0o700)
-    base = Base.in_use(releases, ids, params["public"])
+    base = BaseRelease.in_use(releases, ids, params["public"])
     restore.write(path, recorded.items, recorded, Store(releases.home), group, base)
     # All of it is closed until its build has shown what is public.
     os.chown(path, -1, group)
