@@ -124,7 +124,7 @@ class Stack(model.Stack):
         stacks = [of_app for of_app in self.per_app() if name in ("", of_app.app.name)]
         if len(stacks) == 1:
             return stacks[0]
-        what = f"the stack has no application `{name}`" if name else "the name of an application is missing"
+        what = f"the stack has no application `{name}`" if name else "`--app` must name an application"
         raise StackError(f"{what}; known: {listed(app.name for app in self.apps)}", "./inv status")
 
     def without_apps(self, others: Collection[App]) -> Self:

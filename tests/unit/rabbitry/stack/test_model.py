@@ -54,7 +54,7 @@ def test_each_application_is_a_stack_of_its_own() -> None:
     assert list(stack.endpoints_by_name()) == ["amqp", "management", "redis", "flower/shop", "flower/blog"]
     assert stack.app_of("stack-worker-blog-math") == stack.apps[1] and stack.app_of("redis-server") is None
     for name, said in (
-        ("", "the name of an application is missing"),
+        ("", "`--app` must name an application"),
         ("bolg", "the stack has no application `bolg`"),
     ):
         with pytest.raises(StackError) as caught:
