@@ -37,7 +37,7 @@ def restarted_by(stack, *words):
     services = [HostService(stack.host, name) for name in ("rabbitmq-server", "redis-server", *WORKERS)]
     before = {service.name: service.pid() for service in services}
     with each_task_runs_once(stack.host):
-        print(stack.inv(*words, seconds=600).out)
+        print(stack.inv(*words, seconds=600).text)
     return {service.name for service in services if service.pid() != before[service.name]}
 
 
@@ -53,7 +53,7 @@ def test_the_first_deployment_can_be_rolled_back_to_the_old_release(stack):
     current = "/opt/rabbitry/apps/early/current/orders.py"
     before = stack.host.read(current)
     stack.host.write(f"{SOURCE}/orders.py", f"{before}# edited\n")
-    assert restarted_by(stack, "deploy") == WORKERS
+    assert restarted_by(stack, "deploy", "--app", "early") == {"stack-worker-early-default"}
     assert stack.host.read(current) != before
     assert restarted_by(stack, "rollback", "--app", "early") == {"stack-worker-early-default"}
     assert stack.host.read(current) == before
