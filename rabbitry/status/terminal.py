@@ -18,6 +18,8 @@ from rabbitry.table import Table
 LINES = 39
 # The most rows of a table, and its rows where no number of them fits into LINES.
 ROWS, FEW_ROWS = 15, 3
+# A stack whose tables all need no more rows than these is shown whole.
+SMALL = 7
 # The tables of what runs the tasks have so many more, so that a usual host is shown whole.
 SERVICES = 6
 # The queues that a worker's row names.
@@ -42,7 +44,8 @@ def show(overview: Overview, faults: Sequence[Fault], now: float, notes: Sequenc
         services.tables(overview, now, QUEUES),
     )
     screens = (list(_lines(works, running, most)) for most in range(ROWS, 0, -1))
-    fitting = (lines for lines in screens if len(lines) + len(top.splitlines()) <= LINES)
+    is_small = [*_lines(works, running, SMALL)] == [*_lines(works, running, ROWS)]
+    fitting = (lines for lines in screens if is_small or len(lines) + len(top.splitlines()) <= LINES)
     if faults and not works[1:]:
         report.line()
     for line in next(fitting, _lines(works, running, FEW_ROWS)):

@@ -74,6 +74,12 @@ def test_the_screen_does_not_grow_with_the_project(printed, count):
     assert any(line.endswith(" more: ./inv schedule") for line in lines)
 
 
+def test_a_small_project_is_shown_whole(printed):
+    tasks = {f"shop.task_{number}": USUAL for number in range(6)}
+    lines = printed(work=work(tasks, [entry(name, every=900) for name in tasks], [*map(failed, tasks)]))
+    assert [line for line in lines if " more: " in line] == []
+
+
 def test_a_shortened_table_has_its_wrong_rows():
     table = Table("", ("queue",), [Row((f"q{number}",), number > 37) for number in range(40)])
     assert [*terminal._table(table, 1)] == ["", "  queue", "! q38", "! q39", f"and 38 more: {terminal.PAGE}"]
