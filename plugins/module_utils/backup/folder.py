@@ -54,6 +54,11 @@ def of_application(state: str, kind: str, name: str, home: str) -> str:
     return f"{state}/{kind}-{name}" if home.endswith(f"/apps/{name}") else f"{state}/{kind}"
 
 
+def lacking(lines: Iterable[str]) -> list[str]:
+    """Those lines that are remarks about files that are missing, incomplete or damaged in a backup."""
+    return [line for line in lines if line.startswith(REMARKS)]
+
+
 def pack(folder: Path, target: IO[bytes], remark: Remark) -> None:
     """Write the contents of `folder` as a tar archive to the stream `target`, without following links.
     `remark` is called with a sentence for each file that is missing or may be damaged in the archive.

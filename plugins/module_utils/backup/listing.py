@@ -6,7 +6,6 @@ import json
 import re
 from pathlib import Path
 
-from .folder import REMARKS
 from .shapes import Backup, Manifest, Settings, Untaken
 
 # Has the names of the backups that the user's command took to another place, one a line.
@@ -31,11 +30,6 @@ def read_backup(place: Path) -> Backup | None:
     if not isinstance(manifest, dict) or not {"env", "time", "keys"} <= manifest.keys():
         return None
     return {"place": str(place), "manifest": manifest, "bytes": size}
-
-
-def lacking(manifest: Manifest) -> list[str]:
-    """The remarks of a manifest about files that are missing, incomplete or damaged in the backup."""
-    return [text for text in manifest.get("remarks", ()) if text.startswith(REMARKS)]
 
 
 def backups(folder: Path) -> list[Backup]:
