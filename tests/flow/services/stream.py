@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from contextlib import contextmanager
 
+from tests.support.application import account
 from tests.support.checkout import CLONE
 from tests.support.wait import wait_until
 
@@ -30,7 +31,7 @@ class Stream:
     def __init__(self, host, app):
         self.host, self.app = host, app
         self.data = host.run(f". /etc/rabbitry/celery-{app}.env; echo $RABBITRY_DATA").out.strip()
-        host.run("rm -f sent began ran; touch flowing", cwd=self.data)
+        host.run("rm -f sent began ran; touch flowing", cwd=self.data, user=account(app))
 
     def lines(self, name):
         return self.host.run(["cat", name], cwd=self.data, check=False).out.split()

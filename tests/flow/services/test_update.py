@@ -45,8 +45,9 @@ def test_up_restarts_the_workers_and_no_server(stack):
     assert restarted_by(stack, "up") == WORKERS
 
 
-def test_a_second_up_restarts_nothing(stack):
-    assert restarted_by(stack, "up") == set()
+def test_a_second_up_changes_nothing(stack):
+    with each_task_runs_once(stack.host):
+        assert "\n+ " not in stack.inv("up", seconds=600).text
 
 
 def test_the_first_deployment_can_be_rolled_back_to_the_old_release(stack):
