@@ -125,3 +125,9 @@ class TestRelease120(Steps):
 class TestRelease130(Steps):
     commit = RELEASES[3]
     restarted = TestRelease120.restarted
+
+
+@pytest.mark.long
+class TestRelease140(Steps):
+    commit = RELEASES[4]
+    restarted: ClassVar[dict[str, str]] = {}
