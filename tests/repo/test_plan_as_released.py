@@ -72,7 +72,7 @@ CASES = {
     ),
     "managed": (WORKER, MANAGED + "stack_backend_url: rediss://cache.example.org/2"),
     "managed with API": (
-        LOCAL,
+        WORKER,
         MANAGED
         + "stack_broker_api_url: https://watcher@a.example.org\nstack_backend_url: redis://u:p@r:7000",
     ),
