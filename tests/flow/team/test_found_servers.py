@@ -65,7 +65,7 @@ class TestGuest:
         objects = laptop.host.run(OBJECTS).out
         enter(laptop, "shop", GUEST, "rpc://")
         assert "no task waits" in laptop.start(answers=1)
-        assert "not checked: RabbitMQ's memory" in daily_commands_work(laptop)
+        assert "RabbitMQ's memory and other queues could not be checked" in daily_commands_work(laptop)
         assert laptop.host.run(OBJECTS).out == objects
         assert laptop.host.run("redis-cli dbsize").out.strip() == "0"
 
