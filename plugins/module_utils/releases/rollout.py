@@ -11,7 +11,7 @@ from .. import seal
 from ..ledger import ROOT, Ledger, unseal
 from ..services import resting, supervisor
 from ..services.description import Service
-from . import history, privacy, restore
+from . import history, manifest, privacy, restore
 from .error import DeploymentError
 from .handover import temporary_of
 from .history import History, Release
@@ -104,16 +104,19 @@ class Rollout:
     def _undo_changes(self, digest: str) -> list[dict[str, str]]:
         """Undo edits by hand in the release of a rollback, whose files later ones share; returns notes."""
         releases, ids = VersionedDirectory(self.home, "release"), account(self.application.user)
+        where = f"release `{digest}` on {socket.gethostname()}"
         try:
-            _, notes = restore.restore(
+            differences, notes = restore.restore(
                 releases, digest, ids.get("group", -1), Ledger(self.owner, self.ledgers)
             )
-            if notes:
-                privacy.close(releases, ids)
+            if not differences:
+                return []
+            privacy.close(releases, ids)
         except OSError as error:  # a full disk stops no rollback
-            where = f"release `{digest}` on {socket.gethostname()}"
             return [{"message": f"{where} may have changes made by hand: {error}", "hint": "./inv up"}]
-        return notes
+        changes = manifest.sentence(releases.path(digest), differences)
+        message = f"{where} keeps changes made by hand, because the host lacks the original files: {changes}"
+        return notes or [{"message": message, "hint": "./inv deploy   # from a checkout of that release"}]
 
     def _try(self, pair: Release) -> None:
         """Import the application from an earlier release and its environment (`pair`) with the present

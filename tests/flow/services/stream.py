@@ -49,7 +49,7 @@ class Stream:
 
 
 @contextmanager
-def each_task_runs_once(host):
+def each_task_runs_once(host, drain_seconds=120):
     """Send chains before, during and after the block; fail if a step is lost or begins twice."""
     streams = [Stream(host, app["name"]) for app in APPS]
     for stream in streams:
@@ -60,7 +60,7 @@ def each_task_runs_once(host):
     for stream in streams:
         stream.end()
     for stream in streams:
-        wait_until(lambda one=stream: not one.lost(), 300, f"all steps of `{stream.app}` have run")
+        wait_until(lambda one=stream: not one.lost(), drain_seconds, f"all steps of `{stream.app}` have run")
         twice = [step for step, count in Counter(stream.lines("began")).items() if count > 1]
         print(f"{stream.app}: {len(stream.lines('sent'))} chains sent, {len(twice)} steps ran twice")
         assert not twice

@@ -33,28 +33,32 @@ def stack():
         host.remove()
 
 
-def restarted_by(stack, *words):
+def behind_backlog(stack, *words):
+    """Run a command; returns the services that it has restarted, and its output."""
     services = [HostService(stack.host, name) for name in ("rabbitmq-server", "redis-server", *WORKERS)]
     before = {service.name: service.pid() for service in services}
-    with each_task_runs_once(stack.host):
-        print(stack.inv(*words, seconds=600).text)
-    return {service.name for service in services if service.pid() != before[service.name]}
+    with each_task_runs_once(stack.host, drain_seconds=300):
+        print(said := stack.inv(*words, seconds=600).text)
+    return {service.name for service in services if service.pid() != before[service.name]}, said
 
 
 def test_up_restarts_the_workers_and_no_server(stack):
-    assert restarted_by(stack, "up") == WORKERS
+    assert behind_backlog(stack, "up")[0] == WORKERS
 
 
 def test_a_second_up_changes_nothing(stack):
-    with each_task_runs_once(stack.host):
-        assert "\n+ " not in stack.inv("up", seconds=600).text
+    restarted, said = behind_backlog(stack, "up")
+    assert not restarted and "\n+ " not in said
 
 
 def test_the_first_deployment_can_be_rolled_back_to_the_old_release(stack):
     current = "/opt/rabbitry/apps/early/current/orders.py"
-    before = stack.host.read(current)
+    before, old = stack.host.read(current), stack.host.run(["realpath", current]).out.strip()
     stack.host.write(f"{SOURCE}/orders.py", f"{before}# edited\n")
-    assert restarted_by(stack, "deploy", "--app", "early") == {"stack-worker-early-default"}
+    assert behind_backlog(stack, "deploy", "--app", "early")[0] == {"stack-worker-early-default"}
     assert stack.host.read(current) != before
-    assert restarted_by(stack, "rollback", "--app", "early") == {"stack-worker-early-default"}
+    stack.host.run(f"echo '# by hand' >>{old}")
+    restarted, said = behind_backlog(stack, "rollback", "--app", "early")
+    assert restarted == {"stack-worker-early-default"}
+    assert f"warning: undid changes made by hand: `{old}`" in said
     assert stack.host.read(current) == before

@@ -39,13 +39,14 @@ def switch_services(params: RolloutArguments, check: bool = False) -> Switched:
     application = Application(params["module"], params["user"], params["environment_file"])
     remote = Remote(application, Path(params["home"]))
     handover = Handover(supervisor.control(), remote, gives_back=params["by"] == "rollback")
+    rolling = Rolling(handover, params["deadline"])
     try:
-        result = _switch(params, application, handover, check)
+        result = _switch(params, application, rolling, check)
     except DeploymentError as error:
         remote.end()
         fault = {"message": str(error), "hint": error.hint, "log": error.log}
         faults = [fault, *(worker.fault() for worker in handover.killed), *_not_restarted(params["later"])]
-        raise HintedError(str(error), faults=faults) from error
+        raise HintedError(str(error), faults=faults, notes=rolling.notes) from error
     # After any other error the process goes on, so that no worker is left without its queues.
     remote.end()
     return result
@@ -62,12 +63,11 @@ def _not_restarted(later: list[str]) -> list[dict[str, str]]:
     return [{"message": message, "hint": hint}]
 
 
-def _switch(params: RolloutArguments, application: Application, handover: Handover, check: bool) -> Switched:
-    home = Path(params["home"])
+def _switch(params: RolloutArguments, application: Application, rolling: Rolling, check: bool) -> Switched:
+    home, handover = Path(params["home"]), rolling.handover
     release = (
         Release(params["release"], Path(params["venv"]).name) if params["release"] else Release.linked(home)
     )
-    rolling = Rolling(handover, params["deadline"])
     smoke_tasks = [*map(SmokeTask.of, params["smoke_tasks"])]
     keeping_run = params["run"] if params["keep_failed"] else ""
     trial = Trial(handover.remote, params["outcomes"], smoke_tasks, keeping_run)

@@ -144,6 +144,16 @@ def test_a_rollback_that_cannot_undo_an_edit_says_so(host: Host) -> None:
 
 
 @as_root
+def test_a_rollback_without_the_original_files_names_the_edit_that_stays(host: Host) -> None:
+    first = deploy(host, "")
+    assert undo_for_rollback(host, first) == []
+    edit_unseen(deploy(host) / "static/a.css")
+    shutil.rmtree(Store(host.home).folder)
+    (note,) = undo_for_rollback(host, first)
+    assert note["message"].endswith(f"lacks the original files: `{first}/static/a.css` has other content")
+
+
+@as_root
 def test_a_rollback_does_not_bring_an_edit_by_hand_along(host: Host) -> None:
     first, second = deploy(host, ""), deploy(host)
     edit_unseen(second / "static/a.css")

@@ -274,6 +274,23 @@ def test_a_killed_task_is_named_with_its_own_exit_code_and_the_release_stays(
     assert (caught.value.faults, caught.value.exit_code, site.release("web1")) == ((killed,), 3, "b")
 
 
+@pytest.mark.parametrize("status", ["changed", "failed"])
+def test_a_rollback_prints_the_warnings_of_its_hosts(environment, site, monkeypatch, capsys, status):
+    def warning(*words, **options):
+        options["listen"](
+            Result("web1", "Workers", status, 1.0, "", "", (), (), (Fault("undid a.py", "ls"),))
+        )
+        if status == "failed":
+            raise StackError("no worker starts")
+        return site.run(*words, **options)
+
+    deploy.deploy(environment)
+    monkeypatch.setattr(playbooks, "run", warning)
+    with pytest.raises(StackError, match="no worker") if status == "failed" else nullcontext():
+        rollback.rollback(environment)
+    assert capsys.readouterr().err.count("warning: undid a.py") == 1
+
+
 def runs(ended=0, failed=0, running=0, overdue=0, change=0, required=()):
     return {
         "ended": ended,
