@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import re
-import shlex
+import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
 from pathlib import Path
 
 import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils import projects
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import editing
 
 from rabbitry.detect.decisions import decisions
 from rabbitry.detect.project import Project, read_project
@@ -18,6 +19,7 @@ from rabbitry.errors import StackError
 from rabbitry.installation import MARK, for_this_installation
 from rabbitry.stack import user_files
 from rabbitry.stack.project_folder import SETTINGS
+from rabbitry.stack.variable_files import stack_variables, top_indent
 
 HEAD = (
     "# The variables of this project, for all of its environments. All of them: docs/reference/variables.md\n"
@@ -29,7 +31,6 @@ ACKNOWLEDGE = "stack_acknowledge: early  # an interrupted task is lost; with `la
 # Files with which a folder is the top of a project in Python.
 LISTS = ("pyproject.toml", "requirements*.txt", "setup.py", "setup.cfg", "Pipfile")
 SIGNS = (*LISTS, "*.py", ".git", "Dockerfile", "Procfile", "*compose.y*ml")
-ACTIVE = re.compile(r"^[\"']?(stack_\w+)[\"']? *:", re.M)
 
 
 def stated(settings: Path, *, as_it_is: bool = False) -> set[str]:
@@ -37,7 +38,7 @@ def stated(settings: Path, *, as_it_is: bool = False) -> set[str]:
     without a release; empty if it cannot be read.
     """
     text = user_files.text_of(settings)
-    return set(ACTIVE.findall(projects.without_release_part(text) if as_it_is else text))
+    return set(stack_variables(projects.without_release_part(text) if as_it_is else text))
 
 
 def describes_release(settings: Path) -> bool:
@@ -47,7 +48,8 @@ def describes_release(settings: Path) -> bool:
 
 def project_in(folder: Path) -> Project:
     """Read the project in `folder`, with the help of the module that its settings name."""
-    named = re.search(r"""(?m)^stack_app_module: *["']?([\w.:]+)""", user_files.text_of(folder / SETTINGS))
+    value = stack_variables(user_files.text_of(folder / SETTINGS)).get("stack_app_module", "")
+    named = re.match(r"""["']?([\w.:]+)""", value)
     return read_project(folder, named[1] if named else "")
 
 
@@ -130,12 +132,11 @@ def completed(settings: Path, decided: Mapping[str, str]) -> str:
     is_untouched = before.strip() in ("", for_this_installation(OF_DEV).strip())
     head = "" if is_untouched else before.replace("\r\n", "\n").rstrip() + "\n"
     added = [text for name, text in {**decided, "stack_acknowledge": ACKNOWLEDGE}.items() if name not in own]
-    between = for_this_installation(RELEASES)
-    after = f"{head or for_this_installation(HEAD)}\n{between}" + "".join(f"{text}\n" for text in added)
+    lines = textwrap.indent("".join(f"{text}\n" for text in added), top_indent(head))
+    after = f"{head or for_this_installation(HEAD)}\n{for_this_installation(RELEASES)}{lines}"
     try:
         yaml.compose(after, yaml.SafeLoader)
     except yaml.YAMLError as error:
         message = f"`{settings}` stays as it is: with further variables at its end it would not be valid YAML"
-        hint = f"$EDITOR {shlex.quote(str(settings))}   # only lines `NAME: VALUE`, not indented"
-        raise StackError(message, hint) from error
+        raise StackError(message, f"{editing(settings)}   # only lines `NAME: VALUE`") from error
     return after

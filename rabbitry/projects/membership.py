@@ -20,13 +20,13 @@ from rabbitry.stack import absent, project_folder
 from rabbitry.stack.environment import Environment, names, plain
 from rabbitry.stack.model import BROKER, COMPOSE, App, Stack
 from rabbitry.stack.project_folder import Project
+from rabbitry.stack.variable_files import stack_variables
 
 # An application's name is part of the name of its account, which has 32 characters at most.
 LONGEST = 24
 # The inventory's own application, and the accounts of the broker.
 RESERVED = {"app", "admin", "guest", "monitor"}
 PORT = re.compile(r"^[^#\n]*\bport: *(\d+)", re.M)
-PROGRAMS = re.compile(r"^stack_programs:(?! *\[\])", re.M)
 
 
 def model(environment: Environment) -> Stack | None:
@@ -190,7 +190,7 @@ def settle(environment: Environment) -> None:
         stack
         and stack.runs_on == COMPOSE
         and not stack.only(project.name).app.servers_only
-        and PROGRAMS.search(content.decode(errors="replace"))
+        and not stack_variables(content.decode(errors="replace")).get("stack_programs", "[]").startswith("[]")
     ):
         message = (
             f"`stack_programs` of `{project.name}` are left out: containers run workers, beat and Flower"

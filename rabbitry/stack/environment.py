@@ -35,7 +35,7 @@ NOT_INVENTORIES = {"group_vars", "host_vars"}
 # The YAML files in a project's folder `.rabbitry` that are for all of its environments.
 SHARED_FILES = (projects.SETTINGS, projects.DEFAULTS)
 # Variables by which an environment asks for servers beside those that this machine has.
-OWN_SERVERS = re.compile(r"^stack_(?:runs_on|(?:amqp|management|redis)_port):", re.M)
+OWN_SERVERS = {"stack_runs_on", "stack_amqp_port", "stack_management_port", "stack_redis_port"}
 
 
 @dataclass(frozen=True)
@@ -271,9 +271,10 @@ def _shares(project: Project, shared: Environment, on: str) -> bool:
         return True
     try:
         is_elsewhere = on not in ("", json.loads(shared.stack.read_bytes())["runs_on"])
-        has_servers = OWN_SERVERS.search(project.settings_file.read_text(encoding="utf-8", errors="replace"))
+        stated = variable_files.stack_variables(project.settings_file.read_text("utf-8", "replace"))
     except (OSError, ValueError, KeyError):
         return False
+    has_servers = OWN_SERVERS & stated.keys()
     return not (is_elsewhere or has_servers or replace(shared, name=project.name).stack.exists())
 
 

@@ -1,4 +1,4 @@
-"""Names, in a hint, the file in which this user writes a variable."""
+"""Finds which of the user's files sets a variable, or should set it, and names that file in hints."""
 
 from __future__ import annotations
 
@@ -18,6 +18,18 @@ ADDITION = re.compile(
     r"(?P<before>hint:.*?(?:stack_app_|stack_apps \((?P<app>[\w-]+)\)\.)"
     r"(?P<key>packages|writable|directories): )(?P<list>\[[\w ,./+@-]+\])"
 )
+
+
+def top_indent(text: str) -> str:
+    """The spaces before the top-level keys of a YAML text."""
+    first = re.search(r"""(?m)^( *)["'\w]""", text)
+    return first[1] if first else ""
+
+
+def stack_variables(text: str) -> dict[str, str]:
+    """{name: the rest of its line} of the top-level `stack_` variables in YAML, which need not be valid."""
+    text = text.removeprefix("\ufeff")
+    return dict(re.findall(rf"""(?m)^{top_indent(text)}["']?(stack_\w+)["']? *: *(.*)""", text))
 
 
 def with_paths(text: str, env: str, inventory: Path, settings: Path | None) -> str:

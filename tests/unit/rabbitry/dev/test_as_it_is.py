@@ -10,6 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+import yaml
 
 from rabbitry.detect import own_settings
 from rabbitry.detect.dev_commands import Development
@@ -293,10 +294,16 @@ def test_beside_another_projects_dev_no_worker_has_the_default_node_name(tmp_pat
     assert names(replace(own, has_neighbours=True)) == ["a-app", "b-app"]
 
 
-@pytest.mark.parametrize(
-    "text", ["{}", '{"stack_beat": false}', "  stack_beat: false", "stack_beat: false\n..."]
-)
+@pytest.mark.parametrize("text", ["{}", '{"stack_beat": false}', "stack_beat: false\n..."])
 def test_settings_that_further_lines_would_break_are_refused(tmp_path, text):
     (settings := tmp_path / "settings.yml").write_text(text)
     with pytest.raises(StackError, match="stays as it is"):
         own_settings.completed(settings, {})
+
+
+@pytest.mark.parametrize("start", ["", "\ufeff", "---\r\n# mine\r\n"])
+def test_indented_settings_are_completed_and_keep_their_values(tmp_path, start):
+    own = "  stack_acknowledge: late\n  other:\n    stack_queues: 1\n"
+    (settings := tmp_path / "settings.yml").write_text(start + own, "utf-8")
+    after = own_settings.completed(settings, {"stack_queues": "stack_queues:\n  - mail"})
+    assert yaml.safe_load(after) == yaml.safe_load(own) | {"stack_queues": ["mail"]}
