@@ -10,6 +10,8 @@ from collections.abc import Callable
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import DEFAULT_APP
+
 from rabbitry import report
 from rabbitry.call.application import Application, Sent
 from rabbitry.errors import Fault, StackError
@@ -97,15 +99,17 @@ def finish(application: Application, sent: Sent, wish: Wish) -> int:
         is_logged = not (application.is_in_development or application.clients.stack.app.servers_only)
         hint = f"./inv logs --task {sent.id}" if is_logged else "./inv tasks --failed"
         hint = f"./inv tasks {sent.id}" if application.clients.stack.has_records_in_files else hint
-        hint = (is_logged and _writable(outcome.error)) or hint
+        is_entry = application.name != DEFAULT_APP and not application.environment.project
+        hint = (is_logged and _writable(outcome.error, application.name if is_entry else "")) or hint
         raise StackError(f"`{sent.task}` {what}{where}{why}", hint)
     return 0
 
 
-def _writable(error: str) -> str:
-    """The hint for an error of a task that has written to a folder of its release; else ""."""
+def _writable(error: str, entry: str = "") -> str:
+    """The hint for a task that has written to its release, else ""; `entry` is its name in `stack_apps`."""
+    variable = f"stack_apps ({entry}).writable" if entry else "stack_app_writable"
     denied = DENIED_IN_RELEASE.search(error)
-    return f"write `stack_app_writable: [{denied[1]}]` in your group_vars, then: ./inv up" if denied else ""
+    return f"write `{variable}: [{denied[1]}]` in your group_vars, then: ./inv up" if denied else ""
 
 
 def wait(

@@ -324,3 +324,8 @@ class TestSchedule:
 def test_a_write_to_the_release_gets_its_line(path, folder):
     hint = ending._writable(f"PermissionError: [Errno 13] Permission denied: '{path}'")
     assert f"`stack_app_writable: [{folder}]`" in hint if folder else not hint
+
+
+def test_a_write_to_the_release_of_one_of_several_applications_names_its_entry():
+    hint = ending._writable("PermissionError: [Errno 13] Permission denied: 'media/a.png'", "shop")
+    assert "`stack_apps (shop).writable: [media]`" in hint
