@@ -61,4 +61,4 @@ def _run(action: Action, where: Folder, file: Path) -> list[str]:
         reason = lines[-1] if lines else programs.describe_exit(answer.code)
         raise StackError(f"{where} cannot be {done}: {reason}", "./inv doctor")
     suffix = f" ({where.host.name})" if len(where.connection.stack.hosts) > 1 else ""
-    return [line + suffix for line in folder.lacking(lines)]
+    return [line + suffix for line in folder.file_remarks(lines)]

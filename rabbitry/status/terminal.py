@@ -19,7 +19,7 @@ LINES = 39
 # The most rows of a table, and its rows where no number of them fits into LINES.
 ROWS, FEW_ROWS = 15, 3
 # A stack whose tables all need no more rows than these is shown whole.
-SMALL = 7
+SMALL_STACK_ROWS = 7
 # The tables of what runs the tasks have so many more, so that a usual host is shown whole.
 SERVICES = 6
 # The queues that a worker's row names.
@@ -43,12 +43,14 @@ def show(overview: Overview, faults: Sequence[Fault], now: float, notes: Sequenc
         [AppWork(overview, app, now) for app in overview.stack.apps],
         services.tables(overview, now, QUEUES),
     )
-    screens = (list(_lines(works, running, most)) for most in range(ROWS, 0, -1))
-    is_small = [*_lines(works, running, SMALL)] == [*_lines(works, running, ROWS)]
-    fitting = (lines for lines in screens if is_small or len(lines) + len(top.splitlines()) <= LINES)
+    lines = [*_lines(works, running, ROWS)]
+    room = LINES - len(top.splitlines())
+    if len(lines) > room and lines != [*_lines(works, running, SMALL_STACK_ROWS)]:
+        shorter = ([*_lines(works, running, most)] for most in range(ROWS - 1, 0, -1))
+        lines = next((one for one in shorter if len(one) <= room), []) or [*_lines(works, running, FEW_ROWS)]
     if faults and not works[1:]:
         report.line()
-    for line in next(fitting, _lines(works, running, FEW_ROWS)):
+    for line in lines:
         report.foreign(line)
 
 

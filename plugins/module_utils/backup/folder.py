@@ -54,7 +54,7 @@ def of_application(state: str, kind: str, name: str, home: str) -> str:
     return f"{state}/{kind}-{name}" if home.endswith(f"/apps/{name}") else f"{state}/{kind}"
 
 
-def lacking(lines: Iterable[str]) -> list[str]:
+def file_remarks(lines: Iterable[str]) -> list[str]:
     """Those lines that are remarks about files that are missing, incomplete or damaged in a backup."""
     return [line for line in lines if line.startswith(REMARKS)]
 

@@ -83,14 +83,14 @@ def back_up(settings: Settings, now: datetime, reason: str = archive.BY_HAND) ->
         trees.delete(places[old])
     if reason == archive.AFTER_RESTORE:
         Path(settings["state"], "backup", RESTORED).unlink(missing_ok=True)
-    if lacking := folder.lacking(manifest["remarks"]):
+    if lacking := folder.file_remarks(manifest["remarks"]):
         take_away(settings)
         raise Incomplete(f"{place} is incomplete: {'; '.join(lacking)}")
 
 
 def _is_whole(place: Path) -> bool:
     described = listing.read_backup(place)
-    return described is not None and not folder.lacking(described["manifest"].get("remarks", ()))
+    return described is not None and not folder.file_remarks(described["manifest"].get("remarks", ()))
 
 
 def _recipient(settings: Settings) -> str:

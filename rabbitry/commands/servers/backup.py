@@ -54,7 +54,7 @@ def backup(environment: Environment, to: str = "", key: str = "", *, list: bool 
         )
     for name in sorted(set(names) - {app.name for app in stack.apps}):
         report.note(f"not in the backup: the data directory of `{name}`, which was taken out of the stack")
-    lacking = folder.lacking(manifest["remarks"])
+    lacking = folder.file_remarks(manifest["remarks"])
     for remark in (*manifest["remarks"], *missing_messages(stack, manifest["messages"])):
         if remark not in lacking:
             report.note(remark)
@@ -132,7 +132,7 @@ def _row(one: catalog.Entry) -> tuple[str, ...]:
     return (
         time.strftime("%Y-%m-%d %H:%M", time.localtime(one.time)),
         catalog.age(one.time),
-        one.reason + (", incomplete" if folder.lacking(manifest.get("remarks", ())) else ""),
+        one.reason + (", incomplete" if folder.file_remarks(manifest.get("remarks", ())) else ""),
         "-" if manifest.get("only_data") else f"{manifest['keys']:,}",
         "yes" if manifest.get("data") else "no",
         size,
