@@ -22,8 +22,7 @@ ADDITION = re.compile(
 
 def top_indent(text: str) -> str:
     """The spaces before the top-level keys of a YAML text."""
-    first = re.search(r"""(?m)^( *)["'\w]""", text)
-    return first[1] if first else ""
+    return min(re.findall(r"""(?m)^( *)(?:["'\w]|[^\s#]+:)""", text), key=len, default="")
 
 
 def stack_variables(text: str) -> dict[str, str]:

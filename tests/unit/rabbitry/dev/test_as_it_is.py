@@ -307,3 +307,9 @@ def test_indented_settings_are_completed_and_keep_their_values(tmp_path, start):
     (settings := tmp_path / "settings.yml").write_text(start + own, "utf-8")
     after = own_settings.completed(settings, {"stack_queues": "stack_queues:\n  - mail"})
     assert yaml.safe_load(after) == yaml.safe_load(own) | {"stack_queues": ["mail"]}
+
+
+@pytest.mark.parametrize("first", ["<<:", ".shared: &shared"])
+def test_settings_keep_their_variables_whatever_their_first_key(tmp_path, first):
+    (settings := tmp_path / "settings.yml").write_text(f"{first}\n  other: 1\nstack_acknowledge: late\n")
+    assert own_settings.stated(settings) == {"stack_acknowledge"}
