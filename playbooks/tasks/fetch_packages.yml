@@ -35,7 +35,8 @@
     packages_names: >-
       {{ (packages_facts | selectattr('key', 'search', '_packages$') | map(attribute='value') | flatten)
         + (packages_vendor.names if not ansible_facts.rabbitry.packages['rabbitmq-server'].installed else [])
-        + (rabbitry_plan.apps | map(attribute='packages') | flatten | rabbitry.stack.system_packages(ansible_facts.os_family)
+        + (rabbitry_plan.apps | map(attribute='packages') | flatten
+          | rabbitry.stack.system_packages(ansible_facts.os_family, ansible_facts.distribution_major_version | default(''))
           if group_names | intersect(['workers', 'scheduler', 'dashboard']) else [])
         + (['supervisor'] if ansible_facts.rabbitry.supervisor == 'supervisord' else [])
         + (ansible_facts.rabbitry.newer | selectattr('role', 'eq', 'service') | map(attribute='pin') | list) }}

@@ -63,6 +63,10 @@ class RunRecord(TypedDict, total=False):
     hosts: dict[str, HostRecord]
     sources: list[str]
     """The folders of the applications."""
+    excludes: list[tuple[str, Sequence[str]]]
+    """Each of these folders, with the patterns of the files that stay out of its release."""
+    unsent: list[str]
+    """The paths in these folders that did not count for the digests."""
     files: int
     """The number of files in the largest source."""
     read: Read

@@ -60,14 +60,19 @@ def of_inventory(environment: Environment, read: Read, unused: Collection[str] =
     return hashlib.sha256(whole.encode(errors="surrogateescape")).hexdigest()
 
 
-def of_paths(paths: Iterable[str | Path], began: float = 0.0, sources: Iterable[Path] = ()) -> str:
+def of_paths(
+    paths: Iterable[str | Path],
+    began: float = 0.0,
+    sources: Iterable[Path] = (),
+    unsent: Collection[str] = (),
+) -> str:
     """The digest of files and folders; "" if a file was changed after `began`.
 
-    A folder in one of the `sources` stands for its files too.
+    A folder in one of the `sources` stands for its files too, except for the `unsent` paths.
     """
     total, roots = hashlib.sha256(), tuple(f"{source.resolve()}/" for source in sources)
     for name in dict.fromkeys(map(str, paths)):
-        state, found = _state_of(Path(name), with_files=f"{name}/".startswith(roots))
+        state, found = _state_of(Path(name), unsent, with_files=f"{name}/".startswith(roots))
         if began and any(status.st_ctime >= began for status in found):
             return ""
         # Unlike the time of modification, ctime cannot be kept by `cp -p`; a link may lead to another inode.
@@ -76,7 +81,9 @@ def of_paths(paths: Iterable[str | Path], began: float = 0.0, sources: Iterable[
     return total.hexdigest()
 
 
-def _state_of(path: Path, *, with_files: bool) -> tuple[object, list[os.stat_result]]:
+def _state_of(
+    path: Path, unsent: Collection[str], *, with_files: bool
+) -> tuple[object, list[os.stat_result]]:
     """Return what is at `path` unless it is a file, and the status of that file or of a folder's files."""
     try:
         if stat.S_ISREG((status := path.stat()).st_mode):
@@ -84,6 +91,12 @@ def _state_of(path: Path, *, with_files: bool) -> tuple[object, list[os.stat_res
         inner = statuses(path)
     except OSError as error:
         return (error.errno, path.is_symlink() and path.readlink()), []
+    if unsent:
+        inner = {
+            name: status
+            for name, status in inner.items()
+            if f"{path}/{name}{'/' * stat.S_ISDIR(status.st_mode)}" not in unsent
+        }
     names = [name for name in inner if name not in IGNORED_DIRECTORIES]
     found = [status for status in inner.values() if with_files and not stat.S_ISDIR(status.st_mode)]
     return (names, path.is_symlink() and path.readlink()), found

@@ -80,6 +80,7 @@ def deploy(
     with run_log.new(environment, "deploy-code") as (log, _):
         with progress.step(ALL_BUT_SOURCES.phase) as phase:
             change = code_change.find(environment, stack.app.name)
+            # On a host with less, the playbook's preflight counts only what has changed.
             space = release_bytes(change.source.entries) if change else 0
             notes = unchanged.notes_if_as_recorded(environment, ALL_BUT_SOURCES, space) if change else None
             phase.is_inner, phase.remark = notes is None, "all checks passed"
@@ -165,6 +166,7 @@ class _Steps:
             raise StackError.of(verdict.faults)
         self.progress.remark(verdict.remarks)
         self.results.append(Result(host, "Preflight", "ok", 0, "", "", (), (), tuple(verdict.warnings)))
+        self.progress.hear(self.results[-1])
 
     def _mark(self, hosts: Sequence[Connection], state: host_lock.State) -> None:
         lost = {absent.host_of(fault) for fault in events.faults(self.results)}
@@ -182,7 +184,7 @@ class _Steps:
                 one: transfer.missing(source.entries, source.listed, one) for one in {*offers.values()}
             }
         except archive.BundleError as error:
-            raise StackError(error.message, "./inv deploy") from error
+            raise StackError(error.message, error.hint or "./inv deploy") from error
         packed = {offer: base64.b64encode(archive.pack(sent)).decode() for offer, sent in missing.items()}
 
         def call(host: str, *, with_commands: bool) -> Call:

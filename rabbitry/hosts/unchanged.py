@@ -6,11 +6,13 @@ import hashlib
 import os
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import projects
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive import IGNORED_DIRECTORIES
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
@@ -122,9 +124,26 @@ def can_compare(environment: Environment, part: Part) -> bool:
 def are_inputs_unchanged(environment: Environment, part: Part) -> bool:
     """Whether everything on this machine that the last successful run read is as it was."""
     recorded = run_record.read(environment.state)
-    return any(
-        recorded.get(key) and recorded[key] == inputs(environment, recorded, key) for key in part.accepts
-    )
+    keys = [key for key in part.accepts if recorded.get(key)]
+
+    def holds() -> bool:
+        return any(recorded[key] == inputs(environment, recorded, key) for key in keys)
+
+    # Only git can tell whether a new file is sent.
+    return holds() or (bool(keys) and _renew_unsent(recorded, part) and holds())
+
+
+def _renew_unsent(recorded: RunRecord, part: Part) -> bool:
+    """Put into the record which paths of the sources do not count; returns whether that has changed."""
+    if part is ALL_BUT_SOURCES:
+        return False
+    from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import folder
+
+    before = recorded.get("unsent", [])
+    # The playbook reports a source that cannot be read.
+    with suppress(HintedError, OSError):
+        recorded["unsent"] = folder.without_effect(recorded.get("excludes", ()))
+    return recorded.get("unsent", []) != before
 
 
 def notes_if_as_recorded(environment: Environment, part: Part, space: int = 0) -> list[Fault] | None:
@@ -157,6 +176,7 @@ def remember(environment: Environment, began: float, part: Part) -> None:
     `began`.
     """
     if recorded := run_record.read(environment.state):
+        _renew_unsent(recorded, part)
         for key in part.saves:
             recorded[key] = inputs(environment, recorded, key, began)
         run_record.write(environment.state, recorded)
@@ -172,11 +192,11 @@ def inputs(environment: Environment, recorded: RunRecord, key: Inputs, before: f
     if not inventory_digest.is_lasting(environment, read, before):
         return ""
     paths: Iterator[str | Path] = chain(_files([PRODUCT / part for part in PARTS]), read["opened"])
-    sources = []
+    sources, unsent = [], set()
     if key != "deploy_inputs":
-        sources = [*map(Path, recorded["sources"])]
+        sources, unsent = [*map(Path, recorded["sources"])], set(recorded.get("unsent", ()))
         paths = chain(paths, sources, _above(sources), read["for_sources"])
-    if not (of_paths := inventory_digest.of_paths(paths, before, sources)):
+    if not (of_paths := inventory_digest.of_paths(paths, before, sources, unsent)):
         return ""
     # So a command that records another digest for a host drops all inputs that it does not renew.
     hosts = sorted((name, host["digest"]) for name, host in recorded["hosts"].items())

@@ -59,7 +59,7 @@ EXCEPTIONS = {
         releases/access.py _seal unshare
         releases/installing/data_folders.py _take_over keep_databases link
         releases/restore.py _replace record_built
-        releases/sharing.py replace_copies
+        releases/sharing.py link_bytecode replace_copies
         releases/side_by_side.py _delete move_away
         virtualenv/build.py fill
         virtualenv/pythons.py download

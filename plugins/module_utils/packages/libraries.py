@@ -15,7 +15,8 @@ NAMES = {
     "build-essential": ("gcc gcc-c++ make", ""),
     "cargo": ("cargo", "rust"),
     "default-libmysqlclient-dev": ("mariadb-connector-c-devel", "mysql-client"),
-    "ffmpeg": ("ffmpeg-free", "ffmpeg"),
+    # Fedora's ffmpeg-free and RPM Fusion's ffmpeg exclude each other, and both have this file.
+    "ffmpeg": ("/usr/bin/ffmpeg", "ffmpeg"),
     "g++": ("gcc-c++", ""),
     "gcc": ("gcc", ""),
     "gdal-bin": ("gdal", "gdal"),
@@ -48,6 +49,8 @@ NAMES = {
     "unixodbc": ("unixODBC", "unixodbc"),
     "zlib1g-dev": ("zlib-devel", ""),
 }
+# {(family, its release): {Debian's package: the name there}}. No application can use RHEL 9's own Python.
+IN_RELEASE = {("RedHat", "9"): {"python3-dev": "python3.12-devel"}}
 # (pattern of an error message, Debian's packages); the first match counts.
 KNOWN = (
     (r"\bpg_config\b|libpq-fe\.h", "libpq-dev gcc python3-dev"),
@@ -82,11 +85,12 @@ KNOWN = (
 SHARED = re.compile(r"\b(?P<name>lib[\w+.-]+?)\.so\.(?P<version>\d+)\S*: cannot open shared object file")
 
 
-def system_packages(names: Iterable[str], family: str = "Debian") -> list[str]:
+def system_packages(names: Iterable[str], family: str = "Debian", release: str = "") -> list[str]:
     """Return what an application's system packages are called on a `family` of systems, as in `os_family`.
 
     Debian's names of common libraries are translated, and other names stay. A name that begins with `apt:`,
-    `dnf:` or `brew:` is for that package manager alone, and is not translated.
+    `dnf:` or `brew:` is for that package manager alone, and is not translated. `release` is the
+    system's major version.
     """
     manager, found = MANAGERS.get(family, "apt"), []
     for name in names:
@@ -95,7 +99,7 @@ def system_packages(names: Iterable[str], family: str = "Debian") -> list[str]:
             found += [own] if only == manager else []
         else:
             others = dict(zip(("dnf", "brew"), NAMES.get(name.removesuffix("t64"), ()), strict=False))
-            found += others.get(manager, name).split()
+            found += IN_RELEASE.get((family, str(release)), {}).get(name, others.get(manager, name)).split()
     return list(dict.fromkeys(found))
 
 

@@ -54,9 +54,9 @@ def unshare(path: Path) -> bool:
 
 
 def unshare_all(release: Path) -> int:
-    """Give a release its own copy of each shared file but the bytecode; returns their number."""
+    """Give a release its own copy of each shared file; returns their number."""
     paths = (Path(folder, name) for folder, _, names in os.walk(release) for name in names)
-    return sum(unshare(path) for path in paths if path.suffix != ".pyc")
+    return sum(map(unshare, paths))
 
 
 def _is_shared(status: os.stat_result) -> bool:

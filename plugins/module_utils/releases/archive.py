@@ -7,12 +7,13 @@ import io
 import os
 import stat
 import tarfile
+import time
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from ..errors import HintedError
-from .manifest import mode_of
+from .manifest import LAG, mode_of
 
 IGNORED_DIRECTORIES = {
     ".git", ".hg", ".svn", "__pycache__", ".venv", "venv", "node_modules", ".tox", ".nox", ".eggs",
@@ -21,7 +22,7 @@ IGNORED_DIRECTORIES = {
 IGNORED_SUFFIXES = (".pyc", ".pyo", ".swp", ".swo", "~", ".orig", ".rej")
 IGNORED_FILES = {".git", ".DS_Store", "Thumbs.db"}
 LARGEST = 256 * 1024 * 1024
-EPOCH = 946684800  # the year 2000, for all files of a release: bytecode is valid only for one time stamp
+EPOCH = 946684800  # the year 2000, for all modules of a release: bytecode is valid only for one time stamp
 
 
 class BundleError(HintedError):
@@ -178,7 +179,10 @@ def write(entry: Entry, target: Path, group: int = -1) -> None:
     if entry.closed:
         os.chown(path, -1, group)
     path.chmod(entry.mode)
-    os.utime(path, (EPOCH, EPOCH))
+    # Tools such as `collectstatic` skip a file that is older than its copy. A file that is younger than LAG
+    # would count as edited after its manifest.
+    written = EPOCH if path.suffix == ".py" else time.time() - 2 * LAG
+    os.utime(path, (written, written))
 
 
 def _check(member: tarfile.TarInfo) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 import socket
 import time
 from collections.abc import Iterable, Mapping
@@ -14,7 +15,7 @@ from typing import TypedDict, cast
 
 from .. import current_run, files
 from ..ledger import Entry, Ledger
-from . import repair, sharing
+from . import repair, sharing, transfer
 from .error import DeploymentError
 from .origin import Origin, git_state, origin_of, store, stored
 from .side_by_side import VersionedDirectory, switch, target
@@ -22,6 +23,8 @@ from .side_by_side import VersionedDirectory, switch, target
 KIND = "history"
 FILE = "history.json"
 SCHEMA = 1
+# Free bytes that are enough for the largest release, also if it shares no file.
+AMPLE = 3 * 2**30
 # Deployments that are recorded; the releases themselves are removed much earlier.
 KEPT = 100
 ELSEWHERE = "the other hosts gave it up while this one was left out"
@@ -88,13 +91,14 @@ class Use(TypedDict):
 class InUse(TypedDict):
     """The release that an application runs on a host; `refused` are the checksums of the sources that were
     rolled back since, as in `Origin`. `earlier` has the names of all these releases if they are made by
-    `archive.digest`.
+    `archive.digest`. `offer` is that of transfer.py, or "" on a host with AMPLE space.
     """
 
     release: str
     origin: Origin
     refused: list[str]
     earlier: list[str]
+    offer: str
 
 
 class _Running(TypedDict, total=False):
@@ -278,7 +282,10 @@ def in_use(home: str) -> InUse | None:
         return None
     checksums = [use.origin["checksum"] for use in history.uses if use.pair in refused]
     earlier = [] if note.get("named_by_manifest") else [pair.release for pair in (current.pair, *refused)]
-    return {"release": current.release, "origin": current.origin, "refused": checksums, "earlier": earlier}
+    offer = transfer.offer(history.home) if shutil.disk_usage(home).free < AMPLE else ""
+    return InUse(
+        release=current.release, origin=current.origin, refused=checksums, earlier=earlier, offer=offer
+    )
 
 
 def releases_in_use(entries: Iterable[Entry]) -> dict[str, InUse]:

@@ -53,6 +53,7 @@ class Manifest:
 
     With `only_code` the application can write to the directory, so other files are its own business.
     Other accounts must not read the `closed` paths. `relinked` is the time of the file RELINKED.
+    The manifest of a source has the `contents` of the files that were read for it.
     """
 
     items: dict[str, Item] = field(default_factory=dict)
@@ -61,6 +62,7 @@ class Manifest:
     closed: set[str] = field(default_factory=set)
     relinked: float = 0.0
     has_read_files: bool = False
+    contents: dict[str, bytes] = field(default_factory=dict, compare=False, repr=False)
 
     @classmethod
     def of(cls, directory: Path, before: Manifest | None = None) -> Manifest:

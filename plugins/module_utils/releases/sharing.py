@@ -63,22 +63,27 @@ class BaseRelease:
         return False
 
     def link_bytecode(self, release: Path, shared: Collection[str]) -> None:
-        """Share the bytecode of the `shared` modules too."""
+        """Share the bytecode of the `shared` modules too, in place of any copy."""
         for folder in {name[: name.rfind("/") + 1] for name in shared if name.endswith(".py")}:
             with suppress(OSError), os.scandir(f"{self.path}/{folder}__pycache__") as found:
-                (cache := release / folder / "__pycache__").mkdir()
+                if (cache := release / folder / "__pycache__").is_symlink():
+                    continue
+                cache.mkdir(exist_ok=True)
                 cache.chmod(0o755)
                 for entry in found:
                     if f"{folder}{entry.name.rpartition('.cpython-')[0]}.py" in shared:
+                        (cache / entry.name).unlink(missing_ok=True)
                         os.link(entry.path, f"{cache}/{entry.name}", follow_symlinks=False)
 
     def replace_copies(self, release: Path, built: Manifest) -> None:
         """Share the files that a build has left as they were, or has made as it did before."""
-        temporary = release / f".{os.getpid()}.rabbitry"
+        temporary, shared = release / f".{os.getpid()}.rabbitry", set()
         for name, item in built.items.items():
             path = f"{release}/{name}"
             if item.is_file and os.lstat(path).st_nlink == 1 and self.link(name, built, str(temporary)):
                 temporary.replace(path)
+                shared.add(name)
+        self.link_bytecode(release, shared)
 
 
 @contextmanager

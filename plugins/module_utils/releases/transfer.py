@@ -28,16 +28,29 @@ def offer(home: Path) -> str:
     return " ".join(_ids(_offered(home)))
 
 
+def lacking(source: Manifest, offered: str) -> set[str]:
+    """The paths of a source that a host lacks which has `offered` these ids."""
+    present = set(offered.split())
+    return {name for one, name in _ids(source).items() if one not in present}
+
+
 def missing(entries: Iterable[Entry], source: Manifest, offered: str) -> list[Entry]:
     """What to send of a source to a host that has `offered` these ids. Raises BundleError."""
-    wanted, present = _ids(source), offered.split()
-    names = {wanted[one] for one in wanted.keys() - present}
-    sent = [entry._replace(given=entry.content, path="") for entry in entries if entry.name in names]
-    for entry in sent:
-        if item_of(entry) != source.items[entry.name]:
-            raise BundleError(f"`{entry.name}` was edited while it was being deployed", "./inv deploy")
+    wanted, present, names = _ids(source), offered.split(), lacking(source, offered)
+    sent = [_as_listed(entry, source) for entry in entries if entry.name in names]
     kept = "".join("1" if one in wanted else "0" for one in present)
     return [Entry(KEPT, "file", f"{files.digest(offered.encode())} {kept}".encode()), *sent]
+
+
+def _as_listed(entry: Entry, source: Manifest) -> Entry:
+    """An entry with the content that its manifest has; a log may have grown since. Raises BundleError."""
+    item, content = source.items[entry.name], source.contents.get(entry.name)
+    if item.is_file:
+        entry = entry._replace(given=entry.content[: item.size] if content is None else content, path="")
+    if item_of(entry) != item:
+        hint = "./inv deploy   # `stack_app_exclude` leaves out a file that a program keeps writing"
+        raise BundleError(f"`{entry.name}` was edited while it was being deployed", hint)
+    return entry
 
 
 def receive(home: Path, packed: Path, *, check: bool = False) -> Manifest:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 
 from ...module_utils.groups import APPLICATION_GROUPS
 from ...module_utils.host.machine import Disk, Memory
@@ -10,7 +10,7 @@ from ...module_utils.probe.answer import HostFacts
 from ...module_utils.releases.archive import Entry
 from ..fault import Fault
 
-MIB = 2**20
+MIB, BLOCK = 2**20, 4096
 # MiB, about twice the measured use on Debian 13: packages below /usr, their archives and data below /var/lib.
 PACKAGES = {
     "brokers": 250,
@@ -23,6 +23,8 @@ PACKAGES = {
 DATA = {"brokers": 150, "backends": 50, "workers": 20, "scheduler": 10, "dashboard": 10, "monitoring": 100}
 # MiB of an application's virtual environment, which the services of these groups share on a host.
 APPLICATION = 300
+# Bytes of a file's name in its directory and in a manifest.
+LISTED = 512
 # MiB for the ledgers and settings that any run may write.
 RECORDS = 2
 # MiB of resident memory of each idle service, rounded up; a worker has PROCESS more for each child process.
@@ -73,9 +75,19 @@ def judge_space(
         yield Fault(message, f"sudo du -xhd2 {paths[0]} | sort -h | tail")
 
 
-def release_bytes(entries: Iterable[Entry]) -> int:
-    """The most that a release needs: whole blocks for its files, bytecode, archive and stored contents."""
-    return sum(4 * entry.size + 2 * 4096 for entry in entries)
+def release_bytes(entries: Iterable[Entry], present: Container[str] = (), *, copies: bool = False) -> int:
+    """The most that a release needs: whole blocks for its files, bytecode, archive and stored contents.
+
+    Files that are `present` on the host are hard links, unless the release needs `copies` of them.
+    """
+
+    def needed(entry: Entry) -> int:
+        if entry.kind != "file" or entry.name not in present:
+            return 4 * entry.size + 2 * BLOCK
+        with_bytecode = 3 if entry.name.endswith(".py") else 1
+        return LISTED + (with_bytecode * (entry.size + BLOCK) if copies else 0)
+
+    return sum(map(needed, entries))
 
 
 def judge_memory(

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 
+from ...module_utils.releases import transfer
 from ...module_utils.releases.history import InUse
 from ...module_utils.releases.origin import ANY_COMMIT, SHORT, Origin, origin_of, paths, sender, version
 from ..fault import Fault
@@ -21,6 +22,7 @@ class Replacement:
     """The `source` of the application `name`, and the release `in_use` on a host, if the host has one.
 
     `name` is "" for a stack's only application. `is_local` says that the host is this machine.
+    `copies` says that the new release is made of copies, as for build commands.
     """
 
     name: str
@@ -28,6 +30,7 @@ class Replacement:
     source: Application
     in_use: InUse | None
     is_local: bool
+    copies: bool = False
 
     @property
     def running(self) -> Origin:
@@ -72,7 +75,10 @@ class Replacement:
     def space(self) -> int:
         """The bytes that the new release needs, with a virtual environment if it has other packages."""
         has_packages = self.in_use and self.running["packages"] in ("", self.source.origin["packages"])
-        return release_bytes(self.source.entries) + (0 if has_packages else APPLICATION * MIB)
+        listed, offer = self.source.listed, self.in_use and self.in_use.get("offer")
+        present = listed.items.keys() - transfer.lacking(listed, offer) if offer else ()
+        of_files = release_bytes(self.source.entries, present, copies=self.copies)
+        return of_files + (0 if has_packages else APPLICATION * MIB)
 
     def refusal(self) -> Fault | None:
         """The fault for which `deploy` does not replace the release unasked, if there is one."""

@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Mapping
 from ...module_utils.groups import APPLICATION_GROUPS
 from ..stack.application_facts import remember_report
 from . import replacement
+from .macos import is_mac
 from .probed_host import ProbedHost, Vars
 
 
@@ -23,6 +24,7 @@ def judge(host: ProbedHost, arguments: Vars, *, is_local: bool, is_selected: boo
             source=host.sources[label],
             in_use=host.facts["in_use"].get(values["celery_app_home"]),
             is_local=is_local,
+            copies=bool(app["build_commands"]) or is_mac(host.facts),
         )
         for app, values in zip(host.apps, host.role_variables, strict=False)
         if (label := app["label"]) not in host.kept

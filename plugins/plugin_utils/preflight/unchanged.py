@@ -90,10 +90,13 @@ def save(
         saved = run_record.read(state)
         before = saved if saved.get("run") == run else {}
         hosts = {**before.get("hosts", {}), host: record if is_here else None}
+        excludes = {(root, tuple(patterns)) for root, patterns in before.get("excludes", ())}
+        excludes |= {(str(app.tree.resolve()), tuple(app.exclude)) for app in sources if app.tree}
         document: RunRecord = {
             "run": run,
             "hosts": {name: kept for name, kept in hosts.items() if kept},
             "sources": sorted({*before.get("sources", ()), *(str(app.tree) for app in sources if app.tree)}),
+            "excludes": sorted(excludes),
             "files": max([before.get("files", 0), *counts]),
             "read": reads.merged([before.get("read", read), read]),
         }

@@ -96,6 +96,7 @@ class Application:
 
     shown: str = ""
     tree: Path | None = None
+    exclude: Sequence[str] = ()
     root: Path | None = None
     entries: list[archive.Entry] = field(default_factory=list)
     listed: Manifest = field(default_factory=Manifest)
@@ -296,7 +297,7 @@ class _Resolved(Application):
         installed.
         """
         decisions = self.decisions
-        self.tree = root
+        self.tree, self.exclude = root, decisions.exclude
         self.entries = folder.read(root, decisions.exclude, status)
         files = [entry.name for entry in self.entries if entry.kind == "file"]
         pyproject = next((entry.content for entry in self.entries if entry.name == "pyproject.toml"), None)

@@ -35,7 +35,12 @@ def manifest_of(entries: Sequence[Entry], root: Path, cache: Path | None) -> Man
             source.items[entry.name] = item_of(entry)
             continue
         state = f"{seen.st_ino} {seen.st_size} {seen.st_mtime_ns} {seen.st_ctime_ns} {entry.name}"
-        item = source.items[entry.name] = item_of(entry, before.get(state, ""))
+        if state in before:
+            item = item_of(entry, before[state])
+        else:
+            content = source.contents[entry.name] = entry.content
+            item = item_of(entry._replace(given=content, path=""))
+        source.items[entry.name] = item
         if seen.st_ctime < began - (LAG if seen.st_ctime % 1 else COARSE):
             now[state] = item.content
     if path and now != before:

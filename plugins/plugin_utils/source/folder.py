@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import os
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from ...module_utils.releases import archive
 from . import git_origin
 from .patterns import Patterns
+from .project import FOREIGN, PACKAGE_LISTS
 
 # Files that an application needs even if git ignores them: generated code, local settings, keys.
 NEEDED = Patterns(
@@ -18,6 +20,24 @@ NEEDED = Patterns(
         *("!*.log", "!*.db", "!*.sqlite*"),
     ]
 )
+# Files that decide a release also if they are not in it.
+DECIDING = Patterns(
+    [*(one for one in PACKAGE_LISTS if "/" not in one), *FOREIGN, "runtime.txt", ".git*", "*.whl", "*.tar.gz"]
+)
+
+
+def without_effect(sources: Iterable[tuple[str, Sequence[str]]]) -> list[str]:
+    """The paths beside a release's files that do not matter to it; that of a folder ends with a slash.
+
+    `sources` are pairs of the arguments `root` and `exclude` of `read`, whose errors it raises.
+    """
+    present, sent = set[str](), set[str]()
+    for root, exclude in sources:
+        own = {f"{root}/{one.name}{'/' * (one.kind == 'directory')}" for one in read(Path(root), exclude)}
+        sent |= own
+        for folder in (f"{root}/", *(path for path in own if path.endswith("/"))):
+            present |= {one.path + "/" * one.is_dir(follow_symlinks=False) for one in os.scandir(folder)}
+    return sorted(path for path in present - sent if not DECIDING.match(Path(path).name, False))
 
 
 def read(

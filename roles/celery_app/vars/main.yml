@@ -13,7 +13,7 @@ __celery_app_platform: "{{ __celery_app_family ~ '-' ~ ansible_facts.distributio
 __celery_app_own_python: "{{ __celery_app_python_packages[__celery_app_platform]
   | default(__celery_app_python_packages[__celery_app_family] | default([])) }}"
 __celery_app_packages: "{{ ([] if celery_app_uv else __celery_app_own_python)
-  + celery_app_packages | rabbitry.stack.system_packages(__celery_app_family) }}"
+  + celery_app_packages | rabbitry.stack.system_packages(__celery_app_family, ansible_facts.distribution_major_version | default('')) }}"
 
 # On macOS the application runs as the user who set it up.
 __celery_app_groups: "{{ [] if __celery_app_layout.user else [{'name': celery_app_group}] }}"

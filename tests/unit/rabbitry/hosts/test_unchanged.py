@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import shutil
+import subprocess
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -105,6 +106,31 @@ def test_nothing_has_changed(environment: Environment) -> None:
 def test_each_input_counts(environment: Environment, change: Callable[[Path], object]) -> None:
     change(environment.root)
     assert not unchanged.are_inputs_unchanged(environment, HOST)
+
+
+@pytest.mark.parametrize(
+    ("name", "counts"),
+    [
+        ("db.sqlite3", False),
+        ("new.log", False),
+        ("film.mp4", False),
+        (".env.local", True),
+        ("sent.log", True),
+        ("uv.lock", True),
+    ],
+)
+def test_an_ignored_file_counts_only_if_it_decides_the_release(
+    environment: Environment, name, counts
+) -> None:
+    shop = environment.root / "projects/shop"
+    subprocess.run(["git", "init", "-q", shop], check=True)
+    (shop / ".gitignore").write_text("*.sqlite3\n*.log\n.env*\nuv.lock\n")
+    (shop / "db.sqlite3").touch()
+    excludes = [(str(shop), ["*.mp4", "!sent.log"])]
+    run_record.write(environment.state, run_record.read(environment.state) | {"excludes": excludes})
+    unchanged.remember(environment, time.time() + SOON, HOST)
+    (shop / name).write_text("more")
+    assert unchanged.are_inputs_unchanged(environment, HOST) != counts
 
 
 def test_a_folder_that_no_release_has_is_not_looked_into(environment: Environment) -> None:

@@ -79,3 +79,11 @@ def test_each_name_that_init_or_a_hint_writes_is_translated() -> None:
     written |= {name for _, names in libraries.KNOWN for name in names.split()}
     alike = {"gettext", "ghostscript", "git", "graphviz", "pandoc"}
     assert written - libraries.NAMES.keys() == alike
+
+
+@pytest.mark.parametrize(("release", "headers"), [("9", "python3.12-devel"), ("10", "python3-devel")])
+def test_dnf_gets_the_headers_of_the_applications_python_and_either_ffmpeg(release, headers) -> None:
+    assert libraries.system_packages(["python3-dev", "ffmpeg"], "RedHat", release) == [
+        headers,
+        "/usr/bin/ffmpeg",
+    ]

@@ -182,9 +182,39 @@ def test_paths_that_go_or_change_their_kind_do_so_on_the_host(host: Host) -> Non
     assert archive.digest(arrived) == archive.digest(archive.read(host.app))
 
 
-def test_a_file_that_is_edited_on_the_way_is_refused(host: Host) -> None:
+@pytest.mark.parametrize(("is_remembered", "later"), [(False, "2"), (False, ""), (True, "1 and more")])
+def test_a_file_that_changes_on_the_way_is_sent_as_listed(host: Host, is_remembered, later) -> None:
+    next_tick()
     entries = archive.read(host.app)
-    listed = checksums.manifest_of(entries, host.app, None)
+    for _ in range(1 + is_remembered):
+        listed = checksums.manifest_of(entries, host.app, host.root)
+    host.ships({"model.bin": later})
+    assert {one.name: one.content for one in transfer.missing(entries, listed, "")}["model.bin"] == b"1"
+
+
+def test_a_changed_file_is_newer_than_a_copy_from_before_its_deployment(host: Host) -> None:
+    host.up()
+    began = time.time()
+    host.ships({"static/a.css": "b {}"})
+    host.up()
+    assert (host.current / "static/a.css").stat().st_mtime > began - 1
+
+
+@as_root
+def test_a_build_command_may_change_the_mode_of_bytecode(host: Host, monkeypatch) -> None:
+    monkeypatch.setattr(install, "compile_bytecode", compile_bytecode)
+    host.up()
+    first = host.current.resolve()
+    before = state(first)
+    deploy(host, build_commands=["chmod -R u+rw rates"])
+    assert state(first) == before and own_files(host) == {"shop"}
+
+
+def test_a_file_whose_listed_content_is_gone_is_refused(host: Host) -> None:
+    next_tick()
+    entries = archive.read(host.app)
+    checksums.manifest_of(entries, host.app, host.root)
+    listed = checksums.manifest_of(entries, host.app, host.root)
     host.ships({"model.bin": "2"})
     with pytest.raises(archive.BundleError, match=r"`model\.bin` was edited"):
         transfer.missing(entries, listed, "")

@@ -6,7 +6,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, transfer
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import origin_of
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import replacement
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.replacement import Replacement, Verdict
@@ -151,3 +151,19 @@ def test_a_source_is_known_by_the_checksum_that_1_3_gave_it(ann: Clone, monkeypa
         running = ann.read()
     assert judge(running, ann.read()).replaced == ["app"]
     assert judge(running, ann.read(), earlier=running.checksums[:1]) == Verdict()
+
+
+def test_a_release_needs_space_for_what_has_changed_and_for_the_copies_of_a_build(ann: Clone) -> None:
+    ann.write({"model.bin": "1" * 10**6})
+    running = ann.read()
+    ann.commit("app = 2")
+
+    def megabytes(offer: str, **more) -> int:
+        in_use = {"origin": running.origin, "offer": offer}
+        return (
+            Replacement(name="", host="", source=ann.read(), in_use=in_use, is_local=True, **more).space
+            // 10**6
+        )
+
+    offer = " ".join(transfer._ids(running.listed))
+    assert [megabytes(offer), megabytes(offer, copies=True), megabytes("")] == [0, 1, 4]
