@@ -8,20 +8,23 @@ from __future__ import annotations
 import http.client
 import time
 from collections.abc import Callable, Mapping
+from contextlib import closing, suppress
 from functools import partial
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
 from .. import tls
 from ..health.limits import START_TIME
 from ..health.sections import Attempt, ServiceState
 from ..model import BROKER
 from ..rabbitmq.amqp import REFUSED, AmqpError, Connection
+from ..rabbitmq.management_api import ApiError
 from ..redis.client import NotReady, Refused
 from ..redis.keys import CHECK
 from ..services import site, supervisor
 from ..waiting import in_time
 from . import redis
 from .question import Question
+from .rabbitmq_figures import TIMEOUT
 
 # Seconds for an answer; a web program may import the application at its first request.
 SECONDS = 8.0
@@ -66,7 +69,10 @@ def send(question: Question) -> Attempt:
         if end and question.chosen_by(question.app).database is None:
             login = (*question.login("app"), question.app.vhost)
             with Connection(end.host, end.port, *login, SECONDS, question.context(end)) as broker:
-                broker.publish_to_nobody()
+                # Celery declares a queue before it sends the first task to it.
+                for queue in _declarations(question):
+                    _declare(broker, queue)
+                broker.try_publishing()
         else:
             with redis.master(question) as session:
                 # Redis refuses this as it refuses any write; with XX it makes no key.
@@ -83,6 +89,30 @@ def send(question: Question) -> Attempt:
     except (OSError, NotReady) as error:
         return Attempt(fault=str(error), is_sure=True)
     return DONE
+
+
+def _declare(broker: Connection, queue: Mapping[str, object]) -> None:
+    """Raise AmqpError if the account may not declare the queue; a queue's own faults have other checks."""
+    try:
+        broker.declare_queue(queue)
+    except AmqpError as error:
+        if error.code == REFUSED:
+            raise
+
+
+def _declarations(question: Question) -> list[Mapping[str, object]]:
+    """The application's queues as they are, so that declaring them changes nothing; [] without the API."""
+    end, app = (question.own_broker or question.stack.endpoints).management, question.app
+    if not end or BROKER in question.stack.managed:
+        return []
+    with suppress(ApiError), closing(question.management(end, "monitor", TIMEOUT)) as api:
+        queues = api.request("GET", f"/api/queues/{quote(app.vhost, safe='')}?disable_stats=true")
+        # A declaration would keep a queue from expiring, or bring back one that has just deleted itself.
+        lasting = (one for one in queues if not (one["auto_delete"] or "x-expires" in one["arguments"]))
+        return [
+            one for one in lasting if one["name"] in app.queues and one["durable"] and not one["exclusive"]
+        ]
+    return []
 
 
 def request(url: str, domains: list[str], *, is_settled: bool = False) -> Attempt:

@@ -12,7 +12,8 @@ from .. import tls
 TIMEOUT = 5.0
 Method = tuple[int, int]
 START, TUNE, OPEN_OK, CLOSE = (10, 10), (10, 30), (10, 41), (10, 50)
-CHANNEL_CLOSE, BLOCKED, ACK = (20, 40), (10, 60), (60, 80)
+CHANNEL_CLOSE, BLOCKED = (20, 40), (10, 60)
+BEGIN, ROLLBACK, ROLLED_BACK = (90, 10), (90, 30), (90, 31)
 # The types of frames.
 METHOD, HEADER, BODY = 1, 2, 3
 # Codes of errors: of the login, of rights, of a missing object, and of one with other properties.
@@ -116,13 +117,17 @@ class Connection:
         names = (entry["destination"], entry["source"], entry["routing_key"])
         self.call((50, 50), b"\0\0" + b"".join(map(_short, names)) + _table(entry["arguments"]))
 
-    def publish_to_nobody(self) -> None:
-        """Publish four zero bytes that no queue gets, and wait for the broker's confirmation."""
-        self.call((85, 10), b"\0")
+    def try_publishing(self) -> None:
+        """Publish four zero bytes in a transaction, and roll it back.
+
+        The broker checks its alarms and the account's permission, and counts no unroutable message.
+        """
+        self.call(BEGIN, b"")
         # No client can declare a queue whose name begins so.
         self._write(1, (60, 40), b"\0\0" + _short("") + _short("amq.rabbitry.nobody") + b"\0")
         self._write(1, (60, 0), struct.pack(">QH", 4, 0), HEADER)
         self._write(1, (0, 0), b"", BODY)
+        self._write(1, ROLLBACK, b"")
         try:
             answer, rest = self._read()
         finally:
@@ -130,7 +135,7 @@ class Connection:
             self._socket.settimeout(0.2)
         if answer == BLOCKED:
             raise AmqpError(0, f"it blocks all senders ({rest[1:].decode(errors='replace')})")
-        if answer != ACK:
+        if answer != ROLLED_BACK:
             raise _error(rest) if answer == CHANNEL_CLOSE else AmqpError(0, "it rejects the message")
 
     def call(self, method: Method, arguments: bytes) -> bytes:

@@ -121,6 +121,7 @@ def _get(place: str, name: str, page: str, seconds: float) -> Answer:
         UnixConnection(place, seconds) if is_socket else http.client.HTTPConnection(place, timeout=seconds)
     )
     headers = {"Host": name, "X-Forwarded-Proto": "https", "X-Forwarded-For": "127.0.0.1", "Accept": "*/*"}
+    headers["User-Agent"] = "Rabbitry health check"
     with contextlib.closing(connection):
         connection.request("GET", page, headers=headers)
         response = connection.getresponse()

@@ -36,14 +36,14 @@ def frame(one, two, rest=b""):
     return struct.pack(">BHIHH", 1, 0, 4 + len(rest), one, two) + rest + b"\xce"
 
 
-AMQP = frame(10, 10) + frame(10, 30, bytes(8)) + frame(10, 41) + frame(20, 11) + frame(85, 11)
+AMQP = frame(10, 10) + frame(10, 30, bytes(8)) + frame(10, 41) + frame(20, 11) + frame(90, 11)
 HEARTBEAT, REDIS = b"\x08" + bytes(6) + b"\xce", b"+OK\r\n+PONG\r\n"
 
 
 @pytest.mark.parametrize(
     ("answer", "fault", "is_sure"),
     [
-        (AMQP + HEARTBEAT + frame(60, 80), "", True),
+        (AMQP + HEARTBEAT + frame(90, 31), "", True),
         (AMQP + frame(10, 60, b"\x0blow on disk"), "it blocks all senders (low on disk)", True),
         (AMQP + frame(60, 120), "rejects", True),
         (AMQP + frame(20, 40, b"\x01\x93\x0eACCESS_REFUSED"), "ACCESS_REFUSED", False),
@@ -62,6 +62,18 @@ def test_the_answer_of_a_managed_broker(answer, fault, is_sure):
     assert fault in found["fault"] and (bool(found["fault"]), found["is_sure"]) == (bool(fault), is_sure)
     if fault == "READONLY":
         assert found["command"].startswith(f"redis-cli -h 127.0.0.1 -p {port} --askpass ROLE")
+
+
+@pytest.mark.parametrize(("code", "fault"), [(403, "no"), (406, "")])
+def test_the_account_must_be_allowed_to_declare_its_queue(monkeypatch, code, fault):
+    queue = {"name": "default", "durable": True, "auto_delete": False, "exclusive": False, "arguments": {}}
+    api = SimpleNamespace(request=lambda *_: [queue, {**queue, "name": "of a neighbour"}], close=lambda: None)
+    monkeypatch.setattr(Question, "management", lambda *_: api)
+    refusal = frame(20, 11) + frame(20, 40, struct.pack(">H", code) + b"\x02no")
+    with answering(AMQP.replace(frame(20, 11), refusal + frame(20, 11)) + frame(90, 31)) as port:
+        end = Endpoint("127.0.0.1", port, "localhost")
+        own = replace(stack(), endpoints=Endpoints(end, end, end), brokers=())
+        assert attempts.send(Question(own, SECRETS, "localhost"))["fault"] == fault
 
 
 @pytest.mark.parametrize(
