@@ -7,7 +7,7 @@ import time
 
 from ..services import supervisor
 from ..services.control import tail
-from ..services.log_lines import time_of
+from ..services.log_lines import since
 from .question import Question
 
 # The number of lines that are read, and of those that are kept without routine ones.
@@ -44,16 +44,25 @@ def collect(question: Question) -> dict[str, list[str]]:
     states = supervisor.states(question.services, question.ledgers)
     lines_by_service = {}
     for name in question.services:
-        lines = supervisor.logs(name, WINDOW, question.ledgers)
-        lines += [line for path in BOOT_LOGS.get(name, ()) for line in tail(path, LINES // 2)]
         state = states[name]
-        if state["running"]:
-            crashing = state["restarts"] >= CRASHES and time.time() - state["since"] < MOMENT
-            start = state["since"] - (MOMENT if crashing else SLACK)
-            lines = since(lines, start)
-            lines = _with_pause(since(lines, time.time() - RECENT), lines)
-        lines_by_service[name] = without_routine(lines)
+        crashing = state["restarts"] >= CRASHES and state["running"] and time.time() - state["since"] < MOMENT
+        start = state["since"] - (MOMENT if crashing else SLACK) if state["running"] else None
+        lines_by_service[name] = without_routine(_lines(question, name, start))
     return lines_by_service
+
+
+def _lines(question: Question, name: str, start: float | None) -> list[str]:
+    """A service's last lines; with its `start`, only the recent ones since then."""
+    recent = time.time() - RECENT
+    if start is not None and question.stack.app_of(name):
+        # The application chooses the format and the time zone of its lines.
+        return supervisor.output_since(name, max(start, recent), WINDOW, question.ledgers)
+    lines = supervisor.logs(name, WINDOW, question.ledgers)
+    lines += [line for path in BOOT_LOGS.get(name, ()) for line in tail(path, LINES // 2)]
+    if start is None:
+        return lines
+    lines = since(lines, start)
+    return _with_pause(since(lines, recent), lines)
 
 
 def without_routine(lines: list[str]) -> list[str]:
@@ -69,14 +78,3 @@ def _with_pause(kept: list[str], lines: list[str]) -> list[str]:
     """
     last = next((line for line in reversed(lines) if SERVES in line or PAUSES.search(line)), "")
     return [last, *kept] if PAUSES.search(last) and last not in kept else kept
-
-
-def since(lines: list[str], moment: float) -> list[str]:
-    """The log lines from the Unix time `moment` on; a line without a time counts with the line before it."""
-    kept, current = [], False
-    for line in lines:
-        stamp = time_of(line)
-        current = current if stamp is None else stamp >= moment
-        if current:
-            kept.append(line)
-    return kept

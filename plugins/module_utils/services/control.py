@@ -12,6 +12,7 @@ from .. import programs
 from ..errors import HintedError
 from ..host import processes
 from ..layout import SUDO
+from . import log_lines
 from .description import LAUNCH, LOGS, Service
 from .public_state import PublicState
 
@@ -132,6 +133,12 @@ class Control:
     def log(self, service: Service, lines: int, position: float | None = None) -> list[str]:
         """The last lines of the service's log, from `position` on."""
         return tail(log_path(service), lines, position)
+
+    def log_since(self, service: Service, lines: int, moment: float) -> list[str]:
+        """The last lines of the service's log from the time `moment` on, whatever its time zone is."""
+        found = self.log(service, lines)
+        written = Path(log_path(service)).stat().st_mtime if found else 0.0
+        return log_lines.since(found, moment + log_lines.zone_offset(found, written))
 
 
 def run(command: Sequence[str], seconds: float | None = 60) -> subprocess.CompletedProcess[str]:

@@ -24,6 +24,8 @@ TIMES = (
 )
 # The newest lines that are returned of each service.
 MOST = 10_000
+# Time zones differ by multiples of so many seconds.
+ZONE_STEP = 900
 
 
 @dataclass(frozen=True)
@@ -90,6 +92,25 @@ def time_of(text: str) -> float | None:
             zone = datetime.strptime(zone.replace("Z", "+0000"), "%z").tzinfo if zone else None
             return moment.replace(tzinfo=zone).timestamp()
     return None
+
+
+def since(lines: list[str], moment: float) -> list[str]:
+    """The log lines from the Unix time `moment` on; a line without a time counts with the line before it."""
+    kept, current = [], False
+    for line in lines:
+        stamp = time_of(line)
+        current = current if stamp is None else stamp >= moment
+        if current:
+            kept.append(line)
+    return kept
+
+
+def zone_offset(lines: Sequence[str], written: float) -> float:
+    """The seconds by which a log's time zone is ahead of this host's; its file was last `written` then."""
+    ahead = next(filter(None, map(time_of, reversed(lines))), written) - written
+    zone = round(ahead / ZONE_STEP) * ZONE_STEP
+    # Otherwise lines without a time were written later.
+    return zone if abs(ahead - zone) < 5 else 0.0
 
 
 def _journal(name: str, options: list[str]) -> Iterator[Line]:

@@ -65,6 +65,12 @@ def logs(name: str, lines: int = 30, root: Path = ledger.ROOT) -> list[str]:
     return log_of(control(kind), service, lines)
 
 
+def output_since(name: str, moment: float, lines: int, root: Path = ledger.ROOT) -> list[str]:
+    """The last lines of a service's output from `moment` on, by the host's clock and not the service's."""
+    ((kind, (service,)),) = _by_supervisor([name], root).items()
+    return control(kind).log_since(service, lines, moment)
+
+
 def log_of(
     supervisor: Control, service: Service, lines: int, marks: Mapping[str, float] | None = None
 ) -> list[str]:

@@ -254,8 +254,12 @@ class Systemd(Control):
     def log(self, service: Service, lines: int, position: float | None = None) -> list[str]:
         options = ["--output=cat", "--no-pager", f"--lines={lines}"]
         options += [f"--since=@{position:.3f}"] if position else []
-        done = run(["journalctl", "--unit", unit_name(service), *options])
-        return [line.rstrip() for line in done.stdout.splitlines()] if done.returncode == 0 else []
+        # With `--since` and without `--reverse`, some versions print the first lines and not the last.
+        done = run(["journalctl", "--unit", unit_name(service), *options, "--reverse"])
+        return [line.rstrip() for line in done.stdout.splitlines()[::-1]] if done.returncode == 0 else []
+
+    def log_since(self, service: Service, lines: int, moment: float) -> list[str]:
+        return self.log(service, lines, moment)
 
     def _do(self, action: str, services: Sequence[Service], *options: str, seconds: float = 120) -> None:
         units = [unit_name(service) for service in services]

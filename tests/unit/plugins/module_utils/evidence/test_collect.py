@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import threading
 import time
 from pathlib import Path
@@ -10,7 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import collect, logs, status
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
-from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import control, log_lines, supervisor
 
 from tests.unit.stack_document import SECRETS, stack
 
@@ -82,7 +83,7 @@ def test_the_question_knows_this_host(question: Question) -> None:
     ],
 )
 def test_times_with_a_zone_are_read(line: str) -> None:
-    assert logs.time_of(line) == 1795456800
+    assert log_lines.time_of(line) == 1795456800
 
 
 @pytest.mark.parametrize(
@@ -94,7 +95,7 @@ def test_times_with_a_zone_are_read(line: str) -> None:
     ],
 )
 def test_local_times_are_read(line: str, other: str) -> None:
-    first, second = logs.time_of(line), logs.time_of(other)
+    first, second = log_lines.time_of(line), log_lines.time_of(other)
     assert first is not None and second == first + 1
 
 
@@ -148,6 +149,24 @@ def test_what_is_printed_for_each_task_and_connection_hides_no_problem() -> None
     ]
     assert logs.without_routine(trouble + busy * 200) == trouble
     assert len(logs.without_routine(["a line"] * 500)) == logs.LINES
+
+
+@pytest.fixture(autouse=True)
+def journal(monkeypatch):
+    """The supervisor's clock agrees with the times in the lines."""
+    monkeypatch.setattr(
+        supervisor, "output_since", lambda name, moment, *_: log_lines.since(supervisor.logs(name), moment)
+    )
+
+
+@pytest.mark.parametrize("hours", [0, -5, 5.75])
+def test_a_log_file_may_have_another_time_zone(tmp_path, monkeypatch, hours):
+    now, path = 1795460400, tmp_path / "worker.log"
+    lines = [time.strftime("[%F %T] x", time.localtime(now + 3600 * hours - ago)) for ago in (600, 0)]
+    path.write_text("\n".join(lines))
+    os.utime(path, (now, now))
+    monkeypatch.setattr(control, "log_path", lambda _: str(path))
+    assert supervisor.control("supervisord").log_since(None, 10, now - 60) == lines[1:]
 
 
 @pytest.mark.parametrize(("restarts", "told"), [(0, 1), (5, 2)])
