@@ -37,7 +37,9 @@ def build(kind: Any, data: object, where: str) -> object:
     if dataclasses.is_dataclass(kind) and isinstance(data, dict):
         fields = _fields(typing.cast(type, kind))
         optional = {
-            field.name for field in dataclasses.fields(kind) if field.default is not dataclasses.MISSING
+            field.name
+            for field in dataclasses.fields(kind)
+            if (field.default, field.default_factory) != (dataclasses.MISSING, dataclasses.MISSING)
         }
         if wrong := (data.keys() ^ fields.keys()) - (optional - data.keys()):
             key = min(wrong)

@@ -67,6 +67,7 @@ def groups(redis: record.Reader, app: str, wanted: Sequence[str], now: float) ->
     the filter words `wanted`.
     """
     counts = by_task(rows_of(record.buckets(redis, record.DAY, now, record.KEPT[record.DAY])))
+    counts = {task: one.with_discarded_as_failed(also_expired=True) for task, one in counts.items()}
     latest = {(one.task, one.exception): one for one in reversed(record.failures(redis))}
     chosen = chosen_messages(kept.list_messages(redis), wanted)
     sizes = Counter((message.task, message.exception) for message in chosen)

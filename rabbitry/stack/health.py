@@ -7,7 +7,6 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import rough
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.celery_queues import (
     consumed_queues,
@@ -19,7 +18,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.flow import 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import unreachable_finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import (
     NO_STATUS,
-    NO_WORK,
     FlowerAnswer,
     ServiceState,
     Status,
@@ -31,12 +29,12 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.server_secti
     RedisAnswer,
     has_fault,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import Verdict, verdict
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.work import Work
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import HistoryAnswer
 
 from rabbitry.stack.model import BACKEND, BROKER, EPMD, App, Host, Stack, Worker
-from rabbitry.stack.status_document import StatusDocument, TaskEntry
+from rabbitry.stack.status_document import StatusDocument, TaskEntry, verdict_entry
 
 
 @dataclass(frozen=True)
@@ -197,19 +195,9 @@ class Overview:
             found["the memory and persistence of Redis"] = reason
         return found
 
-    @property
-    def measured(self) -> str:
-        """How many tasks have just ended, and the longest wait now, as far as these are known."""
-        records = [Work.of(flow.stack.app, flow.evidence).data for flow in self._flows]
-        ages, parts = [one.seconds for flow in self._flows for one in flow.ages.values()], []
-        if records and all(records) and all(app.task_outcomes for app in self.stack.apps):
-            ended = sum((NO_WORK | record)["ended"] for record in records)
-            parts.append(f"{counted(ended, 'task')} in 5 min")
-        if any(ages):
-            parts.append(f"longest wait {rough(max(ages))}")
-        elif not ages and self.broker_figures["queues"]:
-            parts.append("no task waits")
-        return ", ".join(parts)
+    def verdict(self, findings: int) -> Verdict:
+        """The stack's verdict; the number of `findings` includes those of `dev`."""
+        return verdict(self._flows, findings, self.unseen)
 
     @property
     def long_tasks(self) -> list[str]:
@@ -218,7 +206,7 @@ class Overview:
 
     @cached_property
     def _flows(self) -> list[Flow]:
-        return [Flow(own, self.judging_evidence(own.app)) for own in self.stack.per_app()]
+        return Flow.of_apps(self.stack, self.evidence.values())
 
     @cached_property
     def _judged(self) -> list[Finding]:
@@ -239,14 +227,8 @@ class Overview:
         )
 
     def judging_evidence(self, app: App) -> Evidence:
-        """Return the evidence from which an application's task figures are read: that of a host which has
-        them, preferably the host that runs the checks for the whole stack.
-        """
-        every = sorted(self.evidence.values(), key=lambda evidence: not evidence.speaks_for(self.stack))
-        return next(
-            (evidence for evidence in every if Work.of(app, evidence).data),
-            every[0] if every else Evidence("", 0.0),
-        )
+        """Return the evidence from which an application's task figures are read."""
+        return next(flow.evidence for flow in self._flows if flow.stack.app.name == app.name)
 
     def _tasks(self, app: App) -> list[TaskEntry]:
         """Return the counts and mean times of each of an application's tasks in the last hour, for
@@ -260,18 +242,23 @@ class Overview:
                 "failed": task.hour.failed,
                 "retried": task.hour.retried,
                 "exceptions": task.hour.exceptions,
+                "expected": task.hour.expected,
+                "discarded": task.hour.discarded,
+                "reasons": task.hour.reasons,
                 "waited": task.hour.mean_wait,
                 "ran": task.hour.mean_run,
             }
             for task in Work.of(app, self.judging_evidence(app)).tasks
         ]
 
-    def document(self) -> StatusDocument:
+    def document(self, faults_of_dev: int = 0) -> StatusDocument:
         """The document for `status --json`."""
+        findings = len(self.findings) + faults_of_dev
         return {
             "schema": 1,
             "env": self.stack.env,
-            "healthy": not self.findings,
+            "healthy": not findings,
+            "verdict": verdict_entry(self.verdict(findings)),
             "default_logins": self.stack.default_logins,
             "servers_only": [app.name for app in self.stack.apps if app.servers_only],
             "faults": [

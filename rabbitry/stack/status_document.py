@@ -10,6 +10,40 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.server_secti
     BrokerAnswer,
     RedisAnswer,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import Verdict
+
+
+class VerdictEntry(TypedDict):
+    """The verdict with its tally; the ends are those of the last hour."""
+
+    state: str
+    line: str
+    succeeded: int
+    failed: int
+    retried: int
+    discarded: int
+    lost: int
+    running: int
+    overdue: int
+    kept: int
+    dead_letters: int
+
+
+def verdict_entry(verdict: Verdict) -> VerdictEntry:
+    tally, hour = verdict.tally, verdict.tally.hour
+    return VerdictEntry(
+        state=verdict.state,
+        line=verdict.line,
+        succeeded=hour.succeeded,
+        failed=hour.failed,
+        retried=hour.retried,
+        discarded=hour.discarded,
+        lost=tally.lost,
+        running=tally.running,
+        overdue=tally.overdue,
+        kept=tally.kept,
+        dead_letters=tally.dead_letters,
+    )
 
 
 class FaultEntry(TypedDict):
@@ -31,6 +65,9 @@ class TaskEntry(TypedDict):
     failed: int
     retried: int
     exceptions: Mapping[str, int]
+    expected: int
+    discarded: int
+    reasons: Mapping[str, int]
     waited: float | None
     ran: float | None
 
@@ -60,6 +97,7 @@ class StatusDocument(TypedDict):
     schema: int
     env: str
     healthy: bool
+    verdict: VerdictEntry
     default_logins: bool
     servers_only: list[str]
     faults: list[FaultEntry]

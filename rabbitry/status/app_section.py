@@ -70,8 +70,8 @@ class AppSection:
         work, hour = self.work, self.work.hour
         has_failing = any(finding.slug == "celery/task_failing" for finding in work.overview.findings)
         figures = (
-            (f"{hour.ended:,}", "tasks in the last hour", False),
-            (share(hour), f"failed: {hour.failed:,}", has_failing and bool(hour.failed)),
+            (f"{hour.ended + hour.discarded:,}", "tasks in the last hour", False),
+            (share(hour), f"{_bad_ends(hour)}: {hour.bad:,}", has_failing and bool(hour.bad)),
             (seconds(hour.mean_wait), "mean wait", False),
             (seconds(hour.mean_run), "mean run time", False),
             (f"{work.waiting:,}", "waiting now", False),
@@ -113,7 +113,7 @@ class AppSection:
         for bucket in self._outcomes.minutes:
             for task, counts in by_task(bucket.rows).items():
                 points.setdefault(task, []).append(
-                    Point(bucket.start, MINUTE, (counts.succeeded, counts.failed))
+                    Point(bucket.start, MINUTE, (counts.succeeded, counts.bad))
                 )
         small = {
             task: Html(Chart(f"runs of {task}", own, OUTCOME, self._hour).small())
@@ -170,13 +170,17 @@ class AppSection:
         return card(f"Tasks in {name}", Html(chart.area()), note=note, css="wrong" if is_wrong else "")
 
 
+def _bad_ends(counts: Counts) -> str:
+    return "failed or discarded" if counts.discarded else "failed"
+
+
 def _ended(buckets: Sequence[Bucket]) -> list[Point]:
     return [
         Point(
             one.start,
             one.seconds,
-            (counts.succeeded, counts.failed),
-            f"{clock(one.start)}: {counts.succeeded:,} succeeded, {counts.failed:,} failed",
+            (counts.succeeded, counts.bad),
+            f"{clock(one.start)}: {counts.succeeded:,} succeeded, {counts.bad:,} {_bad_ends(counts)}",
         )
         for one, counts in ((bucket, bucket.counts) for bucket in buckets)
     ]

@@ -7,6 +7,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import (
+    FINDINGS,
+    NOTHING_WRONG,
+    Verdict,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
 
 from rabbitry import report
@@ -18,7 +23,6 @@ from rabbitry.status import services
 from rabbitry.status.app_section import AppSection
 from rabbitry.status.history import History
 from rabbitry.status.markup import Html, card, joined, table, tag, with_code
-from rabbitry.status.terminal import verdict
 from rabbitry.status.work import AppWork
 
 STYLE = Path(__file__).with_name("page.css")
@@ -36,9 +40,10 @@ class Page:
     history: History = field(default_factory=History)
 
     def __str__(self) -> str:
-        title = tag("title", f"{self.overview.stack.env}: {verdict(self.overview, self.findings)}")
+        verdict = self.overview.verdict(len(self.findings))
+        title = tag("title", f"{self.overview.stack.env}: {verdict.line}")
         body = "\n".join(
-            [self._header(), *self._findings(), *self._apps(), *self._alerts(), *self._services()]
+            [self._header(verdict), *self._findings(), *self._apps(), *self._alerts(), *self._services()]
         )
         return (
             '<!doctype html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n'
@@ -47,10 +52,10 @@ class Page:
             f"<body>\n{body}\n</body>\n</html>\n"
         )
 
-    def _header(self) -> Html:
+    def _header(self, verdict: Verdict) -> Html:
         stack = self.overview.stack
-        kind = "bad" if self.findings else "dim" if self.overview.unseen else "good"
-        state = tag("span", verdict(self.overview, self.findings), css=f"verdict {kind}")
+        kind = {FINDINGS: "bad", NOTHING_WRONG: "good"}.get(verdict.state, "dim")
+        state = tag("span", verdict.line, css=f"verdict {kind}")
         hosts = counted(len(stack.hosts), "host")
         link = self._flower_link(stack.app) if len(stack.apps) == 1 else ""
         logins = " · default logins on" if stack.default_logins else ""

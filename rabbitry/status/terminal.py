@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened, some
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import FINDINGS, NOTHING_WRONG
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
 
 from rabbitry import report, terminal_text
 from rabbitry.errors import Fault
@@ -25,12 +26,14 @@ SERVICES = 6
 # The queues that a worker's row names.
 QUEUES = 3
 PAGE = "./inv status --html page.html"
+COLOURS = {FINDINGS: "red", NOTHING_WRONG: "green"}
 
 
 def show(overview: Overview, faults: Sequence[Fault], now: float, notes: Sequence[str] = ()) -> None:
     """Print the stack's status for a terminal, with the findings on standard error."""
-    colour = "red" if faults else "yellow" if overview.unseen else "green"
-    sentences = [f"{overview.stack.env}: {report.paint(verdict(overview, faults), colour)}", *notes]
+    verdict = overview.verdict(len(faults))
+    first = report.paint(terminal_text.one_line(verdict.line), COLOURS.get(verdict.state, "yellow"))
+    sentences = [f"{overview.stack.env}: {first}", *notes]
     sentences += [
         f"note: {text}" for text in shortened((*overview.not_checked, *overview.long_tasks), ROWS, PAGE)
     ]
@@ -48,18 +51,8 @@ def show(overview: Overview, faults: Sequence[Fault], now: float, notes: Sequenc
     if len(lines) > room and lines != [*_lines(works, running, SMALL_STACK_ROWS)]:
         shorter = ([*_lines(works, running, most)] for most in range(ROWS - 1, 0, -1))
         lines = next((one for one in shorter if len(one) <= room), []) or [*_lines(works, running, FEW_ROWS)]
-    if faults and not works[1:]:
-        report.line()
     for line in lines:
         report.foreign(line)
-
-
-def verdict(overview: Overview, faults: Sequence[Fault]) -> str:
-    """The first line of `status`, with its evidence; "nothing wrong" only if each measure was taken."""
-    unseen = some(map(terminal_text.one_line, overview.unseen), 1)
-    count = f"{len(faults) or 'no'} {'finding' if len(faults) == 1 else 'findings'}"
-    parts = (count if faults or unseen else "nothing wrong", unseen and f"not checked: {unseen}")
-    return "; ".join(filter(None, (*parts, overview.measured)))
 
 
 def _lines(works: Sequence[AppWork], running: Sequence[Table], most: int) -> Iterator[str]:
@@ -67,9 +60,6 @@ def _lines(works: Sequence[AppWork], running: Sequence[Table], most: int) -> Ite
     for work in works:
         if works[1:]:
             yield from ("", f"{work.app.name}: {work.sentence()}")
-        elif work.app.task_outcomes:
-            # Otherwise a note has said that there are none.
-            yield work.sentence()
         yield from _table(work.task_table(), most)
         yield from _table(work.failure_table(), most, "./inv tasks --failed")
         yield from _table(work.queue_table(), most)

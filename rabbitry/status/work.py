@@ -19,9 +19,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding impo
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.flow import Flow
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import INTERNAL_QUEUES
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import hour_in_words
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.summary import TaskSummary
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
 
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import App
@@ -30,11 +30,23 @@ from rabbitry.table import Row, Table
 # The queues by which Celery controls workers, and those of the readers of its events.
 CELERYS_QUEUE = re.compile(r"^celeryev\.|\.pidbox$")
 OUTCOMES = {"SUCCESS": "succeeded", "FAILURE": "failed", "RETRY": "retried", "REVOKED": "expired"}
+# The table of tasks has a column for another fate only if a message has had that fate.
+USUAL_FATES = ("succeeded", "failed", "retried")
+
+
+def _fates(counts: Counts) -> dict[str, int]:
+    return {
+        "succeeded": counts.succeeded,
+        "failed": counts.failed - counts.expected,
+        "expected error": counts.expected,
+        "discarded": counts.discarded,
+        "retried": counts.retried,
+    }
 
 
 def share(counts: Counts) -> str:
-    """Return the share of failed runs as a percentage for a table; a rare failure is `<0.1 %`, not 0."""
-    percent = 100 * counts.failed / counts.ended if counts.ended else 0
+    """Return the share of bad ends as a percentage for a table; a rare failure is `<0.1 %`, not 0."""
+    percent = 100 * counts.bad / (counts.ended + counts.discarded) if counts.bad else 0
     return "<0.1 %" if 0 < percent < 0.1 else f"{percent:.{int(0 < percent < 9.95)}f} %"
 
 
@@ -76,7 +88,7 @@ class AppWork:
             self.record.tasks,
             key=lambda summary: (
                 not self._is_failing(summary.task),
-                -summary.hour.failed,
+                -summary.hour.bad,
                 -summary.hour.ended,
             ),
         )
@@ -124,18 +136,15 @@ class AppWork:
             return "The tasks' outcomes are not recorded: `stack_task_outcomes` is off."
         if not self.record.data:
             return "The tasks' outcomes could not be read from Redis."
-        if not self.hour.ended:
-            return "No task has ended in the last hour."
-        ended = counted(self.hour.ended, "task")
-        failed = f"{self.hour.failed:,} failed ({share(self.hour)})" if self.hour.failed else "none failed"
-        return f"{ended} in the last hour, {failed}."
+        return f"{hour_in_words(self.hour).capitalize()}."
 
     def task_table(self) -> Table:
+        fates = [name for name, count in _fates(self.hour).items() if count or name in USUAL_FATES]
         rows = [
             Row(
                 (
                     task.task,
-                    *(f"{count:,}" for count in (task.hour.succeeded, task.hour.failed, task.hour.retried)),
+                    *(f"{_fates(task.hour)[name]:,}" for name in fates),
                     seconds(task.hour.mean_wait),
                     seconds(task.hour.mean_run),
                 ),
@@ -143,8 +152,9 @@ class AppWork:
                 task.task,
             )
             for task in self.tasks
+            if any(_fates(task.hour).values())
         ]
-        head = ("task", "succeeded", "failed", "retried", "waited", "ran")
+        head = ("task", *fates, "waited", "ran")
         return Table("Tasks", head, rows, head[1:], ("retried",))
 
     def failure_table(self) -> Table:
@@ -156,6 +166,7 @@ class AppWork:
             )
             for task in self.tasks
             if (last := task.failure)
+            and (task.hour.bad or not task.hour.ended or self._is_failing(task.task))
         ]
         return Table(
             "Latest failures", ("task", "last failed", "exception", "at"), rows, ("last failed",), ("at",)

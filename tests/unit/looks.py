@@ -34,7 +34,7 @@ def service(**differences: Any) -> dict[str, Any]:
 
 def broker(ready: int = 0, consumers: int = 1, alarms: tuple[str, ...] = (), **node: Any) -> dict[str, Any]:
     """RabbitMQ's answer; the numbers are those of the queue `default`."""
-    queues = {"default": (ready, consumers), "math": (0, 2), "rabbitry.ticks": (0, 2), "tasks.dead": (9, 0)}
+    queues = {"default": (ready, consumers), "math": (0, 2), "rabbitry.ticks": (0, 2), "tasks.dead": (0, 0)}
     members = {"name": "rabbit@localhost", "running": True, "disk_free": 9e9, "disk_free_limit": 2e8, **node}
     members |= {"mem_used": 1e8, "mem_limit": 8e9}
     return {

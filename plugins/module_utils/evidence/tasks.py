@@ -7,10 +7,9 @@ import time
 from contextlib import suppress
 from dataclasses import asdict
 
-from ..health.limits import LONG
 from ..health.sections import WorkRecord
 from ..model import App
-from ..outcomes import record, unfinished, workers
+from ..outcomes import kept, record, unfinished, workers
 from ..outcomes.counts import rows_of
 from ..outcomes.record import Outcomes
 from ..outcomes.summary import RECENT, Reader, summaries
@@ -24,7 +23,7 @@ def collect(question: Question, readers: dict[str, Reader] | None = None) -> dic
     """Read each application's task outcomes and schedule from Redis, for health/work.py; {} if Redis does not
     answer.
 
-    The watcher passes the same `readers` at each look, and also gets the totals for its metrics.
+    The watcher passes the same `readers` at each look.
     """
     with suppress(NotReady, Refused), redis.master(question) as session:
         return {app.name: _work_record(session, app, readers) for app in question.stack.apps}
@@ -37,18 +36,19 @@ def _work_record(session: Session, app: App, readers: dict[str, Reader] | None) 
     levels = reader.buckets(session, now)
     # Single workers matter only while tasks fail.
     pairs = {f"{row.release}:{row.venv}" for row in rows_of(levels[0], now - RECENT)}
-    has_failures = any(row.counts.failed for row in rows_of(levels[0]))
+    has_failures = any(row.counts.bad for row in rows_of(levels[0]))
     each = (worker for pair in sorted(pairs) if has_failures for worker in workers.of_release(session, pair))
     # A project with only the servers has a beat while `dev` runs one.
     has_beat = app.beat or (app.servers_only and planned and not planned.is_stale(now))
+    failures, totals = record.failures(session), record.totals(session)
     found: WorkRecord = {
-        "tasks": summaries(levels, record.failures(session), now, each),
+        "tasks": summaries(levels, failures, now, each, totals),
         "schedule": planned if has_beat else None,
         # These do not expire, and without the record no success would end a failure.
         "entries": record.entries(session) if app.task_outcomes else (),
         "unfinished": unfinished.read(session, now, record.HOUR),
-        "ended": sum(row.counts.ended for row in rows_of(levels[0], now - LONG)),
-        "totals": () if readers is None else record.totals(session),
+        "kept": sum(bool(message.run) for message in kept.list_messages(session)),
+        "totals": totals,
     }
     # As evidence from another host is: lists in place of tuples.
     as_json: WorkRecord = json.loads(json.dumps(found, default=asdict))

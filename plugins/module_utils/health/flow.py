@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -76,6 +76,15 @@ class Flow:
 
     stack: Stack
     evidence: Evidence
+
+    @classmethod
+    def of_apps(cls, stack: Stack, evidence: Iterable[Evidence]) -> list[Flow]:
+        """The Flow of each application, by a host that has its record; the judging host comes first."""
+        every = sorted(evidence, key=lambda one: not one.speaks_for(stack)) or [Evidence("", 0.0)]
+        return [
+            cls(own, next((one for one in every if Work.of(own.app, one).data), every[0]))
+            for own in stack.per_app()
+        ]
 
     @cached_property
     def record(self) -> FlowRecord:

@@ -113,8 +113,8 @@ class WorkRecord(TypedDict, total=False):
     entries: Sequence[object]
     totals: Sequence[object]
     unfinished: object
-    ended: int
-    """How many tasks have ended in the last five minutes."""
+    kept: int
+    """How many tasks have failed during a deployment, and were not sent again."""
 
 
 class RunningTask(TypedDict):
@@ -303,7 +303,7 @@ NO_SERVICE: ServiceState = {
 NO_FLOWER: FlowerAnswer = {"healthy": True, "fault": ""}
 NO_QUEUE_CHANGES: QueueChanges = {"waits": {}, "new_dead_letters": {}, "idle": {}}
 NO_WORK: WorkRecord = {
-    "tasks": [], "schedule": None, "entries": [], "totals": [], "unfinished": {}, "ended": 0,
+    "tasks": [], "schedule": None, "entries": [], "totals": [], "unfinished": {}, "kept": 0,
 }  # fmt: skip
 NO_FLOW: FlowRecord = {
     "workers": [], "readers": None, "strays": [], "is_starting": False, "unseen": {},

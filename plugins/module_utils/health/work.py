@@ -42,6 +42,10 @@ class Work:
     def totals(self) -> tuple[Total, ...]:
         return typing.cast(tuple[Total, ...], build(tuple[Total, ...], self._parts["totals"], "totals"))
 
+    @property
+    def kept(self) -> int:
+        return self._parts["kept"]
+
     @cached_property
     def unfinished(self) -> Unfinished:
         """The tasks that run, and those that were lost or have begun again within the last hour."""

@@ -1,16 +1,19 @@
-"""How many tasks succeeded, failed and were retried, and how long they waited and ran."""
+"""How many tasks succeeded, failed, were retried or discarded, and how long they waited and ran."""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+
+from .record_format import EXPIRED, ON_PURPOSE
 
 
 @dataclass(frozen=True)
 class Counts:
-    """How many runs of tasks succeeded, failed and were retried, and how long they waited and ran. A retry is
-    neither a success nor a failure: the task has not ended.
+    """The fates of messages, and how long their tasks waited and ran.
+
+    A retry is neither a success nor a failure: the task has not ended.
     """
 
     succeeded: int = 0
@@ -24,6 +27,36 @@ class Counts:
     runs: int = 0
     """How many runs have a run time; a killed or unregistered task has none."""
     ran: float = 0.0
+    reasons: Mapping[str, int] = field(default_factory=dict)
+    """The discarded messages, by the reason."""
+    expected: int = 0
+    """How many of the failures have an exception that the task lists in `throws`."""
+
+    @property
+    def discarded(self) -> int:
+        return sum(self.reasons.values())
+
+    @property
+    def expired(self) -> int:
+        return self.reasons.get(EXPIRED, 0)
+
+    @property
+    def on_purpose(self) -> int:
+        """How many messages were discarded because a person or the application asked for it."""
+        return sum(self.reasons.get(reason, 0) for reason in ON_PURPOSE)
+
+    @property
+    def bad(self) -> int:
+        """How many messages failed or were discarded, although nobody meant that to happen."""
+        return self.failed - self.expected + self.discarded - self.on_purpose
+
+    def with_discarded_as_failed(self, *, also_expired: bool) -> Counts:
+        """These counts with the reason for each unwanted discard as an exception."""
+        left = {
+            r: n for r, n in self.reasons.items() if r in ON_PURPOSE or (r == EXPIRED and not also_expired)
+        }
+        moved = Counter(self.reasons) - Counter(left)
+        return replace(self, exceptions=dict(Counter(self.exceptions) + moved), reasons=left)
 
     @property
     def failed(self) -> int:
@@ -50,6 +83,8 @@ class Counts:
             self.waited + other.waited,
             self.runs + other.runs,
             self.ran + other.ran,
+            dict(Counter(self.reasons) + Counter(other.reasons)) if other.reasons else self.reasons,
+            self.expected + other.expected,
         )
 
     def __sub__(self, earlier: Counts) -> Counts:
@@ -62,6 +97,8 @@ class Counts:
             max(0.0, self.waited - earlier.waited),
             max(0, self.runs - earlier.runs),
             max(0.0, self.ran - earlier.ran),
+            dict(Counter(self.reasons) - Counter(earlier.reasons)),
+            max(0, self.expected - earlier.expected),
         )
 
 

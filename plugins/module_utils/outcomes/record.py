@@ -7,6 +7,7 @@ What does not fit the format is left out. Times are seconds since 1970.
 from __future__ import annotations
 
 import json
+import math
 import typing
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
@@ -20,7 +21,7 @@ from ..redis.keys import OUTCOMES
 from .counts import Bucket, Counts, Row
 from .record_format import BOUNDS as BOUNDS
 from .record_format import DAY as DAY
-from .record_format import ENTRIES, FAILED_ENTRIES, MICROSECONDS, TOTAL
+from .record_format import ENTRIES, FAILED_ENTRIES, IN_A_ROW, MICROSECONDS, TOTAL
 from .record_format import FAILURES as FAILURES
 from .record_format import HOUR as HOUR
 from .record_format import KEPT as KEPT
@@ -28,6 +29,8 @@ from .record_format import MINUTE as MINUTE
 from .record_format import RETRIES as RETRIES
 
 Kind = typing.TypeVar("Kind")
+# The share of a task's runs that end within its recorded time.
+USUAL_RUNS = 0.99
 
 
 class Reader(typing.Protocol):
@@ -51,11 +54,20 @@ class Total:
     runs_within: tuple[int, ...]
     last: int = 0
     """When a run has last ended."""
+    in_a_row: int = 0
+    """Its successes since its last bad end."""
+
+    @property
+    def overdue_after(self) -> float:
+        """The seconds from which a run is far beyond the task's recorded time; infinite without one."""
+        within = zip(BOUNDS, self.runs_within, strict=True)
+        usual = next((bound for bound, runs in within if runs >= USUAL_RUNS * self.counts.runs), math.inf)
+        return max(MINUTE, 2 * usual, 5 * (self.counts.mean_run or 0)) if self.counts.succeeded else math.inf
 
 
 @dataclass(frozen=True)
 class Failure:
-    """The latest failure of a task with one kind of exception under one release; secrets are masked."""
+    """A task's latest failure or discard of one kind under one release; secrets are masked."""
 
     task: str
     exception: str
@@ -68,6 +80,8 @@ class Failure:
     time: float
     id: str
     worker: str
+    is_expected: bool = False
+    """Whether the task lists the exception in `throws`."""
 
     @property
     def summary(self) -> str:
@@ -158,7 +172,12 @@ def totals(redis: Reader) -> tuple[Total, ...]:
 
     return tuple(
         Total(
-            task, _counts(numbers), within(numbers, "waits"), within(numbers, "runs"), numbers.get("last", 0)
+            task,
+            _counts(numbers),
+            within(numbers, "waits"),
+            within(numbers, "runs"),
+            numbers.get("last", 0),
+            numbers.get(IN_A_ROW, 0),
         )
         for (task,), numbers in _measures(redis.pairs("HGETALL", OUTCOMES + TOTAL), 1)
     )
@@ -198,14 +217,19 @@ def _measures(stored: Mapping[str, str], width: int) -> list[tuple[tuple[str, ..
 
 
 def _counts(measures: Mapping[str, int]) -> Counts:
+    def by_cause(fate: str) -> dict[str, int]:
+        return {name.removeprefix(fate): n for name, n in measures.items() if name.startswith(fate)}
+
     return Counts(
         measures.get("succeeded", 0),
         measures.get("retried", 0),
-        {name.removeprefix("failed:"): n for name, n in measures.items() if name.startswith("failed:")},
+        by_cause("failed:"),
         measures.get("waits", 0),
         measures.get("waited", 0) / MICROSECONDS,
         measures.get("runs", 0),
         measures.get("ran", 0) / MICROSECONDS,
+        by_cause("discarded:"),
+        measures.get("expected", 0),
     )
 
 

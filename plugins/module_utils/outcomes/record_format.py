@@ -40,6 +40,16 @@ STARTS, START_COUNTS = "starts", "starts:counts"
 REVOKED, REVOKED_KEPT = "revoked", 30 * DAY
 # Why a task is lost whose worker's process is gone.
 KILLED = "its worker was killed"
+# Why a task is lost whose worker lives on; Celery reports it as a failure, and so it is counted.
+PROCESS_KILLED = "its process was killed"
+# Reasons for discarding a message. The other reasons are the names of exceptions, such as `DecodeError`.
+EXPIRED, WAS_REVOKED, DUPLICATE, UNEXPLAINED = "Expired", "Revoked", "Duplicate", "Unexplained"
+# The reasons that a person or the application has asked for.
+ON_PURPOSE = (WAS_REVOKED, DUPLICATE)
+# The name under which messages without a task's name are counted.
+NO_TASK = "(no task)"
+# The counter in `total` of a task's successes since its last bad end.
+IN_A_ROW = "succeeded in a row"
 # The beginning of the key of a task's result, if the application keeps its results in the same database.
 RESULT = "celery-task-meta-"
 

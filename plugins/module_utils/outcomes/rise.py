@@ -1,19 +1,21 @@
-"""Finds the moment since which a task fails clearly more often than before, unless it has recovered."""
+"""Finds since when a task mostly fails, or fails clearly more often than before, unless it has recovered."""
 
 from __future__ import annotations
 
 import math
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import accumulate, groupby
 
 from .compare import LEAST_FAILURES, is_clearly_worse
 from .counts import Counts
-from .summary import Period
+from .summary import RECENT, Period
 
 # A task has recovered when its latest runs fail less than half as often, with this much evidence for it:
 # the logarithm of a ratio of likelihoods. Two successes after ten failures are enough.
 RECOVERY = 5.0
+# It has also recovered after two or more successes in a row, if these had less than this chance before.
+LEAST_IN_A_ROW, LUCK = 2, 1e-3
 # Only so many of the likeliest moments get the exact test, which takes milliseconds.
 TRIED = 3
 
@@ -50,34 +52,39 @@ class Rise:
     now: Runs
 
 
-def rise(periods: Sequence[Period], in_use: Collection[str], least: float) -> Rise | None:
+def mostly_failing(periods: Sequence[Period], in_use: Collection[str], in_a_row: int = 0) -> Rise | None:
+    """Find the earliest time since which at least three, and half or more, of a task's messages ended badly.
+
+    The arguments are those of `rise`. Expiries count only since the task has ceased to run.
+    """
+    last_run = max((one.start for one in periods if one.succeeded or one.failed), default=-math.inf)
+    periods = [replace(one, failed=one.expired) if one.start >= last_run + RECENT else one for one in periods]
+    starts, every, present = _by_start(periods, in_use)
+    own = sum(present, Runs())
+    # A daily task may have another release for each run.
+    counted = every if own.failed and not own.succeeded else present
+    tails = _tails(counted)
+    for index, now in enumerate(tails):
+        is_most = counted[index].failed and now.failed >= max(LEAST_FAILURES, now.succeeded)
+        if is_most and not _has_recovered(now, tails[index + 1 :], in_a_row):
+            return Rise(starts[index], sum(every[:index], Runs()), now)
+    return None
+
+
+def rise(periods: Sequence[Period], in_use: Collection[str], least: float, in_a_row: int = 0) -> Rise | None:
     """Find a lasting rise of a task's failure rate by `least` or more under the releases `in_use`; None if
-    there is none. `periods` are the task's counts over time, oldest first.
+    there is none. `periods` are the task's counts over time, oldest first, and end with `in_a_row` successes.
 
     Only runs under the releases `in_use` count as the present, or all if these are unknown. The time before
     the rise stays the measure, so that a long fault does not become the usual.
     """
-    starts, every, present = [], [], []
-    for start, grouped in groupby(periods, lambda period: period.start):
-        runs = [(period.release, Runs(period.succeeded, period.failed)) for period in grouped]
-        starts.append(start)
-        every.append(sum((counts_of_release for _, counts_of_release in runs), Runs()))
-        present.append(
-            sum(
-                (
-                    counts_of_release
-                    for name, counts_of_release in runs
-                    if name in in_use or not (in_use and name)
-                ),
-                Runs(),
-            )
-        )
-    befores, tails = [Runs(), *accumulate(every)], [*accumulate(reversed(present))][::-1]
+    starts, every, present = _by_start(periods, in_use)
+    befores, tails = [Runs(), *accumulate(every)], _tails(present)
     rises = []
     for index in reversed(range(len(starts))):
         before, now = befores[index], tails[index]
         if present[index].failed and now.failed >= LEAST_FAILURES and now.share - before.share >= least:
-            if any(_has_recovered(now - latest, latest) for latest in tails[index + 1 :]):
+            if _has_recovered(now, tails[index + 1 :], in_a_row):
                 break  # and so it has from all that began earlier
             rises.append(Rise(starts[index], before, now))
     likeliest = sorted(
@@ -85,18 +92,34 @@ def rise(periods: Sequence[Period], in_use: Collection[str], least: float) -> Ri
     )[:TRIED]
     # A task that has failed from its first run on has no time before.
     tried = [*likeliest, *(candidate for candidate in rises if not candidate.before.ended)]
-    return next(
-        (
-            candidate
-            for candidate in tried
-            if is_clearly_worse(_counts(candidate.before), _counts(candidate.now))
-        ),
-        None,
+    return next((one for one in tried if is_clearly_worse(_counts(one.before), _counts(one.now))), None)
+
+
+def _by_start(periods: Sequence[Period], in_use: Collection[str]) -> tuple[list[int], list[Runs], list[Runs]]:
+    """The starts of the periods, with the runs under all releases and under those `in_use` for each."""
+    starts, every, present = [], [], []
+    for start, grouped in groupby(periods, lambda period: period.start):
+        pairs = [(period.release, Runs(period.succeeded, period.failed)) for period in grouped]
+        starts.append(start)
+        every.append(sum((runs for _, runs in pairs), Runs()))
+        present.append(sum((runs for name, runs in pairs if name in in_use or not (in_use and name)), Runs()))
+    return starts, every, present
+
+
+def _tails(runs: Sequence[Runs]) -> list[Runs]:
+    """For each period, the sum of its runs and of all later ones."""
+    return [*accumulate(reversed(runs))][::-1]
+
+
+def _has_recovered(runs: Runs, tails: Sequence[Runs], in_a_row: int) -> bool:
+    """Whether the last of these `runs` are clearly better: one of the `tails`, or `in_a_row` successes."""
+    in_a_row = min(in_a_row, runs.succeeded)
+    if in_a_row >= LEAST_IN_A_ROW and (1 - (runs - Runs(in_a_row)).share) ** in_a_row < LUCK:
+        return True
+    return any(
+        latest.share < (runs - latest).share / 2 and _difference(runs - latest, latest) > RECOVERY
+        for latest in tails
     )
-
-
-def _has_recovered(earlier: Runs, latest: Runs) -> bool:
-    return latest.share < earlier.share / 2 and _difference(earlier, latest) > RECOVERY
 
 
 def _difference(one: Runs, other: Runs) -> float:

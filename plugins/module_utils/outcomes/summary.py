@@ -9,23 +9,29 @@ from dataclasses import dataclass
 from ..redis.client import Session
 from . import record
 from .counts import Bucket, Counts, by_task, rows_of
-from .record import DAY, HOUR, KEPT, MINUTE, Failure
+from .record import DAY, HOUR, KEPT, MINUTE, Failure, Total
 from .workers import FAILED, Worker
 
 # Seconds after which a `Reader` reads all buckets again: Redis may have been emptied or restored.
 REREAD = 600.0
 # The latest minutes, in which `recent_wait` is measured.
 RECENT = 2 * MINUTE
+# Seconds after a bad end before which successes may be of the same batch, or of other workers.
+SAME_BATCH = 5.0
 
 
 @dataclass(frozen=True)
 class Period:
-    """How the runs of a task ended under one release, from `start` until the next period starts."""
+    """How a task's messages ended under one release, from `start` until the next period starts.
+
+    `succeeded` includes the expected failures, and `failed` the messages that a worker has refused.
+    """
 
     start: int
     release: str
     succeeded: int
     failed: int
+    expired: int = 0
 
 
 @dataclass(frozen=True)
@@ -39,17 +45,19 @@ class OnWorker:
 
 @dataclass(frozen=True)
 class TaskSummary:
-    """The statistics of a task that ran within the last hour: its counts, waiting time and latest failure."""
+    """The statistics of a task that ran within the last hour, or last ended badly within a day."""
 
     task: str
     hour: Counts
     recent_wait: float | None = None
     """The mean seconds that its runs of the last minutes have waited."""
     failure: Failure | None = None
-    """Its latest one. This and `periods` are only there if it has failed within the hour."""
+    """Its latest bad end. This and `periods` are only there if it has had one within a day."""
     periods: tuple[Period, ...] = ()
     """Its whole record, oldest first."""
     workers: tuple[OnWorker, ...] = ()
+    in_a_row: int = 0
+    """Its successes since `failure`."""
 
 
 class Reader:
@@ -84,27 +92,36 @@ def summaries(
     failures: Sequence[Failure],
     now: float,
     workers: Iterable[Worker] = (),
+    totals: Iterable[Total] = (),
 ) -> list[TaskSummary]:
-    """Summarise each task that ran in the last hour, sorted by name. `levels` are the counts per minute, per
-    hour and per day, and `failures` are newest first.
+    """Summarise the tasks of the last hour, and those whose last messages ended badly, sorted by name.
+
+    `levels` are the counts per minute, per hour and per day, and `failures` are newest first.
     """
     hour, recent = by_task(rows_of(levels[0])), by_task(rows_of(levels[0], now - RECENT))
     periods: defaultdict[str, list[Period]] = defaultdict(list)
-    failing = {task for task, counts in hour.items() if counts.failed}
+    failing = {row.task for row in rows_of([*levels[0], *levels[1]]) if row.counts.bad}
     for task, period in sorted(_periods(levels, failing, now), key=lambda pair: pair[1].start):
         periods[task].append(period)
-    latest = {failure.task: failure for failure in reversed(failures)}
+    earlier = {task: Counts() for task, own in periods.items() if own[-1].failed or own[-1].expired}
+    latest = {one.task: one for one in reversed(failures) if one.task in failing and not one.is_expected}
+    in_a_row = {
+        total.task: total.in_a_row
+        for total in totals
+        if total.task in latest and total.last >= latest[total.task].time + SAME_BATCH
+    }
     on_workers = _on_workers(failing, workers, now)
     return [
         TaskSummary(
             task,
             counts,
             recent[task].mean_wait if task in recent else None,
-            latest.get(task) if counts.failed else None,
+            latest.get(task),
             tuple(periods[task]),
             tuple(on_workers.get(task, ())),
+            in_a_row.get(task, 0),
         )
-        for task, counts in sorted(hour.items())
+        for task, counts in sorted((earlier | hour).items())
     ]
 
 
@@ -131,11 +148,13 @@ def _periods(
     for shorter, buckets, end in zip([(), *levels], levels, ends, strict=False):
         for bucket in (one for one in buckets if one.start < end):
             within = rows_of(shorter, bucket.start, bucket.start + bucket.seconds)
-            sums: defaultdict[tuple[str, str], list[int]] = defaultdict(lambda: [0, 0])
+            sums: defaultdict[tuple[str, str], list[int]] = defaultdict(lambda: [0, 0, 0])
             for sign, rows in ((1, bucket.rows), (-1, within)):
                 for row in (one for one in rows if one.task in wanted):
-                    sums[row.task, row.release][0] += sign * row.counts.succeeded
-                    sums[row.task, row.release][1] += sign * row.counts.failed
-            for (task, release), (succeeded, failed) in sums.items():
-                if succeeded > 0 or failed > 0:
-                    yield task, Period(bucket.start, release, max(0, succeeded), max(0, failed))
+                    counts, numbers = row.counts, sums[row.task, row.release]
+                    numbers[0] += sign * (counts.succeeded + counts.expected)
+                    numbers[1] += sign * (counts.bad - counts.expired)
+                    numbers[2] += sign * counts.expired
+            for (task, release), numbers in sums.items():
+                if max(numbers) > 0:
+                    yield task, Period(bucket.start, release, *(max(0, number) for number in numbers))

@@ -10,9 +10,11 @@ from typing import NamedTuple, TypedDict, cast
 
 from ..redis.keys import OUTCOMES
 from .record import Reader
-from .record_format import DAY, HEARTBEAT, HOUR, RELEASES, WORKERS
+from .record_format import DAY, HEARTBEAT, HOUR, NO_TASK, RELEASES, WORKERS
 
 SUCCEEDED, FAILED = "succeeded", "failed"
+# Names that say nothing of an application's code: Celery's `chord_unlock`, for one, is retried by design.
+FOREIGN = ("celery.", "rabbitry.", NO_TASK)
 # Seconds without a write after which a worker counts as silent.
 SILENCE = 3 * HEARTBEAT
 # Records that are fetched at once; that of a busy worker has 2 KB for each task name.
@@ -40,6 +42,8 @@ class Runs(NamedTuple):
     first_failed: int = 0
     """How many of the worker's first runs failed; `first_longest` is the seconds of the longest."""
     first_longest: float = 0.0
+    expired: int = 0
+    """The messages that came too late to run."""
 
     @property
     def ended(self) -> int:
@@ -60,7 +64,14 @@ class Runs(NamedTuple):
         succeeded, failed, retried = (
             max(0, now - then) for now, then in zip(self[:3], earlier[:3], strict=True)
         )
-        return Runs(succeeded, failed, retried, self.running, self.latest)
+        return Runs(
+            succeeded,
+            failed,
+            retried,
+            self.running,
+            self.latest,
+            expired=max(0, self.expired - earlier.expired),
+        )
 
 
 class Backlog(TypedDict):
@@ -93,6 +104,10 @@ class Worker:
     reserved: int = 0
     """How many due tasks wait in it."""
     backlog: Backlog | None = None
+
+    @property
+    def own_tasks(self) -> dict[str, Runs]:
+        return {task: runs for task, runs in self.tasks.items() if not task.startswith(FOREIGN)}
 
     def is_alive(self, now: float) -> bool:
         return not self.has_stopped and self.time > now - SILENCE
@@ -154,6 +169,7 @@ def _parsed(records: Iterable[tuple[str, str]], *, only_last: bool = False) -> I
                     [Run(*run[:3]) for run in kept(runs["latest"])],
                     int(runs["first_failed"]),
                     float(runs["first_longest"]),
+                    int(runs.get("expired", 0)),
                 )
                 for task, runs in document["tasks"].items()
             }
@@ -180,5 +196,6 @@ def together(workers: Iterable[Mapping[str, Runs]]) -> dict[str, Runs]:
                 [*others.latest, *runs.latest],
                 others.first_failed + runs.first_failed,
                 max(others.first_longest, runs.first_longest),
+                others.expired + runs.expired,
             )
     return sums

@@ -5,10 +5,12 @@ from __future__ import annotations
 import textwrap
 import time
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from types import MappingProxyType
 
 from ..health.finding import Finding
+from ..health.flow import Flow
+from ..health.verdict import Tally
 from ..model import Stack
 from .documents import MessageDocument
 from .findings import Alert, News
@@ -107,7 +109,9 @@ def tasks_summary(last_ends: Mapping[str, int], look: Look, stack: Stack) -> Ite
             why = "Redis does not answer" if app.task_outcomes else "they are not recorded"
             yield f"It is not known whether tasks{of_app} still run: {why}.{waiting}"
         elif (ago := max(0, look.time - last)) <= RECENT:
-            yield f"Tasks{of_app} still run: the last one ended {ago:.0f} s ago.{waiting}"
+            tally = Tally.of([Flow(replace(stack, apps=(app,)), look.evidence)])
+            counts = "" if tally.is_clean else f" {str(tally).capitalize()}."
+            yield f"Tasks{of_app} still run: the last one ended {ago:.0f} s ago.{waiting}{counts}"
         else:
             yield f"No task{of_app} has ended {f'since {clock(last)}' if last else 'yet'}.{waiting}"
 

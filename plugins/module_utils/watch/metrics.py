@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import threading
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from typing import NamedTuple
 
 from ..health import work
 from ..health.flow import Flow
+from ..health.verdict import STATES, verdict
 from ..model import Stack
 from ..outcomes.record import BOUNDS, Total
 from ..services import supervisor
@@ -18,13 +19,14 @@ from .quick_check import Look
 
 HELP = {
     "rabbitry_finding": "A finding whose alert was sent and is not over.",
+    "rabbitry_verdict": "1 for the state that the tally of the tasks and the open alerts give.",
     "rabbitry_service_up": "Whether a service runs and works.",
     "rabbitry_worker_seen_timestamp_seconds": "When a worker last said that it works.",
     "rabbitry_beat_tick_timestamp_seconds": "When beat last sent its tick.",
     "rabbitry_look_timestamp_seconds": "When the watcher last polled.",
     "rabbitry_redis_memory_bytes": "The memory that Redis uses.",
     "rabbitry_release": "The release that a host has in use.",
-    "rabbitry_tasks_total": "Runs of a task that succeeded, failed or were retried.",
+    "rabbitry_tasks_total": "Messages of a task that succeeded, failed, were retried or discarded.",
     "rabbitry_task_wait_seconds": "How long runs of a task waited for a worker.",
     "rabbitry_task_run_seconds": "How long runs of a task took.",
     "rabbitry_queue_wait_seconds": "How long the oldest task of a queue has waited at least.",
@@ -49,7 +51,7 @@ class Sample(NamedTuple):
     part: str = ""
 
 
-def text(stack: Stack, look: Look, findings: Iterable[Alert], seen: Mapping[str, float]) -> str:
+def text(stack: Stack, look: Look, findings: Collection[Alert], seen: Mapping[str, float]) -> str:
     """Write the metrics of one poll in Prometheus' text format. `seen` has the time at which each worker last
     touched its ready file.
 
@@ -57,6 +59,9 @@ def text(stack: Stack, look: Look, findings: Iterable[Alert], seen: Mapping[str,
     """
     apps = stack.per_app() if stack.apps and look.evidence.speaks_for(stack) else ()
     samples = [*_of_host(look, findings, seen), *(sample for app in apps for sample in _of_app(app, look))]
+    if apps:
+        now = verdict(Flow.of_apps(stack, [look.evidence]), len(findings), look.silent).state
+        samples += [Sample("rabbitry_verdict", {"state": state}, state == now) for state in STATES]
     families: dict[str, list[str]] = {}
     for name, labels, value, part in samples:
         head = [f"# HELP {name} {HELP[name]}", f"# TYPE {name} {TYPES.get(name, 'gauge')}"]
@@ -106,6 +111,7 @@ def _of_task(labels: Mapping[str, str], total: Total) -> Iterator[Sample]:
         ("succeeded", counts.succeeded),
         ("failed", counts.failed),
         ("retried", counts.retried),
+        ("discarded", counts.discarded),
     ):
         yield Sample("rabbitry_tasks_total", {**labels, "state": state}, count)
     for name, within, count, seconds in (

@@ -17,7 +17,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence imp
     with_gone_hosts,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.flow import Flow
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import Check
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import BAD_ENDS, Verdict, verdict
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
 
 from rabbitry import report
@@ -26,6 +28,7 @@ from rabbitry.doctor.collect import StackEvidence
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.stack import pins
 from rabbitry.stack.environment import Environment
+from rabbitry.stack.status_document import verdict_entry
 
 FAULT, BLIND = 1, 2
 # The fields of a finding that `--json` prints.
@@ -134,7 +137,13 @@ def document(
         "checks": count,
         "seconds": round(seconds, 2),
         "findings": [{key: getattr(finding, key) for key in KEYS} for finding in findings],
+        "verdict": verdict_entry(_verdict(collected, findings)),
     }
+
+
+def _verdict(collected: StackEvidence, findings: Sequence[Finding]) -> Verdict:
+    unseen = [finding.subject or finding.wrong for finding in findings if finding.blind]
+    return verdict(Flow.of_apps(collected.stack, collected.evidence), len(findings) - len(unseen), unseen)
 
 
 def _show(collected: StackEvidence, findings: Sequence[Finding], count: int, seconds: float) -> None:
@@ -158,7 +167,11 @@ def _show(collected: StackEvidence, findings: Sequence[Finding], count: int, sec
         # Most checks have no evidence there.
         where = f"checked the project's servers in {seconds:.1f} s"
     if not findings:
-        report.line(report.paint(f"no problem found: {where}", "green"))
+        judged = _verdict(collected, findings)
+        has_bad_ends = judged.state == BAD_ENDS
+        report.line(report.paint(f"no problem found: {where}", "yellow" if has_bad_ends else "green"))
+        if has_bad_ends:
+            report.line(report.wrapped(f"but not all tasks have succeeded: {judged.tally}"))
         return
     faults = sum(not finding.blind for finding in findings)
     blind = len(findings) - faults

@@ -29,7 +29,7 @@ TRACEBACKS = 3
 # How many lost or repeating tasks are printed; `--json` has all.
 MOST_LINES = 50
 # RabbitMQ has these tasks among its dead letters, so workers do not keep them.
-DEAD = ("NotRegistered", "Reject")
+DEAD = ("NotRegistered", "Reject", "ContentDisallowed", "NotATask")
 KEEP = "write `stack_keep_failed_arguments: true`; then: ./inv up   # keeps those that fail from then on"
 
 

@@ -50,7 +50,7 @@ def status(environment: Environment, as_json: bool = False, html: str = "") -> i
             hint = "./inv status --html page.html"
             raise StackError(f"`{html}` cannot be written: {error.strerror}", hint) from error
     if as_json:
-        report.document(**{**overview.document(), "healthy": not faults}, at_work=changing)
+        report.document(**overview.document(len(of_dev)), at_work=changing)
         report.warnings(of_dev)
     elif html:
         report.line(f"written: {html}")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import html
 import json
 import re
 from dataclasses import replace
@@ -85,7 +86,10 @@ FAULTS: dict[str, tuple[dict[str, Any], list[str]]] = {
         [UNCONSUMED, "celery/worker_down"],
     ),
     "dead letters": ({"answer": with_queue("tasks.dead", ready=100)}, ["celery/dead_letters"]),
-    "new dead letters": ({"queue_history": {"new_dead_letters": {"app": 1}}}, ["celery/new_dead_letters"]),
+    "new dead letters": (
+        {"queue_history": {"new_dead_letters": {"app": 1}}, "answer": with_queue("tasks.dead", ready=9)},
+        ["celery/new_dead_letters"],
+    ),
     "dead letters without end": (
         {"answer": with_queue("tasks.dead", ready=100_005)},
         ["celery/dead_letters_full"],
@@ -170,7 +174,15 @@ def test_all_views_agree(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPa
         "metrics": re.findall(r'^rabbitry_finding\{slug="([^"]+)"', watcher.page.text, re.M),
     }
     assert {view: sorted(found) for view, found in views.items()} == dict.fromkeys(views, slugs)
-    assert printed["healthy"] is ("nothing wrong" in page) is (not slugs)
+    assert printed["healthy"] is (not slugs) and printed["verdict"]["line"] in html.unescape(page)
+    state = printed["verdict"]["state"]
+    assert (state == "findings") is bool(slugs) and (state == "nothing_wrong") is ("nothing wrong" in page)
+    assert (
+        doctor.document(collected, doctor.examine(collected, doctor.choose(())), 0, 0)["verdict"]["state"]
+        == state
+    )
+    of_metrics = re.findall(r'^rabbitry_verdict\{state="(\w+)"\} 1', watcher.page.text, re.M)
+    assert of_metrics == [state] or (slugs and not of_metrics), "without its broker no host judges the tasks"
     assert {one["hint"] for one in printed["faults"]} == {one["command"] for one in sent}
 
 

@@ -75,6 +75,42 @@ def test_counts_add_up_over_writes_and_all_keys_expire(worker):
     assert worker.redis.data.keys() == worker.redis.expiring
 
 
+class Request:
+    """What the record reads of a request that Celery has received."""
+
+    def __init__(self, acknowledged=False, **message):
+        self.id, self.message = (
+            "7c1e",
+            SimpleNamespace(acknowledged=acknowledged, delivery_info={}, **message),
+        )
+        self.task = SimpleNamespace(
+            name="shop.work", Strategy="celery.worker.strategy:default", acks_late=False
+        )
+
+
+@pytest.mark.parametrize(
+    ("requests", "ends", "failed", "unexplained"),
+    [
+        pytest.param([Request(True)], 2, 1, 0, id="an end that is reported twice"),
+        pytest.param([Request(True), Request(True)], 2, 2, 0, id="a reused ID"),
+        pytest.param([Request(), Request(True)], 1, 1, 0, id="the earlier message waits"),
+        pytest.param([Request(True), Request(True)], 1, 1, 1, id="an end without a signal"),
+        pytest.param([Request(True, rabbitry_returned=True)], 0, 0, 0, id="back in its queue"),
+    ],
+)
+def test_each_received_message_is_counted_once(worker, requests, ends, failed, unexplained):
+    for one in requests:
+        worker.tally.arrivals.receive(one)
+    for _ in range(ends):
+        worker.fail()
+    for _ in range(4):
+        worker.tally.arrivals.next_search = 0
+        worker.tally.count_unreported()
+    worker.write()
+    counts = days(worker).get("shop.work", Counts())
+    assert (counts.failed, counts.reasons.get("Unexplained", 0)) == (failed, unexplained)
+
+
 def test_what_redis_refuses_is_written_later_and_once(worker):
     worker.fail()
     worker.redis.is_down = True

@@ -141,8 +141,8 @@ def test_a_stop_loses_only_the_tasks_without_an_end(one):
 def test_only_a_message_that_begins_again_and_again_repeats(one):
     for turn in range(3):
         for identifier, retries in (("poison", 0), ("retried", turn), (f"prefetched-{turn}", 0), ("shy", 0)):
-            one.tally.add("shop.work", identifier, retries, "STARTED", None, None, None)
-        one.tally.add("shop.work", "shy", 0, "REJECTED", None, None, None)
+            one.tally.add("shop.work", identifier, retries, "STARTED", None, None, None, str(retries))
+        one.tally.add("shop.work", "shy", 0, "REJECTED", None, None, None, "0")
         one.write()
     assert [(run.id, run.starts) for run in one.read().repeated] == [("poison", 3)]
     assert not days(one), "a start is no end"
@@ -183,7 +183,7 @@ def test_tasks_cost_no_call_of_redis(one, monkeypatch):
             one.tally.add("shop.work", str(identifier), 0, "SUCCESS", 0.2, 0.2, None)
         one.write()
     # One transaction a write, however many tasks have run.
-    assert sent == [35, 35]
+    assert sent == [36, 36]
 
 
 @pytest.fixture
@@ -208,7 +208,7 @@ class Unspeakable(Exception):
 
 def run(signals, state, retval):
     context = SimpleNamespace(id="1", is_eager=False, retries=0, delivery_info=None, eta=None)
-    task = SimpleNamespace(name="shop.work", request=context)
+    task = SimpleNamespace(name="shop.work", request=context, throws=())
     signals.signals.task_prerun.send(sender=type("Task", (), vars(task)), task_id="1")
     signals.end(task, "1", retval, state)
 
@@ -244,7 +244,7 @@ def test_a_new_worker_knows_a_revoked_task_until_one_has_discarded_it(one, signa
     module = sys.modules["rabbitry_revoked"]
     revoked.add(one.redis, ["forgotten"], time.time() - 31 * record.DAY)
     revoked.add(one.redis, ["7c1e", "8a07"], time.time())
-    one.tally.add("shop.work", "8a07", None, "REVOKED", None, None, None)
+    one.tally.add("shop.work", "8a07", None, "DISCARDED", None, None, one.module.cause_named("Revoked"))
     one.write()
     monkeypatch.setattr(module.state, "revoked", set())
     module.load(None)
@@ -267,13 +267,26 @@ def test_the_record_begins_with_a_task_that_comes_before_the_worker_is_ready(sig
 
 @pytest.mark.parametrize(("first", "starts"), [("SUCCESS", [2]), ("runs", [2]), ("RETRY", []), ("", [])])
 def test_a_second_start_on_another_worker_is_a_repeat_unless_the_task_asked_for_it(one, first, starts):
+    mark = sys.modules["rabbitry_unfinished"].message_mark({})
     if first:
         one.tally.note_running([request("7c1e", 5)])
     if first.isupper():
-        one.tally.add("shop.work", "7c1e", 0, first, None, 5.0, None, True)
+        one.tally.add("shop.work", "7c1e", 0, first, None, 5.0, None, mark)
     other = one.module.Tally("two@web2", {})
-    other.add("shop.work", "7c1e", 0, "STARTED", None, None, None)
+    other.add("shop.work", "7c1e", 0, "STARTED", None, None, None, mark)
     one.writer.write(one.redis, other)
     for _ in range(4):
         one.write()
     assert [run.starts for run in one.read().repeated] == starts
+
+
+@pytest.mark.parametrize(
+    "other", [{"eta": "2030"}, {"rabbitry_sent": 1.0}, {"properties": {"delivery_tag": "b"}}]
+)
+def test_messages_that_share_an_id_are_no_repeat(one, other):
+    mark = sys.modules["rabbitry_unfinished"].message_mark
+    one.tally.add("shop.work", "same", 0, "STARTED", None, None, None, mark({}))
+    one.tally.add("shop.work", "same", 0, "SUCCESS", None, 1.0, None, mark(other))
+    for _ in range(3):
+        one.write()
+    assert not one.read().repeated

@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import math
 import shlex
-from collections import Counter
 
 from ...durations import age
 from ...model import Stack
-from ...outcomes.record import HOUR
 from ...redis.schedule import Entry, Schedule
 from ..evidence import Evidence
 from ..finding import ENTRY, Finding, not_checked, subject_of
@@ -67,14 +65,6 @@ def _gap(entry: Entry) -> float:
     if entry.last_run is None or entry.next_run is None:
         return math.inf
     return max(1.0, entry.next_run - entry.last_run)
-
-
-def runs_an_hour(stack: Stack, evidence: Evidence) -> Counter[str]:
-    """Estimate for each task how many times an hour the schedule sends it."""
-    runs: Counter[str] = Counter()
-    for entry in _checked_entries(stack, _schedule(stack, evidence)):
-        runs[entry.task] += math.ceil(HOUR / _gap(entry))
-    return runs
 
 
 def entry_failing(stack: Stack, evidence: Evidence) -> list[Finding]:

@@ -1,4 +1,4 @@
-"""Tasks that fail more often than they did."""
+"""Tasks that mostly end badly, or fail more often than they did."""
 
 from __future__ import annotations
 
@@ -7,7 +7,8 @@ from collections.abc import Sequence
 
 from ...model import Stack
 from ...outcomes.compare import CHANCE
-from ...outcomes.rise import rise
+from ...outcomes.record_format import EXPIRED, NO_TASK
+from ...outcomes.rise import mostly_failing, rise
 from ...outcomes.sequential import Share, chance
 from ...outcomes.summary import OnWorker, TaskSummary
 from ...phrases import some_names
@@ -15,30 +16,25 @@ from .. import work
 from ..evidence import Evidence
 from ..finding import TASK, Finding, subject_of
 from ..limits import MOST_FINDINGS
-from .beat_entries import runs_an_hour
 
 
 def task_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
-    """A task fails clearly more often than before, or clearly more often on some workers than on
-    the others.
-    """
-    if not evidence.speaks_for(stack):
+    """A task mostly ends badly, or fails clearly more often than before, or than on the other workers."""
+    if not evidence.judges_record(stack):
         return []
     in_use, least = set(work.releases(stack.app, evidence).values()), stack.alerts.failure_rise_percent / 100
-    scheduled = runs_an_hour(stack, evidence)
     found = []
     for task in work.Work.of(stack.app, evidence).tasks:
-        # Where the schedule sends most of the runs, the checks of its entries judge them.
-        if task.hour.ended <= 2 * scheduled[task.task] or stack.alerts.ignores(task.task):
+        # No success will ever end the finding about a misspelt name, so it lasts only an hour.
+        is_no_task = task.task == NO_TASK or (task.failure and task.failure.exception == "NotRegistered")
+        if stack.alerts.ignores(task.task) or (is_no_task and not task.hour.bad):
             continue
-        # RabbitMQ keeps a task that no worker knows, and the checks of dead letters judge it.
-        if stack.has_amqp and set(task.hour.exceptions) == {"NotRegistered"}:
-            continue
-        if risen := rise(task.periods, in_use, least):
+        risen = rise(task.periods, in_use, least, task.in_a_row) if task.hour.bad else None
+        if risen := risen or mostly_failing(task.periods, in_use, task.in_a_row):
             before = f"{100 * risen.before.share:.0f} % before" if risen.before.ended else "no run before"
             runs = f"{risen.now.failed:,} of its last {risen.now.ended:,} runs ({before})"
             found.append((risen.now.failed, _failing(stack, task, runs)))
-        elif broken := _broken_workers(task.workers, least):
+        elif task.hour.bad and (broken := _broken_workers(task.workers, least)):
             own, others = _sum(broken), _sum([worker for worker in task.workers if worker not in broken])
             names = some_names((worker.worker for worker in broken), 3)
             runs = f"{own.bad:,} of its last {own.runs:,} runs on {names}"
@@ -71,13 +67,15 @@ def _failing(stack: Stack, task: TaskSummary, runs: str) -> Finding:
     """The finding for a task that fails often; `runs` is the text that says in how many runs. The exception's
     message may have a customer's data, so it is only in the evidence and not in the alert's sentence.
     """
-    wrong = f"the task `{task.task}` failed in {runs}"
     last = task.failure
+    is_discarded = last and (last.exception == EXPIRED or last.exception in task.hour.reasons)
+    wrong = f"the task `{task.task}` {'was discarded' if is_discarded else 'failed'} in {runs}"
     if last:
         wrong += f": {last.exception}{f' at {last.place}' if last.place else ''}"
     return Finding(
         wrong,
         (last.summary, last.code) if last else (),
         subject=subject_of(stack, TASK, task.task),
+        own=True,
         command=f"./inv tasks --failed {shlex.quote(task.task)}",
     )

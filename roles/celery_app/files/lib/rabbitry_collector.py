@@ -97,6 +97,7 @@ class Collector:
                 # In this order a run that ends meanwhile is counted twice, and not left out.
                 self.note_running()
                 self.read(selector)
+                rabbitry_call.quietly(self.tally.count_unreported)()
                 self.is_idle = not self.tally.has_news()
                 self.write()
                 pause = (time.thread_time() - began) / WRITING_SHARE

@@ -16,13 +16,12 @@ from celery.signals import task_received, worker_init
 from celery.worker.control import control_command
 from celery.worker.state import active_requests, reserved_requests, task_ready
 from kombu.transport import virtual
+from rabbitry_arrivals import STRATEGY
 from rabbitry_patches import switched_off
 
 BEGUN, WITHHELD = "begun", "withheld"
 # Seconds that a stop waits for the pool's processes to accept the tasks that were sent to them.
 ACCEPT_TIMEOUT = 5
-# Another strategy, such as that of celery-batches, may run a request without any call that is wrapped here.
-STRATEGY = "celery.worker.strategy:default"
 # The pools that are tested beside a plain worker; any other runs the tasks that it has reserved.
 PROCESSES, THREADS = "celery.concurrency.prefork", "celery.concurrency.thread"
 
@@ -48,6 +47,7 @@ def pool_of(consumer: Any) -> str:
 
 
 def receive(sender: Any, request: Any, **_: object) -> None:
+    # Another strategy may run a request without any call that is wrapped here.
     if request.task.Strategy != STRATEGY or pool_of(sender) not in (PROCESSES, THREADS):
         return
     received[request] = None
@@ -73,7 +73,7 @@ def withhold(consumer: Any, request: Any, *_: object) -> None:
     # The end of a countdown or of a rate limit still hands it to the pool.
     request.execute_using_pool = partial(withhold, consumer, request)
     if not request.acknowledged:
-        request.acknowledged = True
+        request.acknowledged = request.message.rabbitry_returned = True
         withheld.append(request)
         if is_giving_back:
             consumer.call_soon(requeue, consumer)

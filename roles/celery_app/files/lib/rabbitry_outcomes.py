@@ -11,7 +11,7 @@ import re
 import sys
 import time
 import traceback
-from collections import deque
+from collections.abc import Mapping
 from contextlib import suppress
 from datetime import datetime
 from pathlib import Path
@@ -20,11 +20,13 @@ from typing import Any
 import rabbitry_call
 import rabbitry_revoked
 from celery import signals, states
-from celery.exceptions import Reject
+from celery.exceptions import InvalidTaskError, Reject
 from rabbitry_collector import PROBES, WRITING, Channel, Collector
 from rabbitry_loader import SENT, records_outcomes
-from rabbitry_tally import OTHER, Held
-from rabbitry_unfinished import is_redelivered
+from rabbitry_patches import switched_off
+from rabbitry_record_format import EXPIRED, NO_TASK, WAS_REVOKED
+from rabbitry_tally import DISCARDED, OTHER, Held, cause_named
+from rabbitry_unfinished import is_redelivered, message_mark
 
 LONGEST_MESSAGE, LONGEST_TRACEBACK = 2000, 12_000
 # The files of Python's library, and of the packages that run a task.
@@ -33,14 +35,12 @@ MACHINERY = re.compile(
     r"|.*-packages/(celery|billiard|gevent|eventlet|sentry_sdk)/"
 )
 # The cause of a failure that comes without its exception, as those of celery-batches do.
-UNKNOWN = {"exception": "(unknown)", "message": "only the worker's log has the exception", "traceback": ""}
+UNKNOWN = cause_named("(unknown)", "only the worker's log has the exception")
 
 collector: Collector | None = None
 channel = Channel()
 # {(task, exception): when its traceback was last noted}.
 described: dict[tuple[str, str], float] = {}
-# The tasks whose end the pool has reported. Celery 5.7 reports a hard time limit twice.
-ended_by_pool: deque[str] = deque(maxlen=100)
 
 
 def post(*event: Any) -> None:
@@ -106,19 +106,29 @@ def waiting_time(request: Any) -> float | None:
 def begin(sender: Any, **_: object) -> None:
     request = sender.request
     if not request.is_eager and not sender.name.startswith(PROBES):
-        request.rabbitry_began = time.perf_counter(), waiting_time(request)
+        request.rabbitry_began = time.perf_counter(), waiting_time(request), sys.exc_info()[1]
         if is_redelivered(request):
-            post(sender.name, request.id, request.retries, states.STARTED, None, None, None)
+            post_start(sender, states.STARTED)
+
+
+def post_start(task: Any, state: str) -> None:
+    request = task.request
+    post(task.name, request.id, request.retries, state, None, None, None, message_mark(vars(request)))
 
 
 def end(sender: Any, task_id: str, retval: Any = None, state: str | None = None, **_: object) -> None:
     request = sender.request
     if not hasattr(request, "rabbitry_began"):
         return
-    (began, waited), cause = request.rabbitry_began, None
-    ran = time.perf_counter() - began
+    (began, waited, earlier_error), cause = request.rabbitry_began, None
+    ran, error = time.perf_counter() - began, sys.exc_info()[1]
+    if isinstance(error, Exception) and error is not earlier_error and state != states.FAILURE:
+        # It was raised outside of the task's function, as when the result cannot be stored.
+        state, retval = states.REJECTED if isinstance(error, Reject) else states.FAILURE, error
     if state == states.FAILURE:
         cause = getattr(request, "rabbitry_cause", None) or cause_of(sender.name, retval)
+        if isinstance(retval, sender.throws or ()):
+            cause = {**cause, "expected": "yes"}
     elif state == states.RETRY:
         reason = getattr(retval, "exc", None)
         cause = cause_of(sender.name, reason) if isinstance(reason, BaseException) else None
@@ -126,15 +136,14 @@ def end(sender: Any, task_id: str, retval: Any = None, state: str | None = None,
         state = states.RETRY if getattr(retval, "requeue", False) else states.FAILURE
         cause = cause_of(sender.name, retval)
         if state == states.RETRY and is_redelivered(request):
-            post(sender.name, task_id, request.retries, states.REJECTED, None, None, None)
+            post_start(sender, states.REJECTED)
     elif state is None:
         # The pool reports what has interrupted the task, but before Celery 5.7 not the time limit of gevent.
-        if type(error := sys.exc_info()[1]).__module__.startswith("gevent") and task_id not in ended_by_pool:
-            ended_by_pool.append(task_id)
-            cause = {**cause_of(sender.name, error), "exception": "TimeLimitExceeded"}
-            post(sender.name, task_id, request.retries, states.FAILURE, waited, ran, cause)
-        return
-    post(sender.name, task_id, request.retries, state, waited, ran, cause, not is_redelivered(request))
+        if not type(error).__module__.startswith("gevent"):
+            return
+        state, cause = states.FAILURE, {**cause_of(sender.name, error), "exception": "TimeLimitExceeded"}
+    mark = "" if is_redelivered(request) else message_mark(vars(request))
+    post(sender.name, task_id, request.retries, state, waited, ran, cause, mark)
 
 
 def fail(sender: Any, task_id: str, exception: BaseException, **_: object) -> None:
@@ -147,8 +156,13 @@ def fail(sender: Any, task_id: str, exception: BaseException, **_: object) -> No
     if request.id == task_id and hasattr(request, "rabbitry_began"):
         # When the task ends, Celery has taken the traceback apart.
         request.rabbitry_cause = cause_of(sender.name, exception)
-    elif task_id not in ended_by_pool:
-        ended_by_pool.append(task_id)
+    else:
+        post(sender.name, task_id, None, states.FAILURE, None, None, cause_of(sender.name, exception))
+
+
+def fail_before_start(sender: Any, task_id: str, exception: BaseException, request: Any, **_: object) -> None:
+    """Record a task that Celery could not call; a receiver of `task_internal_error`."""
+    if isinstance(exception, InvalidTaskError) and not (request or {}).get("is_eager"):
         post(sender.name, task_id, None, states.FAILURE, None, None, cause_of(sender.name, exception))
 
 
@@ -162,7 +176,7 @@ def interrupt(sender: Any, request: Any, reason: Any = None, **_: object) -> Non
         cause = cause_of(sender.name, getattr(reason, "exc", None))
         post(sender.name, request.id, request.retries, states.RETRY, None, None, cause)
     elif not sender.acks_late:
-        cause = {"exception": "WorkerLostError", "message": "a cold shutdown cancelled it", "traceback": ""}
+        cause = cause_named("WorkerLostError", "a cold shutdown cancelled it")
         post(sender.name, request.id, None, states.FAILURE, None, None, cause)
 
 
@@ -172,10 +186,9 @@ def receive(request: Any, **_: object) -> None:
     if collector and collector.is_idle and not request.eta:
         # So the task is in the record soon after its start, in case the worker is killed.
         collector.wake()
-    if ended_by_pool and request.id in ended_by_pool:
-        ended_by_pool.remove(request.id)
     if not collector or request.task.name.startswith(PROBES):
         return
+    collector.tally.arrivals.receive(request)
     collector.waits.receive(request)
     if collector.tally.keeps_arguments or rabbitry_call.ENTRY in request.request_dict:
         retries = request.request_dict.get("retries") or 0
@@ -197,17 +210,50 @@ def refuse(name: str, id: str, message: Any, **_: object) -> None:
         name = collector.tally.unknown(str(name))
         hold(collector, name, id, 0, message)
         text = "the release has no task of this name" if name != OTHER else "the release has no such tasks"
-        cause = {"exception": "NotRegistered", "message": text, "traceback": ""}
-        post(name, id, None, states.FAILURE, None, None, cause)
+        post(name, id, None, states.FAILURE, None, None, cause_named("NotRegistered", text))
 
 
-def revoke(sender: Any, request: Any, expired: bool, **_: object) -> None:
-    if collector and not sender.name.startswith(PROBES):
-        # A task that has expired in its queue is never received.
-        if entry := (request.headers or {}).get(rabbitry_call.ENTRY):
-            collector.tally.hold(request.id, Held(sender.name, 0, str(entry)))
-        cause = {"exception": "Expired", "message": "no worker began it in time"} if expired else None
-        post(sender.name, request.id, None, states.REVOKED, None, None, cause)
+def discard(message: Any, exc: BaseException | None, **_: object) -> None:
+    """Record a message that is no task, or that the worker cannot or may not read."""
+    headers = message.headers or {}
+    name, identifier = str(headers.get("task") or NO_TASK), str(headers.get("id") or "")
+    if not collector or name.startswith(PROBES):
+        return
+    if name != NO_TASK and name not in collector.app.tasks:
+        name = collector.tally.unknown(name)
+    # The exception's text may have the task's arguments.
+    text = f"the worker did not accept a message of the type {message.content_type}"
+    post_discarded(name, identifier, headers, cause_named(type(exc).__name__ if exc else "NotATask", text))
+
+
+def revoke(sender: Any, request: Any, terminated: bool, expired: bool, **_: object) -> None:
+    if not sender.name.startswith(PROBES):
+        cause = cause_named(EXPIRED, "no worker began it in time") if expired else cause_named(WAS_REVOKED)
+        state = states.REVOKED if terminated else DISCARDED
+        post_discarded(sender.name, request.id, request.headers or {}, cause, state)
+
+
+def post_discarded(
+    task: str, identifier: str, headers: Mapping[str, object], cause: dict[str, str], state: str = DISCARDED
+) -> None:
+    if collector:
+        # Celery may not have sent `task_received` for it.
+        if entry := headers.get(rabbitry_call.ENTRY):
+            collector.tally.hold(identifier, Held(task, 0, str(entry)))
+        post(task, identifier, None, state, None, None, cause)
+
+
+def count_decode_errors(consumer: Any) -> None:
+    """Extend the consumer's callback for a message that cannot be decoded: Celery has no signal for it."""
+    of_celery = consumer.on_decode_error
+
+    def on_decode_error(message: Any, exc: Exception) -> None:
+        of_celery(message, exc)
+        # The commands of remote control have the same callback, and another channel.
+        if consumer.task_consumer and message.channel is consumer.task_consumer.channel:
+            rabbitry_call.quietly(discard)(message=message, exc=exc)
+
+    consumer.on_decode_error = on_decode_error
 
 
 def prepare(sender: str, instance: Any, **_: object) -> None:
@@ -217,6 +263,8 @@ def prepare(sender: str, instance: Any, **_: object) -> None:
         collector.listen()
     except OSError as error:
         rabbitry_call.complain(error)
+    if "all" not in switched_off():
+        count_decode_errors(instance.consumer)
 
 
 def start(**_: object) -> None:
@@ -243,6 +291,8 @@ RECEIVERS = {
     signals.task_retry: interrupt,
     signals.task_revoked: revoke,
     signals.task_unknown: refuse,
+    signals.task_rejected: discard,
+    signals.task_internal_error: fail_before_start,
 }
 signals.worker_init.connect(rabbitry_call.quietly(rabbitry_revoked.install), weak=False)
 for signal, receiver in RECEIVERS.items() if records_outcomes() else ():

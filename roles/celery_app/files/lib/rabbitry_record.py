@@ -22,6 +22,7 @@ from rabbitry_record_format import (
     ENTRIES,
     FAILED_ENTRIES,
     FAILURES,
+    IN_A_ROW,
     KEPT,
     LOST,
     MESSAGES,
@@ -38,12 +39,12 @@ from rabbitry_record_format import (
     WORKERS,
     has_result,
 )
-from rabbitry_tally import RUNS, WAITS, Tally
+from rabbitry_tally import DISCARDED, RUNS, WAITS, Tally
 from rabbitry_unfinished import Begun, Run
 
 OUTCOMES = rabbitry_keys.of_project(rabbitry_keys.OUTCOMES, os.environ.get("RABBITRY_RECORDS", ""))
 HISTOGRAMS = {**dict.fromkeys(WAITS, "waits"), **dict.fromkeys(RUNS, "runs")}
-SAMPLES = {states.FAILURE: FAILURES, states.RETRY: RETRIES}
+SAMPLES = {states.FAILURE: FAILURES, DISCARDED: FAILURES, states.RETRY: RETRIES}
 # {name of a hash: (the most fields, seconds for which they stay, hashes with the same fields)}.
 LIMITS = {
     FAILURES: (200, 8 * DAY, [f"{FAILURES}:tracebacks"]),
@@ -191,6 +192,9 @@ def _counts(commands: Any, tally: Tally) -> None:
         commands.hincrby(OUTCOMES + TOTAL, field, number)
     for task, moment in tally.last.items():
         commands.hset(OUTCOMES + TOTAL, f"{task}\tlast", int(moment))
+    for task, number in tally.successes.items():
+        store = commands.hset if task in tally.ended_badly else commands.hincrby
+        store(OUTCOMES + TOTAL, f"{task}\t{IN_A_ROW}", number)
     commands.expire(OUTCOMES + TOTAL, TOTALS_KEPT)
 
 

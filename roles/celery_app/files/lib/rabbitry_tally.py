@@ -14,10 +14,21 @@ from typing import Any
 
 from celery import states
 from kombu.utils import json
+from rabbitry_arrivals import Arrivals
 from rabbitry_masking import mask_exception_text
-from rabbitry_record_format import BOUNDS, MICROSECONDS, UNFINISHED
+from rabbitry_record_format import (
+    BOUNDS,
+    DUPLICATE,
+    EXPIRED,
+    MICROSECONDS,
+    ON_PURPOSE,
+    PROCESS_KILLED,
+    UNEXPLAINED,
+    UNFINISHED,
+    WAS_REVOKED,
+)
 from rabbitry_runs import WorkerRuns
-from rabbitry_unfinished import Begun, plain
+from rabbitry_unfinished import Begun, is_redelivered, plain
 
 WAITS, RUNS = ([*(f"{name}<={bound:g}" for bound in BOUNDS), f"{name}>"] for name in ("waits", "runs"))
 # The name for tasks, and for a task's exceptions, beyond these limits.
@@ -33,6 +44,8 @@ LARGEST = 2**16
 DEAD = ("NotRegistered", "Reject")
 # Seconds after which the message of a running task is kept on trial: its worker may have to be killed.
 LONG = 5.0
+# The state of a message that the worker drops without running it. REVOKED is for a run that was terminated.
+DISCARDED = "DISCARDED"
 
 
 @dataclass(frozen=True)
@@ -45,6 +58,18 @@ class Held:
     retries: int
     entry: str
     message: Any = None
+
+
+def cause_named(exception: str, message: str = "") -> dict[str, str]:
+    """The cause of an end that has no traceback."""
+    return {"exception": exception, "message": message, "traceback": ""}
+
+
+def is_bad(state: str, cause: dict[str, str] | None) -> bool:
+    """Whether a message has failed or was discarded, and nobody has meant that to happen."""
+    if state == DISCARDED and cause:
+        return cause["exception"] not in ON_PURPOSE
+    return state == states.FAILURE and "expected" not in (cause or {})
 
 
 def release() -> tuple[str, str]:
@@ -62,7 +87,7 @@ def release() -> tuple[str, str]:
 
 class Tally:
     """The counts, sampled errors and kept messages of one worker's tasks since the last write to Redis.
-    Threads other than the collector's use only `hold`, `unknown` and `keeps_arguments`.
+    Threads other than the collector's use only `hold`, `unknown`, `keeps_arguments` and `arrivals.receive`.
     """
 
     def __init__(self, worker: str, exchange_types: dict[str, str]) -> None:
@@ -74,7 +99,7 @@ class Tally:
         # {identifier: field in Redis} of the kept messages whose tasks run, and the fields of ended ones.
         self.unfinished: dict[str, str] = {}
         self.finished: set[str] = set()
-        self.runs, self.begun = WorkerRuns(), Begun(worker)
+        self.runs, self.begun, self.arrivals = WorkerRuns(), Begun(worker), Arrivals()
         self.names: dict[str, str] = {}
         self.unknown_names: set[str] = set()
         self.exceptions: defaultdict[str, set[str]] = defaultdict(set)
@@ -125,6 +150,9 @@ class Tally:
         # {start of a minute: {task: {measure: number}}}, and {task: when it has last ended}.
         self.minutes: dict[int, defaultdict[str, Counter[str]]] = {}
         self.last: dict[str, float] = {}
+        # The tasks that have had a bad end, and {task: its successes after the last one}.
+        self.ended_badly: set[str] = set()
+        self.successes: Counter[str] = Counter()
         # {(state, task, exception): the latest one with a traceback}.
         self.samples: dict[tuple[str, str, str], dict[str, Any]] = {}
         # {entry: its last outcome}, and {entry: (whether it has succeeded, its failures after that)}.
@@ -163,29 +191,64 @@ class Tally:
         waited: float | None,
         ran: float | None,
         cause: dict[str, str] | None,
-        is_first: bool = False,
+        mark: str = "",
     ) -> None:
-        """Count one run of a task that ended in the Celery `state`. `waited` and `ran` are its seconds in the
-        queue and at work, and `cause` describes its exception; each is None if unknown.
+        """Count the end of one message, whose `state` is one of Celery's or DISCARDED.
 
-        STARTED is no end, but the start of a message that the broker has delivered again. REJECTED takes such
-        a start back: the task itself has asked for another delivery. `is_first` marks a first delivery.
+        `waited` and `ran` are its seconds in the queue and at work, and `cause` describes its exception; each
+        is None if unknown. STARTED is no end, but the start of a message that the broker has delivered again.
+        REJECTED takes such a start back: the task itself has asked for another delivery. These two and the
+        end of a first delivery have the message's `mark`.
         """
-        now, name = time.time(), self.names.get(task) or self.new_name(task)
+        name = self.names.get(task) or self.new_name(task)
         if state in (states.STARTED, states.REJECTED):
-            self.begun.count_start(name, identifier, retries, 1 if state == states.STARTED else -1)
-            return
-        if state != states.REVOKED:
-            self.count(name, now, state, waited, ran, cause)
+            self.begun.count_start(name, identifier, mark, 1 if state == states.STARTED else -1)
+        # Most discarded messages never arrive at the pool, so another message may have had their ID.
+        elif self.arrivals.end(str(identifier)) or state == DISCARDED:
+            self.end(
+                task, identifier, retries, DISCARDED if state == states.REVOKED else state, waited, ran, cause
+            )
+            if mark:
+                self.begun.note_first(name, identifier, mark, counts=state != states.RETRY)
+
+    def count_unreported(self) -> None:
+        """Count the messages that have left the worker without any signal of Celery."""
+        for identifier, task, message, _ in self.arrivals.without_end():
+            state, cause = DISCARDED, cause_named(UNEXPLAINED, "only the worker's log says why")
+            if task.acks_late and task.reject_on_worker_lost:
+                state, cause = states.RETRY, cause_named("WorkerLostError", "it went back to its queue")
+            elif is_redelivered(message) and task.app.conf.get("worker_deduplicate_successful_tasks"):
+                cause = cause_named(DUPLICATE)
+            self.end(task.name, identifier, None, state, None, None, cause)
+
+    def end(
+        self,
+        task: str,
+        identifier: str,
+        retries: int | None,
+        state: str,
+        waited: float | None,
+        ran: float | None,
+        cause: dict[str, str] | None,
+    ) -> None:
+        now, name = time.time(), self.names.get(task) or self.new_name(task)
+        reason = cause["exception"] if cause else ""
+        self.count(name, now, state, waited, ran, cause)
+        if state != DISCARDED:
             self.runs.add(name, now, state, ran or 0.0)
-        elif not cause and len(self.discarded) < MOST_WAITING:
-            self.discarded.add(str(identifier))
+        elif reason == EXPIRED:
+            self.runs.tasks[name].counts["expired"] += 1
+        elif reason not in ON_PURPOSE:
+            # For `deploy`, a release that refuses a message has failed it.
+            self.runs.add(name, now, states.FAILURE, 0.0)
+        else:
+            cause = None
+            if reason == WAS_REVOKED and len(self.discarded) < MOST_WAITING:
+                self.discarded.add(str(identifier))
         self.begun.ended.append((identifier, retries, now))
-        if is_first:
-            self.begun.note_first(name, identifier, retries, counts=state != states.RETRY)
         # The pool reports this one, without a run time; a task may pass on that of another task.
-        if state == states.FAILURE and cause and ran is None and cause["exception"] == "WorkerLostError":
-            self.begun.lose(name, identifier, "its process was killed")
+        if state == states.FAILURE and ran is None and reason == "WorkerLostError":
+            self.begun.lose(name, identifier, PROCESS_KILLED)
         if identifier in self.unfinished:
             self.finished.add(self.unfinished.pop(identifier))
         if cause and "traceback" in cause and len(self.samples) < MOST_WAITING:
@@ -214,14 +277,24 @@ class Tally:
         minute = int(now) // 60 * 60
         if minute not in self.minutes:
             self.minutes = dict([*list(self.minutes.items())[-MOST_MINUTES:], (minute, defaultdict(Counter))])
-        measures, self.last[task] = self.minutes[minute][task], now
+        measures = self.minutes[minute][task]
+        if state != DISCARDED:
+            self.last[task] = now
         if state == states.FAILURE:
             measures[f"failed:{self.exception(task, cause)}"] += 1
+            if "expected" in cause:
+                measures["expected"] += 1
+        elif state == DISCARDED:
+            measures[f"discarded:{plain(cause['exception'])}"] += 1
         elif state == states.RETRY:
             measures["retried"] += 1
         else:
             # Also `Ignore`, with which a task ends that has replaced itself.
             measures["succeeded"] += 1
+            self.successes[task] += 1
+        if cause and is_bad(state, cause):
+            self.ended_badly.add(task)
+            self.successes[task] = 0
         if waited is not None:
             measures[WAITS[bisect_left(BOUNDS, waited)]] += 1
             measures["waited"] += int(waited * MICROSECONDS)
@@ -232,12 +305,12 @@ class Tally:
     def end_entry(self, entry: str, identifier: str, now: float, state: str, cause: Any) -> None:
         if entry not in self.entries and len(self.entries) >= MOST_WAITING:
             return
-        state = states.SUCCESS if state == states.IGNORED else state
+        has_failed = is_bad(state, cause)
+        state = {states.IGNORED: states.SUCCESS, DISCARDED: states.REVOKED}.get(state, state)
         error = self.masked(": ".join(filter(None, (cause["exception"], cause["message"])))) if cause else ""
         outcome = {"name": entry, "state": state, "time": now, "id": str(identifier)}
         self.entries[entry] = {**outcome, "error": " ".join(error.split())[:LONGEST_MESSAGE]}
         has_succeeded, failures = self.in_a_row.get(entry, (False, 0))
-        has_failed = bool(cause) and state != states.RETRY
         self.in_a_row[entry] = (
             (True, 0) if state == states.SUCCESS else (has_succeeded, failures + has_failed)
         )
@@ -283,4 +356,5 @@ class Tally:
         }
         facts = {"task": task, "exception": exception, "release": self.release, "worker": self.worker}
         lines = self.masked(sample["traceback"])[-LONGEST_TRACEBACK:]
-        return {**facts, **texts, "time": sample["time"], "id": str(sample["id"])}, lines
+        of_run = {"time": sample["time"], "id": str(sample["id"]), "is_expected": "expected" in sample}
+        return {**facts, **texts, **of_run}, lines

@@ -8,11 +8,13 @@ from __future__ import annotations
 import json
 import os
 import time
+import zlib
 from collections import OrderedDict, deque
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from typing import Any, TypedDict
 
+from rabbitry_loader import SENT
 from rabbitry_record_format import DAY, KILLED, birth, pid_space, process_runs
 
 LONGEST_NAME = 200
@@ -42,6 +44,13 @@ def plain(name: str) -> str:
 
 def is_redelivered(request: Any) -> bool:
     return bool(request.delivery_info and request.delivery_info.get("redelivered"))
+
+
+def message_mark(request: Mapping[str, Any]) -> str:
+    """What tells a message from others with its task's ID, and stays when the broker delivers it again."""
+    tag = (request.get("properties") or {}).get("delivery_tag")  # only Redis has it there
+    marks = tag, request.get(SENT), request.get("eta"), request.get("origin"), request.get("argsrepr")
+    return f"{request.get('retries') or 0} {zlib.crc32(ascii(marks).encode()):08x}"
 
 
 class Begun:
@@ -79,11 +88,11 @@ class Begun:
         ]
         for name, request in self.requests:
             if not is_redelivered(request):
-                self.note_first(name, request.id, request.request_dict.get("retries"))
+                self.note_first(name, request.id, message_mark(request.request_dict))
 
-    def note_first(self, task: str, identifier: str, retries: int | None, *, counts: bool = True) -> None:
+    def note_first(self, task: str, identifier: str, mark: str, *, counts: bool = True) -> None:
         """Remember a start at a first delivery; a run that asks for another delivery does not count."""
-        field = f"{task}\t{identifier}\t{retries or 0}"
+        field = f"{task}\t{identifier}\t{mark}"
         self.first[field] = counts and self.first.get(field, True)
         if len(self.first) > 10 * MOST:
             self.first.popitem(last=False)
@@ -113,10 +122,10 @@ class Begun:
                 Run(task=task, id=identifier, worker=self.worker, start=start, time=now, why=why)
             )
 
-    def count_start(self, task: str, identifier: str, retries: int | str | None, number: int) -> None:
+    def count_start(self, task: str, identifier: str, mark: str, number: int) -> None:
         """Add `number` to the starts of a message that the broker has delivered again."""
         identifier, now = plain(str(identifier)), time.time()
-        field = f"{task}\t{identifier}\t{plain(str(retries or 0))}"
+        field = f"{task}\t{identifier}\t{plain(mark)}"
         if field in self.starts or len(self.starts) < MOST:
             run = Run(task=task, id=identifier, worker=self.worker, start=now, time=now)
             self.starts[field] = number + self.starts.get(field, (0,))[0], run

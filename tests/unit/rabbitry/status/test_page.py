@@ -62,7 +62,7 @@ def test_it_says_what_is_wrong_and_marks_its_rows() -> None:
         assert sentence in said
     wrong = [Reader(one).text for one in re.findall(r'<tr class="wrong">.*?</tr>', text)]
     assert len(wrong) == 3 and all(one.startswith((TASK, f"localhost{BEAT}")) for one in wrong)
-    healthy = page({TASK: USUAL})
+    healthy = page({TASK: [(50, 0)]})
     assert "local nothing wrong" in Reader(healthy).text and 'class="wrong"' not in healthy
 
 

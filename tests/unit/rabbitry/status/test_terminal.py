@@ -30,9 +30,8 @@ def printed(capsys, monkeypatch):
 def test_findings_come_first_then_tasks_and_queues_then_services(printed):
     lines = printed(work=work({"other": USUAL, TASK: BROKEN}, [entry(every=900)]))
     heads = (
-        "local: 1 finding",
+        "local: 1 finding; 2,960 tasks succeeded",
         "error: the task",
-        "3,100 tasks",
         "task ",
         "queue ",
         "schedule entry",
@@ -40,16 +39,13 @@ def test_findings_come_first_then_tasks_and_queues_then_services(printed):
     )
     places = [next(n for n, line in enumerate(lines) if line.lstrip().startswith(head)) for head in heads]
     assert places == sorted(places) and places[0] == 0
-    assert lines[places[3] + 1].split() == ["!", TASK, "1,490", "110", "0", "4", "ms", "250", "ms"]
+    assert lines[places[2] + 1].split() == ["!", TASK, "1,490", "110", "0", "4", "ms", "250", "ms"]
     assert [line.split()[1] for line in lines if line.startswith("!")] == [TASK, TASK]
 
 
 def test_a_healthy_stack_has_no_mark(printed):
     lines = printed(work=work({TASK: USUAL}))
-    assert lines[:2] == [
-        "local: nothing wrong; 0 tasks in 5 min, no task waits",
-        "1,500 tasks in the last hour, 30 failed (2.0 %).",
-    ]
+    assert lines[0] == "local: no findings; 1,470 tasks succeeded in the last hour, 30 failed, no task waits"
     assert not any(line.startswith("!") for line in lines)
 
 
@@ -70,7 +66,7 @@ def test_it_fits_120_columns_and_obeys_no_name(printed):
 def test_the_screen_does_not_grow_with_the_project(printed, count):
     tasks = {f"documents.indexing.rebuild_{number}": USUAL for number in range(count)}
     lines = printed(work=work(tasks, [entry(name, every=900) for name in tasks]))
-    assert lines[0] == "local: nothing wrong; 0 tasks in 5 min, no task waits" and len(lines) <= 40
+    assert lines[0].startswith("local: no findings; ") and len(lines) <= 40
     assert any(line.endswith(" more: ./inv schedule") for line in lines)
 
 

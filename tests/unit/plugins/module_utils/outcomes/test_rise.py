@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.rise import Runs, rise
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.rise import Runs, mostly_failing, rise
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.summary import Period
 
 GOOD, BAD = (98, 2), (0, 100)
@@ -37,6 +37,13 @@ def found(minutes, in_use=()):
 def test_a_rise_is_found_with_its_beginning(minutes, since):
     risen = found(minutes)
     assert (risen and risen.since // 60) == since
+
+
+def test_a_daily_task_is_judged_across_releases_until_it_succeeds():
+    days = [Period(86400 * day, release, 0, 1) for day, release in enumerate("abc")]
+    assert mostly_failing(days, {"c"}).now == Runs(0, 3)
+    assert not mostly_failing(days, {"d"}), "the fix has not run yet"
+    assert not mostly_failing([*days, Period(86400 * 3, "d", 1, 1)], {"d"})
 
 
 def test_only_the_release_in_use_is_the_present():

@@ -94,7 +94,7 @@ def test_of_a_long_task_status_says_what_is_known(capsys):
     overview = seen(worker(130, 120, reserved=2), answer=broker(10), flow=behind(held={"default": 90}))
     text = " ".join(shown(overview, capsys).split())
     assert text.startswith(
-        "local: nothing wrong; 0 tasks in 5 min, longest wait 90 s "
+        "local: nothing wrong; no task has ended in the last hour, longest wait 90 s "
         "note: 12 tasks wait in `default` for `default@web1`, "
         "which has run `shop.fetch` and 1 more for 2 min"
     )
@@ -195,22 +195,34 @@ def behind(**fields):
 @pytest.mark.parametrize(
     ("ready", "flow", "line"),
     [
-        (0, behind(), "nothing wrong; 0 tasks in 5 min, no task waits"),
-        (87, behind(held={"default": 360}), "1 finding; 0 tasks in 5 min, longest wait 6 min"),
+        (0, behind(), "nothing wrong; no task has ended in the last hour, no task waits"),
+        (
+            87,
+            behind(held={"default": 360}),
+            "1 finding; no task has ended in the last hour, longest wait 6 min",
+        ),
         (0, behind(held={"": 360}), "1 finding"),
         (87, behind(heads={"default": (360, 361)}), "1 finding"),
         (0, behind(heads={"default": (360, 361)}), "nothing wrong"),
         (87, behind(heads={"default": (20, 21)}, full_for=9000, received=9), "nothing wrong"),
         (87, behind(heads={"default": (1, 400)}), "no findings; not checked: the wait"),
         (87, {**behind(heads={"default": (1, 2)}), "oldest": {"default": 400}}, "1 finding"),
-        (99828, behind(full_for=400, received=4000), "1 finding; 0 tasks in 5 min, longest wait 7 min"),
-        (99828, behind(full_for=40, received=400), "nothing wrong; 0 tasks in 5 min, longest wait 40 s"),
+        (
+            99828,
+            behind(full_for=400, received=4000),
+            "1 finding; no task has ended in the last hour, longest wait 7 min",
+        ),
+        (
+            99828,
+            behind(full_for=40, received=400),
+            "nothing wrong; no task has ended in the last hour, longest wait 40 s",
+        ),
         (9, behind(full_for=400, received=4000), "no findings; not checked: the wait"),
     ],
 )
 def test_the_oldest_task_of_a_queue_that_moves_is_judged_without_the_watcher(app, ready, flow, line):
     overview = seen(worker(1, 2), answer=broker(ready), flow=flow, app=app)
-    assert terminal.verdict(overview, status.faults_of(overview)).startswith(line)
+    assert overview.verdict(len(overview.findings)).line.startswith(line)
     assert {finding.slug for finding in overview.findings} <= {"celery/tasks_waiting"}
 
 

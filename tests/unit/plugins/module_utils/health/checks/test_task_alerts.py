@@ -46,10 +46,10 @@ def test_one_broken_worker_among_many_is_named():
     ]
 
 
-def test_an_unknown_task_is_left_to_the_checks_of_dead_letters():
+def test_an_unknown_task_is_not_left_to_the_checks_of_dead_letters():
     record = work({TASK: BROKEN})
     record["app"]["tasks"][0]["hour"]["exceptions"] = {"NotRegistered": 110}
-    assert said(work=record) == []
+    assert len(said(work=record)) == 1
 
 
 def test_a_release_that_was_taken_back_is_no_finding():
@@ -57,11 +57,14 @@ def test_a_release_that_was_taken_back_is_no_finding():
     assert not said(work=work({TASK: BROKEN}), in_use={"localhost": {"app": "earlier"}})
 
 
-def test_a_scheduled_task_that_fails_has_one_finding():
+def test_a_scheduled_task_that_fails_is_not_left_to_the_check_of_its_entry():
     record = work({"shop.sync": [*[(3, 0)] * 50, (0, 3), (0, 3)]}, [entry()], [failed(times=6)])
-    assert said(work=record) == ["the entry `sync` of the schedule failed in its last 6 runs: OSError"]
+    assert said(work=record) == [
+        "the entry `sync` of the schedule failed in its last 6 runs: OSError",
+        "the task `shop.sync` failed in 6 of its last 6 runs (0 % before): OSError at shop.py:7 in mail",
+    ]
     record = work({"shop.sync": [*[(3, 0)] * 50, (0, 3), (0, 3), (1, 2)]}, [entry()], [failed(times=0)])
-    assert said(work=record) == [], "its first success ends it"
+    assert len(said(work=record)) == 1, "the first success ends only the finding of the entry"
     assert said(work=work({"shop.sync": BROKEN}, [entry()], written=NOW)), (
         "most of its runs are not the schedule's"
     )
@@ -126,7 +129,7 @@ def test_a_backup_has_an_hour_unless_its_command_fails():
 @pytest.mark.parametrize(
     ("parts", "alerts"),
     [
-        ({"work": work({TASK: BROKEN})}, {"failure_rise_percent": 99}),
+        ({"work": work({TASK: [*USUAL, (60, 40)]})}, {"failure_rise_percent": 99}),
         ({"work": work({TASK: BROKEN})}, {"ignore": ["shop.*"]}),
         ({"work": work({TASK: BROKEN})}, {"ignore": ["celery/task_failing"]}),
         (WAITS, {"wait_seconds": 401}),
@@ -134,7 +137,10 @@ def test_a_backup_has_an_hour_unless_its_command_fails():
         ({"work": work({}, [entry(last=-200)])}, {"schedule_late_seconds": 200}),
         ({"work": work({}, [entry()], [failed()], written=NOW)}, {"schedule_failures": 4}),
         ({"work": work({}, [entry()], [failed()], written=NOW)}, {"ignore": ["sync"]}),
-        ({"queue_history": {"new_dead_letters": {"app": 2}}}, {"new_dead_letters": 3}),
+        (
+            {"queue_history": {"new_dead_letters": {"app": 2}}, "answer": with_queue("tasks.dead", ready=9)},
+            {"new_dead_letters": 3},
+        ),
         ({"answer": with_queue("tasks.dead", ready=100)}, {"dead_letters": 101}),
         ({"backup": BACKUP | {"made": NOW - 3600}}, {"backup_copy_seconds": 7200}),
     ],
