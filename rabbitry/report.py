@@ -274,12 +274,17 @@ class Progress:
     ) -> None:
         self.verbose = verbose
         self._draw = draw or (lambda text: None)
-        self._clock = clock
+        self._clock, self._began = clock, clock()
         self._phase: Phase | None = None
         self._remarks: list[str] = []
         self._printed = 0
         self.faults: list[Fault] = []
         """Those of tasks that succeeded all the same, such as a worker that had to be killed."""
+
+    @property
+    def seconds(self) -> float:
+        """For how long the run has lasted."""
+        return self._clock() - self._began
 
     def hear(self, event: Event) -> None:
         if isinstance(event, Play):

@@ -31,6 +31,7 @@ def judged(by_host: Mapping[str, Mapping[str, Judged]]) -> dict[str, Judged]:
             total = sums.setdefault(task, runs | {"ended": 0, "failed": 0, "running": 0, "overdue": 0})
             for measure in ("ended", "failed", "running", "overdue"):
                 total[measure] += runs[measure]
+            total["is_excused"] |= runs["is_excused"]
     return sums
 
 

@@ -5,13 +5,16 @@ from __future__ import annotations
 import contextlib
 import time
 from collections import Counter
+from collections.abc import Callable
 from dataclasses import dataclass, field
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.proof import NOT_PROVEN, REFUTED
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
 
-from rabbitry import report
+from rabbitry import report, terminal_text
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import services
+from rabbitry.messages import redis_session
 from rabbitry.report import Progress
 from rabbitry.servers import app_serializer, broker_effect, reach
 from rabbitry.servers.check_result import Broken, Unreachable
@@ -20,6 +23,7 @@ from rabbitry.servers.failure_cause import explain, no_answer, services_of
 from rabbitry.servers.http import Refused
 from rabbitry.servers.wait import Deadline, until
 from rabbitry.smoke.busy import Activity, Backlog
+from rabbitry.smoke.own_tasks import OwnTasks
 from rabbitry.smoke.probe_tasks import ProbeTasks, SentTask, UnknownToWorker
 from rabbitry.stack import secrets
 from rabbitry.stack.environment import Environment
@@ -33,22 +37,47 @@ MOST_TRIES = 100
 
 
 @dataclass
-class Proof:
+class Answers:
     """The `seconds` after which each test task came back, and the `backlogs` behind which the others wait."""
 
     seconds: list[float] = field(default_factory=list)
     backlogs: list[Backlog] = field(default_factory=list)
 
 
+@dataclass
+class Result:
+    """What a command has shown of the workers; they are proven unless there are `doubts`."""
+
+    doubts: list[str] = field(default_factory=list)
+    has_succeeded: bool | None = False
+    """Whether a task of the application itself has succeeded; None if tasks end, and no record says how."""
+
+    @property
+    def reason(self) -> str:
+        return terminal_text.one_line("; ".join(shortened(dict.fromkeys(self.doubts), 2)))
+
+    def print_if_unproven(self) -> None:
+        """Print the command's last line, unless the workers are proven."""
+        if self.doubts:
+            report.line(
+                "\n" + report.paint(f"not proven: {self.reason}; check later: ./inv status", "yellow")
+            )
+
+
 def prove(
-    environment: Environment, stack: Stack, progress: Progress, *, trusts_long_tasks: bool = True
-) -> None:
-    """Check that each queue carries a test task, or that its workers are busy as `Activity` defines it.
+    environment: Environment,
+    stack: Stack,
+    progress: Progress,
+    *,
+    trusts_long_tasks: bool = True,
+    is_excused: Callable[[str], bool] = lambda _: False,
+) -> Result:
+    """Send a test task to each queue, and judge new and busy workers by the application's own tasks too.
 
     Raises StackError with the last log lines of the faulty service. A backlog is a warning. So are policies
     and bindings that lose or double tasks: they may be another administrator's.
     """
-    warnings: list[Fault] = []
+    warnings, result, proofs = list[Fault](), Result(), list[Answers]()
     try:
         with (
             progress.step("Test tasks") as phase,
@@ -57,10 +86,10 @@ def prove(
         ):
             stack, passwords = there.stack, secrets.read(environment)
             try:
-                proofs = [
-                    prove_queues(Clients(part, passwords, there.addresses), DEADLINE, trusts_long_tasks)
-                    for part in stack.per_app()
-                ]
+                for part in stack.per_app():
+                    clients = Clients(part, passwords, there.addresses)
+                    proofs.append(prove_queues(clients, DEADLINE, trusts_long_tasks))
+                    _judge_own_tasks(clients, proofs[-1].backlogs, progress.seconds, is_excused, result)
             except Broken as broken:
                 lines = services.last_lines(environment, stack, broken.service) if broken.service else ()
                 raise StackError(broken.cause, broken.hint, lines) from broken
@@ -68,7 +97,8 @@ def prove(
                 warnings += broker_effect.faults(stack, passwords, there.addresses)
             seconds = [each for proof in proofs for each in proof.seconds]
             backlogs = [backlog for proof in proofs for backlog in proof.backlogs]
-            carried = len(seconds) + sum(backlog.is_moving for backlog in backlogs)
+            phase.is_unproven = bool(result.doubts)
+            carried = len(seconds) + (0 if result.doubts else len(backlogs))
             phase.remark = f"{carried} of {sum(len(app.queues) for app in stack.apps)} queues carried a task"
             if all(app.servers_only for app in stack.apps):
                 phase.remark = "none without workers; the broker takes the login"
@@ -76,18 +106,45 @@ def prove(
                 phase.remark += f"; slow: the last result came after {max(seconds):.0f} s"
             if backlogs:
                 backlogs.sort(key=lambda backlog: (backlog.is_moving, -backlog.ready))
-                phase.is_unproven = not backlogs[0].is_moving
                 reasons = "; ".join(shortened(map(str, backlogs), 2))
                 warnings.append(Fault(f"a test task waits for its turn: {reasons}", "./inv tasks"))
     finally:
         report.warnings(warnings)
+    return result
+
+
+def _judge_own_tasks(
+    clients: Clients,
+    backlogs: list[Backlog],
+    seconds: float,
+    is_excused: Callable[[str], bool],
+    result: Result,
+) -> None:
+    """Add to `result` what the tasks of the last `seconds` show. Raises Broken if they hang."""
+    result.has_succeeded = None if any(backlog.is_moving for backlog in backlogs) else False
+    if not (clients.stack.app.task_outcomes and clients.stack.app.workers):
+        result.doubts += [f"no outcomes are recorded, and {backlog}" for backlog in backlogs]
+        return
+    try:
+        with redis_session.opened(clients) as redis:
+            tasks = OwnTasks(
+                redis, seconds, lambda task: is_excused(task) or clients.stack.alerts.ignores(task)
+            )
+            proofs = tasks.proofs(backlogs)
+    except (StackError, Broken) as error:
+        result.doubts.append(f"the outcomes of the tasks were not read: {error}")
+        return
+    for refuted in (one for one in proofs if one.result == REFUTED):
+        raise Broken(refuted.reason, hint="./inv tasks")
+    result.doubts += [one.reason for one in proofs if one.result == NOT_PROVEN]
+    result.has_succeeded = tasks.has_succeeded
 
 
 # Seconds for which a broker may refuse the login before that counts as an error.
 REFUSAL_TIMEOUT = 5.0
 
 
-def prove_queues(clients: Clients, deadline: float, trusts_long_tasks: bool = True) -> Proof:
+def prove_queues(clients: Clients, deadline: float, trusts_long_tasks: bool = True) -> Answers:
     """Send a task to every queue with a worker, and wait for its result or for a sign of busy workers.
 
     Broker and workers have `deadline` seconds to start. The first result then has another `deadline` seconds,
@@ -98,7 +155,7 @@ def prove_queues(clients: Clients, deadline: float, trusts_long_tasks: bool = Tr
         clients.check_alarms()
     probe_tasks, sending = ProbeTasks(clients), Deadline(deadline)
     sent = [_send(probe_tasks, queue, sending) for queue in served(clients.stack)]
-    proof, activity = Proof(), Activity(clients, trusts_long_tasks=trusts_long_tasks)
+    proof, activity = Answers(), Activity(clients, trusts_long_tasks=trusts_long_tasks)
     collect(probe_tasks, sent, Deadline(deadline), activity, proof)
     return proof
 
@@ -158,7 +215,7 @@ def _send(probe_tasks: ProbeTasks, queue: str, deadline: Deadline) -> SentTask:
 
 
 def collect(
-    probe_tasks: ProbeTasks, sent: list[SentTask], deadline: Deadline, activity: Activity, proof: Proof
+    probe_tasks: ProbeTasks, sent: list[SentTask], deadline: Deadline, activity: Activity, proof: Answers
 ) -> None:
     """Wait for the `sent` additions of 2 and 3, and note in `proof` what becomes of each.
 

@@ -15,7 +15,7 @@ from rabbitry.servers.http import Refused, Response
 from rabbitry.servers.wait import Deadline
 from rabbitry.smoke.busy import Activity, Backlog, Busy
 from rabbitry.smoke.probe_tasks import ProbeTasks, SentTask
-from rabbitry.smoke.proof import Proof, collect, served
+from rabbitry.smoke.proof import Answers, collect, served
 from rabbitry.stack.model import Stack
 
 COUNTDOWN = 2
@@ -74,7 +74,7 @@ class SmokeTasks:
         timed = min(2 * processes, MOST_MEASURED)
         queues = [queue] * timed + [other for other in served(self.stack) if other != queue]
         tasks = [self._try(partial(self.probe_tasks.send, "add", 2, 3, queue=name)) for name in queues]
-        sent, proof = [task for task in tasks if isinstance(task, SentTask)], Proof()
+        sent, proof = [task for task in tasks if isinstance(task, SentTask)], Answers()
         # Other checks report workers that do not answer.
         with contextlib.suppress(Exception):
             collect(self.probe_tasks, sent, Deadline(MEASURE_TIMEOUT), self.activity, proof)

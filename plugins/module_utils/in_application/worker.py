@@ -39,6 +39,8 @@ class SmokeEnd(TypedDict, total=False):
     id: str
     queue: str
     consumed: list[str]
+    is_busy: bool
+    """Whether other messages wait in `queue`, or its workers run tasks."""
 
 
 class Workers:
@@ -239,12 +241,29 @@ class Workers:
             return found
 
         if not is_noted(patience, "start", "end"):
-            answers = (self.app.control.inspect(timeout=ANSWER).active_queues() or {}).values()
-            consumed = [one.get("alias") or one["name"] for queues in answers for one in queues]
-            return {"state": "PENDING", "id": identifier, "queue": queue, "consumed": consumed}
+            waiting = self._still_waiting(identifier, queue)
+            if not is_noted(0, "start", "end"):
+                return waiting
         end = json.loads(client.hget(key, "end")) if is_noted(task["timeout"], "end") else {}
         error, lines = (mask_exception_text(end.get(n, ""), {**os.environ}) for n in ("error", "traceback"))
         return {"state": end.get("state", "STARTED"), "error": error, "traceback": lines}
+
+    def _still_waiting(self, identifier: str, queue: str) -> SmokeEnd:
+        """Describe a smoke task that has not begun, and what it may wait for."""
+        answers = self.app.control.inspect(timeout=ANSWER).active_queues() or {}
+        taken = {node: [one.get("alias") or one["name"] for one in own] for node, own in answers.items()}
+        nodes = [node for node, names in taken.items() if queue in names]
+        is_busy = any(self.tasks(node) != [] for node in nodes)
+        with suppress(Exception):  # the queue may be missing
+            is_busy = is_busy or self._waiting([queue]) > 1
+        consumed = [name for names in taken.values() for name in names]
+        return {
+            "state": "PENDING",
+            "id": identifier,
+            "queue": queue,
+            "consumed": consumed,
+            "is_busy": is_busy,
+        }
 
     def finish_alone(self) -> None:
         """Finish an interrupted deployment: shut down each worker that no longer consumes once it is idle,

@@ -133,6 +133,11 @@ class Verdict:
         self.is_over = look.seconds >= self._patience(look)
         return sorted(worse, key=lambda rise: (not rise.is_own, not rise.name, -rise.now.bad, rise.name))
 
+    @property
+    def excused(self) -> set[str]:
+        """The tasks that fail or hang on the old workers too."""
+        return self.outages | self._hung_on_old
+
     def slowdowns(self, look: Look) -> dict[str, tuple[float, float]]:
         """The tasks that are clearly slower on the new worker in the poll `look`, as {task: (seconds before,
         now)}.

@@ -6,15 +6,17 @@ import socket
 import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from dataclasses import replace
 from typing import TypedDict
 
+from ..in_application.worker import SmokeEnd
 from ..masking import masked
 from ..model_settings import SmokeTask
-from ..outcomes import kept, record, workers
+from ..outcomes import kept, proof, record, workers
 from ..outcomes.baseline import RECENT, Baseline
 from ..outcomes.counts import Bucket, Counts, Row, by_task, rows_of
 from ..outcomes.verdict import OVERDUE, Look, Verdict, Worse, wanted_runs
-from ..outcomes.workers import Runs, Worker
+from ..outcomes.workers import FOREIGN, Runs, Worker
 from ..phrases import some_names
 from ..services.description import Service
 from ..services.readiness import ServiceFault
@@ -27,8 +29,8 @@ POLL = 0.5
 # Seconds for which a smoke task may wait for its start, and after another one has waited in vain.
 PATIENCE, SHORT_PATIENCE = 30.0, 3.0
 LINES = 15
-# Celery's `chord_unlock` is retried by design, and the stack's own tasks are not recorded.
-FOREIGN = ("celery.", "rabbitry.")
+# The kind of the warning about a smoke task that has not run.
+SMOKE_WAITS = "smoke_task_waits"
 HINT = "./inv tasks --failed   # `./inv deploy --despite-failures` keeps such a release"
 HINT_OVERDUE = (
     "./inv deploy --despite-failures   # keeps such a release, if the task is meant to take so long"
@@ -37,7 +39,8 @@ HINT_OVERDUE = (
 
 class Judged(TypedDict):
     """How many runs of one task were seen while a new release was watched: `ended`, `failed` and still
-    `running`. `overdue` counts the running ones that take too long, unless the old release's runs do too.
+    `running`. `overdue` counts the running ones that take too long, unless the task `is_excused`,
+    because the old release has the same trouble.
     `change` grows with what the release has changed of the task, and `required` are its parameters.
     """
 
@@ -45,6 +48,7 @@ class Judged(TypedDict):
     failed: int
     running: int
     overdue: int
+    is_excused: bool
     change: int
     required: list[str]
 
@@ -138,14 +142,29 @@ class Trial:
                 look = self._read_look(node, time.monotonic() - began)
                 if worse := verdict.judge(look):
                     raise self._error_for(service, worse, verdict, look)
-                if verdict.is_over:
+                if verdict.is_over and not self._awaits_success(
+                    service, look.new, verdict.excused, look.seconds
+                ):
                     self._note(service, verdict, look)
                     return
                 time.sleep(POLL)
 
+    def _awaits_success(
+        self, service: Service, tasks: Mapping[str, Runs], excused: Collection[str], waited: float
+    ) -> bool:
+        """Whether a first success is worth further waiting; raises TasksFail if the `tasks` hang."""
+        found = proof.judge(tasks, self.totals, excused)
+        if found and found.result == proof.REFUTED:
+            message = f"{found.reason} {_where(service)}"
+            raise TasksFail(message, ServiceFault(message, HINT_OVERDUE, (), service=service.name))
+        return bool(found and found.is_open and waited < proof.PATIENCE)
+
     def _baselines(self) -> dict[str, Baseline]:
         minutes = record.buckets(self.remote, record.MINUTE, time.time(), record.KEPT[record.MINUTE])
-        lately = [_counts_of_release(self.old, _since(minutes, seconds)) for seconds in (120, record.HOUR)]
+        lately = [
+            _counts_of_release(self.old, _own_rows(minutes, time.time() - seconds))
+            for seconds in (120, record.HOUR)
+        ]
         old = self._workers(self.old)
         return {
             task: Baseline(
@@ -173,10 +192,10 @@ class Trial:
 
         return Look(
             seconds,
-            next((_tasks(worker) for worker in new if worker.name == node and is_alive(worker)), {}),
-            [_tasks(worker) for worker in new if worker.name != node and is_alive(worker)],
-            [_tasks(worker) for worker in old if is_alive(worker)],
-            [_tasks(worker) for worker in old if not is_alive(worker) and worker.time > now - RECENT],
+            next((worker.own_tasks for worker in new if worker.name == node and is_alive(worker)), {}),
+            [worker.own_tasks for worker in new if worker.name != node and is_alive(worker)],
+            [worker.own_tasks for worker in old if is_alive(worker)],
+            [worker.own_tasks for worker in old if not is_alive(worker) and worker.time > now - RECENT],
             _counts_of_release(self.old, self._rows(2)),
         )
 
@@ -187,12 +206,15 @@ class Trial:
         changes = self.remote.changes(self.old.release)
         for task in {*changes, *look.own}:
             change, required = changes.get(task, (0, []))
-            unseen = Judged(ended=0, failed=0, running=0, overdue=0, change=change, required=required)
+            unseen = Judged(
+                ended=0, failed=0, running=0, overdue=0, is_excused=False, change=change, required=required
+            )
             runs, baseline = look.own.get(task, Runs()), verdict.baseline(task)
             judged = self.judged.setdefault(task, unseen)
             judged["ended"] += runs.ended
             judged["failed"] += runs.failed
             judged["running"] += runs.running_for(0)
+            judged["is_excused"] |= task in verdict.excused
             judged["overdue"] += 0 if task in verdict.outages else baseline.overdue(runs)[1].bad
         where = _where(service)
         for task, (before, now) in verdict.slowdowns(look).items():
@@ -211,7 +233,7 @@ class Trial:
     def run_smoke_tasks(self, service: Service) -> None:
         """Send the inventory's smoke tasks one after another; raises TasksFail for the first that fails.
 
-        One that waits for a worker is a warning: the test tasks tell busy workers from stuck ones.
+        One that waits behind other tasks is a warning, unless those tasks hang.
         """
         patience = PATIENCE
         for task in self.smoke_tasks:
@@ -221,14 +243,19 @@ class Trial:
             except (Unanswered, TimeoutError) as error:
                 end = {"state": "FAILURE", "error": masked(f"it could not be sent: {error}", ())}
             if end["state"] == "SUCCESS":
+                if task.name in self.judged:
+                    self.judged[task.name]["ended"] += 1
                 continue
-            if end["state"] == "PENDING" and self._has_worker(end["queue"], end["consumed"]):
-                message = f"{name} was not judged: it waits behind other tasks in queue {end['queue']}"
-                self.notes.append({"message": message, "hint": f"./inv tasks {end['id']}   # shows its end"})
+            if end["state"] == "PENDING" and (why := self._why_waiting(service, end)):
+                note = {"message": f"{name} was not judged: {why}", "kind": SMOKE_WAITS}
+                self.notes.append({**note, "hint": f"./inv tasks {end['id']}   # shows its end"})
                 patience = SHORT_PATIENCE
                 continue
+            queue = end.get("queue")
+            idle = f"did not begin, although the workers of queue {queue} are idle"
+            left = f"stays in queue {queue}, from which no worker takes tasks"
             what = {
-                "PENDING": f"stays in queue {end.get('queue')}, from which no worker takes tasks",
+                "PENDING": idle if queue in end.get("consumed", ()) else left,
                 "STARTED": f"took over {task.timeout} s",
             }.get(end["state"], f"failed: {end.get('error') or end['state']}")
             lines = end.get("traceback", "").splitlines()[-LINES:]
@@ -237,11 +264,22 @@ class Trial:
                 ServiceFault(f"{name} {what}", HINT, tuple(lines), service=service.name),
             )
 
-    def _has_worker(self, queue: str, consumed: list[str]) -> bool:
-        """Whether a worker may take tasks from `queue`; those that have answered take from `consumed`."""
+    def _why_waiting(self, service: Service, end: SmokeEnd) -> str:
+        """What excuses a smoke task that has not begun, or ""; raises TasksFail if the tasks ahead hang."""
+        queue, consumed, is_busy = end["queue"], end["consumed"], end["is_busy"]
+        excused, began = [task for task, runs in self.judged.items() if runs["is_excused"]], time.monotonic()
         with self._reading():
-            consumed = consumed + [name for one in self._workers(self.new) for name in one.queues or ()]
-        return queue in consumed or not consumed
+            while True:
+                alive = [one for one in self._workers(self.new) if one.is_alive(time.time())]
+                tasks = workers.together(one.own_tasks for one in alive if queue in (one.queues or ()))
+                is_busy = is_busy or any(runs.running for runs in tasks.values())
+                if not self._awaits_success(service, tasks, excused, time.monotonic() - began):
+                    break
+                time.sleep(POLL)
+            consumed = consumed + [name for one in alive for name in one.queues or ()]
+        if is_busy and (queue in consumed or not consumed):
+            return f"it waits behind other tasks in queue {queue}"
+        return "" if consumed else f"it has not begun in queue {queue}, and no worker says why"
 
     def harm(self) -> str:
         """A sentence on how many tasks have failed under the new release; "" for none. Call it after that
@@ -256,7 +294,7 @@ class Trial:
 
     def _rows(self, days: int = record.KEPT[record.DAY]) -> list[Row]:
         buckets = record.buckets(self.remote, record.DAY, time.time(), days)
-        return [row for row in rows_of(buckets) if not row.task.startswith(FOREIGN)]
+        return _own_rows(buckets)
 
     def _counts_since_begin(self, pair: Release, rows: Sequence[Row]) -> dict[str, Counts]:
         """Count each task's outcomes under the release `pair` since this trial began, as {task: counts};
@@ -331,12 +369,10 @@ def _own(tasks: Collection[str]) -> list[str]:
     return [task for task in tasks if not task.startswith(FOREIGN)]
 
 
-def _tasks(worker: Worker) -> Mapping[str, Runs]:
-    return {task: worker.tasks[task] for task in _own(worker.tasks)}
-
-
-def _since(buckets: Sequence[Bucket], seconds: float) -> list[Row]:
-    return rows_of(buckets, since=time.time() - seconds)
+def _own_rows(buckets: Sequence[Bucket], since: float = 0.0) -> list[Row]:
+    """The counts of the application's tasks, in which a refused message has failed, as in a worker's runs."""
+    rows = (row for row in rows_of(buckets, since) if not row.task.startswith(FOREIGN))
+    return [replace(row, counts=row.counts.with_discarded_as_failed(also_expired=False)) for row in rows]
 
 
 def _counts_of_release(pair: Release, rows: Sequence[Row]) -> dict[str, Counts]:

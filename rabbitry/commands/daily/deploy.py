@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import SMOKE_WAITS, Judged
 
 from rabbitry import report, terminal_text
 from rabbitry.ansible import playbooks
@@ -20,10 +20,12 @@ from rabbitry.messages import trial
 from rabbitry.report import Progress
 from rabbitry.servers.clients import import_meanwhile
 from rabbitry.smoke.proof import prove
-from rabbitry.stack import absent, changes, dev_lock
+from rabbitry.stack import absent, changes, dev_lock, proofs
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
+# The exit code when the release is in use, and neither its smoke task nor any other has succeeded.
+NO_SUCCESS = 4
 UNFINISHED = Fault(
     "the deployment was interrupted during long tasks, and some services still have the old release",
     "./inv deploy   # finishes it; when these tasks have ended, `./inv rollback` takes it back",
@@ -42,7 +44,8 @@ def deploy(
     """Build a release, check it, put it in use and run tasks on it.
 
     StackError when the release does not work; every host then has its former release again. The exit
-    code is 3 when the release is in use, and a task had to be killed.
+    code is 3 when the release is in use, and a task had to be killed; 4 when it is in use, a smoke task
+    has not run, and no task has succeeded.
 
     --app: the application, if the stack has several; you can omit `--app` itself
     --list: only show which releases were in use, and when
@@ -64,7 +67,14 @@ def deploy(
             judged = trial.judged(outcome.judged)
             # The release may have brought other queues or another serializer.
             stack = Stack.load(environment.stack).only(stack.app.name)
-            prove(environment, stack, progress, trusts_long_tasks=not _overdue(judged))
+            excused = {task for task, runs in judged.items() if runs["is_excused"]}
+            result = prove(
+                environment,
+                stack,
+                progress,
+                trusts_long_tasks=not _overdue(judged),
+                is_excused=lambda task: despite_failures or task in excused,
+            )
         except StackError as error:
             is_interrupted = error.exit_code == playbooks.INTERRUPTED
             # To roll back would wait for the same tasks that the user did not want to wait for.
@@ -90,6 +100,15 @@ def deploy(
     # Warnings that ask for a deployment were about the time before this one.
     report.warnings(trial.once_for_each_task(note for note in notes if note.kind != "needs_deploy"))
     report.warnings(application_warnings.warnings(environment, Stack.load(environment.stack), stack.app.name))
+    lacks_success = result.has_succeeded is False and any(note.kind == SMOKE_WAITS for note in notes)
+    proofs.remember(environment, run, is_proven=not (result.doubts or lacks_success))
+    if lacks_success:
+        message = "the release is in use, but not proven: a smoke task has not run, and no task has succeeded"
+        hint = "./inv smoke   # later; or go back: ./inv rollback"
+        raise StackError.of(
+            [*progress.faults, Fault(message, hint, tuple(dict.fromkeys(result.doubts)))], NO_SUCCESS
+        )
+    result.print_if_unproven()
     if progress.faults:
         raise StackError.of(progress.faults, KILLED)
 

@@ -67,4 +67,5 @@ def restart(environment: Environment, service: str = "") -> None:
                 for host, name in order.restarts:
                     if name in workers:
                         hosts[host.name].restart_worker(name, only_wait=True)
-        prove(environment, scope.stack_for_command(environment, stack), progress)
+        result = prove(environment, scope.stack_for_command(environment, stack), progress)
+    result.print_if_unproven()

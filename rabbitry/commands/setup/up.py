@@ -206,8 +206,9 @@ def _everything(environment: Environment, extra: dict[str, object], *, verbose: 
         if not extra and unchanged.is_unchanged(environment, progress, unchanged.HOST, import_meanwhile):
             begin()
             stack = membership.own_part(environment)
-            prove(environment, stack, progress)
+            result = prove(environment, stack, progress)
             show(environment, stack)
+            result.print_if_unproven()
             return
         began = time.time()
 
@@ -222,7 +223,7 @@ def _everything(environment: Environment, extra: dict[str, object], *, verbose: 
         stack = membership.own_part(environment)
         notes = [*run.notes, *application_warnings.warnings(environment, stack)]
         try:
-            prove(environment, stack, progress)
+            result = prove(environment, stack, progress)
         except StackError:
             # The warnings may name the cause.
             report.warnings(notes)
@@ -231,3 +232,4 @@ def _everything(environment: Environment, extra: dict[str, object], *, verbose: 
     if extra.get("rabbitry_upgrade"):
         show_package_moves(run.answers)
     report.warnings(notes)
+    result.print_if_unproven()

@@ -30,7 +30,7 @@ class SharedQueue(ProbeTasks):
 
 
 def collect(tasks: SharedQueue):
-    found = proof.Proof()
+    found = proof.Answers()
     proof.collect(tasks, [tasks.send(queue="celery")], Deadline(600), proof.Activity(tasks.clients), found)
     return found
 

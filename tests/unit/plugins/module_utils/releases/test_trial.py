@@ -153,6 +153,18 @@ def test_a_release_whose_tasks_do_not_end_is_taken_back(stream):
     assert "`shop.work` did not end within 15 s in 2 of 2 runs" in error and "(before: 50 ms a run)" in error
 
 
+@pytest.mark.parametrize(("usual", "bound", "is_kept"), [(8, 15, False), (200, 300, True)])
+def test_without_a_success_only_tasks_that_are_known_to_be_long_may_go_on(stream, usual, bound, is_kept):
+    measures = {"succeeded": 4, "runs": 4, f"runs<={bound}": 4, "ran": 4 * usual * 10**6}
+    stream.hashes["total"].update({f"shop.work\t{name}": number for name, number in measures.items()})
+    stream.each, stream.begun = lambda: {"running": [(int(stream.now - START), 2)]}, lambda _: {"shop.work"}
+    if is_kept:
+        stream.deploy()
+        assert stream.now - START <= 20
+    else:
+        assert "in 2 of 2 runs (before: 8.0 s a run), and none has succeeded" in str(stream.refusal())
+
+
 def test_a_slower_release_stays_with_both_times(stream):
     stream.count(A, succeeded=1000, runs=1000, ran=50 * 10**6)
     stream.each = lambda: {"succeeded": 5, "runs": 5, "ran": 2_500_000}
@@ -274,8 +286,12 @@ def test_a_record_that_cannot_be_read_is_a_note(stream):
         ({"state": "FAILURE", "error": "OSError: no"}, "failed: OSError: no"),
         ({"state": "STARTED"}, "took over 5 s"),
         (
-            {"state": "PENDING", "queue": "b", "consumed": ["a"]},
+            {"state": "PENDING", "queue": "b", "consumed": ["a"], "is_busy": True},
             "stays in queue b, from which no worker takes tasks",
+        ),
+        (
+            {"state": "PENDING", "queue": "a", "consumed": ["a"], "is_busy": False},
+            "did not begin, although the workers of queue a are idle",
         ),
     ],
 )
@@ -289,7 +305,9 @@ def test_smoke_tasks_must_succeed_after_the_last_worker(stream, end, said):
 
 
 def test_a_smoke_task_behind_other_tasks_is_a_warning(stream):
-    stream.ends = {"first": {"state": "PENDING", "id": "7c1e", "queue": "a", "consumed": ["a"]}}
+    stream.ends = {
+        "first": {"state": "PENDING", "id": "7c1e", "queue": "a", "consumed": ["a"], "is_busy": True}
+    }
     stream.deploy(smoke_tasks=[SmokeTask("first")])
     assert Release.linked(stream.machine.home) == B
     assert "`first` was not judged: it waits behind other tasks" in stream.trial.notes[-1]["message"]

@@ -17,6 +17,7 @@ from rabbitry.events import Result
 from rabbitry.hosts import releases, way_back
 from rabbitry.hosts.releases import ReleaseHistory, targets
 from rabbitry.messages import trial
+from rabbitry.smoke import proof
 from rabbitry.stack import absent
 from rabbitry.stack.environment import Environment
 from tests.unit.fake_record import FakeRedis
@@ -44,7 +45,7 @@ class Site:
         self.breaks = ""
         self.unproven = False
         self.ready: dict[str, int] = {}
-        self.said = ""
+        self.said, self.result, self.notes = "", proof.Result(), ()
         self.redis, self.judged, self.commands, self.reports = FakeRedis(), {}, {}, {}
         self.dies, self.failing = "", []
 
@@ -70,7 +71,7 @@ class Site:
             for name, pair in extra["rabbitry_pairs"].items():
                 self.told[name] = told(*self.told[name]["uses"], use(pair, "rollback", extra["rabbitry_run"]))
         notes = Fault("undid changes made by hand"), Fault("stays at release", kind="needs_deploy")
-        return playbooks.Run(playbook, 0.0, (), Path("log"), notes, self.judged)
+        return playbooks.Run(playbook, 0.0, (), Path("log"), (*notes, *self.notes), self.judged)
 
     def ask(self, call: Any, names: Any) -> dict[str, Any]:
         return {"web1": self.commands} if call.function == "commands_run" else self.reports
@@ -81,9 +82,10 @@ class Site:
             name: {"releases": {"app": one}, "broker": {"queues": queues}} for name, one in self.told.items()
         }
 
-    def prove(self, *_: Any, trusts_long_tasks: bool = True) -> None:
+    def prove(self, *_: Any, trusts_long_tasks: bool = True, **__: Any) -> proof.Result:
         if self.unproven and not (self.ready and trusts_long_tasks):
             raise StackError("no answer", "./inv logs")
+        return self.result
 
     def release(self, name: str) -> str:
         current = ReleaseHistory.read(self.told[name]).current
@@ -128,6 +130,24 @@ def test_a_deployment_tells_what_was_and_is_in_use(
     out, err = capsys.readouterr()
     assert "web2  aaaaaaaa  bbbbbbbb" in out
     assert "note: undid changes made by hand" in err and "stays at release" not in err
+
+
+@pytest.mark.parametrize("doubts", [[], ["`shop.report` did not end yet"]])
+def test_the_last_line_and_the_json_say_whether_a_release_is_proven(environment, site, capsys, doubts):
+    site.result = proof.Result(doubts)
+    deploy.deploy(environment)
+    assert capsys.readouterr().out.splitlines()[-1].startswith("not proven: `shop.report`") is bool(doubts)
+    deploy.deploy(environment, as_json=True)
+    uses = json.loads(capsys.readouterr().out)["uses"]
+    assert [one["proof"] for one in uses[:2]] == ["not proven" if doubts else "proven", None]
+
+
+@pytest.mark.parametrize("has_succeeded", [True, None, False])
+def test_a_smoke_task_may_wait_only_if_another_task_has_succeeded(environment, site, has_succeeded):
+    site.result, site.notes = proof.Result([], has_succeeded), [Fault("it waits", kind=deploy.SMOKE_WAITS)]
+    with pytest.raises(StackError, match="not proven") if has_succeeded is False else nullcontext() as caught:
+        deploy.deploy(environment)
+    assert site.release("web1") == "b" and (not caught or caught.value.exit_code == 4)
 
 
 def test_another_application_is_named(environment: Environment, site: Site) -> None:
@@ -297,6 +317,7 @@ def runs(ended=0, failed=0, running=0, overdue=0, change=0, required=()):
         "failed": failed,
         "running": running,
         "overdue": overdue,
+        "is_excused": False,
         "change": change,
         "required": required,
     }

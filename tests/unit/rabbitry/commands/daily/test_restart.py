@@ -11,6 +11,7 @@ import pytest
 
 from rabbitry.commands.daily import restart as command
 from rabbitry.errors import Fault, StackError
+from rabbitry.smoke.proof import Result
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Service, Stack
 from tests.unit.stack_document import document
@@ -44,7 +45,7 @@ def site(tmp_path, monkeypatch):
     monkeypatch.setattr(Stack, "load", lambda path: replace(one, hosts=tuple(hosts)))
     monkeypatch.setattr(command, "connect", SimpleNamespace(to=connection, enter=lambda hosts: None))
     monkeypatch.setattr(command, "alerts_silenced", lambda *_: nullcontext())
-    monkeypatch.setattr(command, "prove", lambda *_: site.steps.append("prove"))
+    monkeypatch.setattr(command, "prove", lambda *_: site.steps.append("prove") or Result())
     site.restart = lambda service: command.restart(Environment("prod", Path("prod.yml"), tmp_path), service)
     return site
 
