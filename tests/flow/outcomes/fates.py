@@ -145,8 +145,8 @@ def send(name, identifier):
     _, headers, body, kind = RAW[name]
     headers = {} if headers is None else {"task": name, "id": identifier, **headers}
     with app.producer_or_acquire() as producer:
-        options = {"content_type": f"application/{kind}", "content_encoding": "utf-8", "headers": headers}
-        producer.publish(body, exchange="", routing_key=app.conf.task_default_queue, **options)
+        options = {"content_type": f"application/{kind}", "content_encoding": "binary", "headers": headers}
+        producer.publish(body.encode(), exchange="", routing_key=app.conf.task_default_queue, **options)
 
 
 if __name__ == "__main__":

@@ -27,8 +27,14 @@ def tally(document):
 
 def check_probe(checkout, status):
     """RabbitMQ counts no message of `status` as unroutable, and a missing permission is a finding."""
-    counters = checkout.host.run("rabbitmqctl eval 'rabbit_global_counters:overview().'").out
-    assert {*re.findall(r"unroutable_\w+_total => (\d+)", counters)} == {"0"}
+
+    def unroutable():
+        counters = checkout.host.run("rabbitmqctl eval 'rabbit_global_counters:overview().'").out
+        return re.findall(r"unroutable_\w+_total => (\d+)", counters)
+
+    before = unroutable()
+    status()
+    assert before and unroutable() == before
     checkout.host.run("rabbitmqctl set_permissions -p app app '^$' '.*' '.*'")
     assert "celery/cannot_send" in [fault["slug"] for fault in status()["faults"]]
     checkout.host.run("rabbitmqctl set_permissions -p app app '.*' '.*' '.*'")

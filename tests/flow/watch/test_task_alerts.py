@@ -37,8 +37,10 @@ DECISIONS = {
     ],
     "stack_backup": {"at": "03:15", "command": f"test ! -e {BROKEN}/backup"},
     "stack_dead_letter_limit": LIMIT,
+    # It only fills the dead letters here, and its own alert would last an hour.
+    "stack_alerts": {"ignore": ["shop.renamed"]},
 }
-WITHIN, OVER_WITHIN, HEALTHY = 180, 180, 90
+WITHIN, OVER_WITHIN, HEALTHY = 180, 180, 600
 UNKNOWN = """\
 import shop, sys
 for _ in range(int(sys.argv[1])):
@@ -76,6 +78,7 @@ FAULTS = (
     Fault("celery/task_failing", "task shop.send_mail", 0),
     # Three runs, 20 s apart.
     Fault("beat/entry_failing", "entry sync-stock", 60),
+    Fault("celery/task_failing", "task shop.sync_stock", 60),
     Fault("beat/entry_overdue", "entry count-visits", 30),
     Fault("celery/new_dead_letters", "queue tasks.dead of app", 0),
     Fault("backup/not_copied", "stack-backup", 30),
@@ -104,7 +107,9 @@ def test_a_healthy_stack_sends_none(site: Watched) -> None:
     pause(HEALTHY, "tasks run, and two in a hundred mails fail")
     status = site.checkout.inv("status").out
     assert site.told() == [] and max(map(len, status.splitlines())) <= 120
-    assert re.search(r"nothing wrong.*shop.send_mail.*sync-stock.*stack-beat", status, re.S)
+    assert re.search(
+        r"no findings; [\d,]+ tasks succeeded.*shop.send_mail.*sync-stock.*stack-beat", status, re.S
+    )
     metrics = application.python(site.checkout.host, METRICS)
     assert re.search(
         r'^rabbitry_tasks_total\{app="app",task="shop.send_mail",state="succeeded"\} \d\d', metrics, re.M
