@@ -21,10 +21,12 @@ from rabbitry.errors import StackError, editing
 HERE = Path(__file__).resolve().parents[1]
 # The Ansible collection in an installed package, where Ansible finds it through Python's path.
 PACKAGED = HERE / "ansible_collections" / "rabbitry" / "stack"
-IS_INSTALLED = PACKAGED.is_dir()
+IS_PACKAGED = PACKAGED.is_dir()
 # The folder with the release's playbooks, roles, smoke tests and known problems.
-PRODUCT = PACKAGED if IS_INSTALLED else HERE
-COLLECTIONS = HERE if IS_INSTALLED else HERE / ".ansible" / "collections"
+PRODUCT = PACKAGED if IS_PACKAGED else HERE
+COLLECTIONS = HERE if IS_PACKAGED else HERE / ".ansible" / "collections"
+# An editable installation's command is `./inv` in its checkout, and the installed one elsewhere.
+IS_INSTALLED = IS_PACKAGED or (Path(sys.argv[0]).name == "rabbitry" and not Path.cwd().is_relative_to(HERE))
 # The file that marks a team's folder, and that tells Ansible to use the release's defaults.
 MARK = Path("inventory") / "rabbitry.yml"
 # The same for an installed package. It is in a folder without group_vars, which would override the inventory.
@@ -42,6 +44,9 @@ PAGE = re.compile(
 )
 # A program of Ansible in a hint. An installed command has it in its own environment, and not on PATH.
 ANSIBLE = re.compile(r"(?<![\w/.])(?:\.venv/bin/)?(ansible-(?:inventory|vault))(?= (?:-i|create) )")
+# The environment of `./inv`, which leaves a user's own .venv alone, and a program of it in a hint.
+VENV = ".ansible/venv" if Path(sys.prefix) == HERE / ".ansible/venv" else ".venv"
+CHECKOUT_TOOL = re.compile(r"(?<![\w/.])\.venv(?=/bin/(?:ansible-|pytest --whole))")
 
 
 @dataclass(frozen=True)
@@ -120,7 +125,7 @@ def for_this_installation(text: str) -> str:
         # The shell would run the file.
         text = text.replace("$EDITOR ", "nano " if shutil.which("nano") else "vi ")
     if not IS_INSTALLED:
-        return text
+        return CHECKOUT_TOOL.sub(VENV, text)
     text = ANSIBLE.sub(lambda program: shlex.quote(str(Path(sys.executable).with_name(program[1]))), text)
     return PAGE.sub(_page_without_clone, CALL.sub(_called, text))
 
@@ -130,7 +135,7 @@ def _page_without_clone(page: re.Match[str]) -> str:
     same on every machine and so may stand in a file for git; for any other, its path.
     """
     if not page["manual"]:
-        return str(PACKAGED / page[0])
+        return str(PRODUCT / page[0])
     if not (PRODUCT / "docs" / page["manual"]).is_file():
         return page[0]  # a file of the user's
     command = f"rabbitry help {page['manual']}"
@@ -153,7 +158,7 @@ def version() -> str:
 
 def installed_at() -> float:
     """When the package was installed, in seconds since 1970; 0 for a checkout."""
-    return PRODUCT.stat().st_ctime if IS_INSTALLED else 0
+    return PRODUCT.stat().st_ctime if IS_PACKAGED else 0
 
 
 def check_version(root: Path) -> None:

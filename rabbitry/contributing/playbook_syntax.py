@@ -24,7 +24,7 @@ def environment_after_check(
     """
     passed = passing(root, playbooks(root, names), environment)
     path = f"{STAND_IN}{os.pathsep}{environment['PATH']}"
-    return {**environment, "PATH": path, "CHECKED": "\n".join(passed)}
+    return {**environment, "PATH": path, "USUAL_PATH": environment["PATH"], "CHECKED": "\n".join(passed)}
 
 
 def playbooks(root: Path, names: Iterable[str]) -> list[str]:

@@ -11,15 +11,15 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import broker
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import PINS
 
 from rabbitry.errors import Fault
-from rabbitry.installation import IS_INSTALLED
+from rabbitry.installation import IS_PACKAGED, VENV
 from rabbitry.stack.environment import Environment
 
 NEWEST_BROKER = broker_image.NEWEST
-UPDATE = "uv tool upgrade rabbitry && ./inv up" if IS_INSTALLED else "git pull && ./inv up"
+UPDATE = "uv tool upgrade rabbitry && ./inv up" if IS_PACKAGED else "git pull && ./inv up"
 NEWER_PYTHON = (
     "uv tool upgrade --python 3.13 rabbitry"
-    if IS_INSTALLED
-    else "rm -r .venv && ./inv --list   # once `python3` is 3.12 or newer"
+    if IS_PACKAGED
+    else f"rm -r {VENV} && ./inv --list   # once `python3` is 3.12 or newer"
 )
 # What leads away from a pin that even the newest Rabbitry keeps.
 HINTS = {"rabbitmq-older-image": broker_image.REPLACE, "ansible-core-2.19": NEWER_PYTHON}

@@ -8,7 +8,6 @@ import re
 import shutil
 import subprocess
 import sys
-import tomllib
 import zipfile
 from pathlib import Path
 from typing import Any
@@ -16,7 +15,7 @@ from typing import Any
 import pytest
 import yaml
 
-from tests.support.repository import ROOT, files, load, text
+from tests.support.repository import ROOT, files, load
 
 pytestmark = pytest.mark.ci
 
@@ -157,11 +156,6 @@ def test_the_collection_has_what_galaxy_asks_for(found: Path) -> None:
         assert yaml.safe_load((role / "meta/main.yml").read_text())["galaxy_info"]["description"], role.name
     # Ansible takes the documentation of an action from the module of that name; no task names `from_disk`.
     assert names(found / "plugins/action") - names(found / "plugins/modules") == {"from_disk.py"}
-
-
-def test_an_installed_package_needs_what_the_checkout_needs() -> None:
-    wanted = [line for line in text(".config/requirements-run.in").splitlines() if line[0] != "#"]
-    assert tomllib.loads(text("pyproject.toml"))["project"]["dependencies"] == wanted
 
 
 @pytest.fixture

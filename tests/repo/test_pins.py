@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import sys
+import tomllib
 from datetime import UTC, date, datetime
 from importlib.metadata import packages_distributions
 from pathlib import Path
@@ -29,8 +30,16 @@ PLACES = {
 DEBIAN = {"13": "trixie", "14": "forky"}
 # The first major version of each action that runs in a version of Node.
 ACTIONS = {"24": {"actions/checkout": 5, "actions/upload-artifact": 6}}
-RUN = ".config/requirements-run.in"
-LOCK_INPUTS = [path for path in files() if path.match(".config/*.in") or path.match("locks/*.in")]
+PROJECT = tomllib.loads(text("pyproject.toml"))["project"]
+RUN, DEV = ".config/requirements-run.txt", ".config/requirements-dev.txt"
+# {lock: the lines that it is made from}
+LOCKS = {
+    RUN: PROJECT["dependencies"],
+    DEV: PROJECT["dependencies"] + PROJECT["optional-dependencies"]["dev"],
+    **{
+        str(path.with_suffix(".txt")): text(path).splitlines() for path in files() if path.match("locks/*.in")
+    },
+}
 # What the controller imports without an upper bound, and why. All come with ansible-core.
 UNBOUNDED = {
     "cryptography": "each release is a major one, and only the newest gets security fixes",
@@ -51,7 +60,7 @@ def test_the_applications_image_has_the_pinned_debian() -> None:
 
 
 def test_each_locked_ansible_is_a_pin() -> None:
-    locked = re.findall(r"^ansible-core==(\d+\.\d+)", text(".config/requirements-run.txt"), re.M)
+    locked = re.findall(r"^ansible-core==(\d+\.\d+)", text(RUN), re.M)
     assert set(locked) == {one.release for one in PINS if one.what == "ansible-core"}
 
 
@@ -104,9 +113,9 @@ def test_doctor_warns_of_the_ended_pins_that_a_stack_uses(tmp_path: Path) -> Non
     assert warned("2026-12-01") == [] and len(warned("2099-01-01")) == 3
 
 
-def requirements(path: Path | str) -> list[Requirement]:
+def requirements(lines: list[str]) -> list[Requirement]:
     """The requirements of a lock, or of its input."""
-    return [Requirement(line.removesuffix("\\")) for line in text(path).splitlines() if line[:1].isalpha()]
+    return [Requirement(line.removesuffix("\\")) for line in lines if line[:1].isalpha()]
 
 
 def test_each_dependency_has_an_upper_bound_or_a_reason() -> None:
@@ -123,19 +132,20 @@ def test_each_dependency_has_an_upper_bound_or_a_reason() -> None:
     used = {
         canonicalize_name(one) for name in imported - sys.stdlib_module_names for one in owners.get(name, ())
     }
-    declared = requirements(RUN)
+    used.discard("rabbitry")  # of an editable installation
+    declared = requirements(LOCKS[RUN])
     bounded = {one.name for one in declared if any(part.operator == "<" for part in one.specifier)}
     assert (used | {one.name for one in declared}) - bounded == set(UNBOUNDED)
 
 
-@pytest.mark.parametrize("path", LOCK_INPUTS, ids=str)
-def test_a_lock_meets_the_bounds_of_its_input(path: Path) -> None:
-    locked = requirements(path.with_suffix(".txt"))
+@pytest.mark.parametrize("path", LOCKS)
+def test_a_lock_meets_the_bounds_of_its_input(path: str) -> None:
+    locked = requirements(text(path).splitlines())
     for minor in range(11, 16):
         python = {"python_version": f"3.{minor}", "python_full_version": f"3.{minor}.0"}
         pins, wanted = (
             [one for one in listed if not one.marker or one.marker.evaluate(python)]
-            for listed in (locked, requirements(path))
+            for listed in (locked, requirements(LOCKS[path]))
         )
         versions = {canonicalize_name(one.name): str(one.specifier).removeprefix("==") for one in pins}
         assert [
@@ -143,6 +153,13 @@ def test_a_lock_meets_the_bounds_of_its_input(path: Path) -> None:
         ] == []
 
 
+def test_the_tools_change_no_version_that_the_commands_run_with() -> None:
+    run, dev = (
+        {(one.name, one.specifier) for one in requirements(text(lock).splitlines())} for lock in (RUN, DEV)
+    )
+    assert {pin for pin in dev if pin[0] in dict(run)} == run
+
+
 def test_the_collection_asks_for_the_ansible_that_the_package_asks_for() -> None:
-    package = next(one for one in requirements(RUN) if one.name == "ansible-core")
+    package = next(one for one in requirements(LOCKS[RUN]) if one.name == "ansible-core")
     assert package.specifier == load("meta/runtime.yml")["requires_ansible"]

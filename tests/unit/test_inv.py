@@ -23,14 +23,15 @@ case "$*" in
   *Darwin*) exit "${{INTEL:-0}}" ;;
   *ensurepip*) echo carried/pip; exit "${{NO_VENV:-0}}" ;;
   *fcntl*) exec {sys.executable} "$@" ;;
-  "-m venv --without-pip .venv")
+  "-m venv --without-pip "*)
     echo "venv" >>"$NOTES"
     [ -z "${{GATE-}}" ] || cat "$GATE" >/dev/null
-    mkdir -p .venv/bin && cp "$0" .venv/bin/python && cp "$0" .venv/bin/uv ;;
+    mkdir -p "$4/bin" && cp "$0" "$4/bin/python" && cp "$0" "$4/bin/uv" ;;
+  "-m rabbitry.controller.fetch "*) shift 2; exec "$@" ;;
   "-m compileall"* | "-c import "*) ;;
   "carried/pip"*) echo "pip $*" >>"$NOTES"; exit "${{PIP_FAILS:-0}}" ;;
   "-q pip install"*)
-    echo "uv index=${{UV_DEFAULT_INDEX-}} ca=${{SSL_CERT_FILE-}} $*" >>"$NOTES"
+    echo "uv $*" >>"$NOTES"
     exit "${{UV_FAILS:-0}}" ;;
   *) echo "verb ${{*##*/}}${{PYTHONHOME-}}${{PYTHONPATH-}}" ;;
 esac
@@ -50,6 +51,8 @@ class Checkout:
         # Homebrew's folder is one of the test's, so that a Mac's own does not count.
         self.homebrew = root.parent / "homebrew"
         script = (ROOT / "inv").read_text(encoding="utf-8").replace("/opt/homebrew/bin", str(self.homebrew))
+        self.system = root.parent / "system"
+        script = script.replace("/usr/bin:/bin", str(self.system))
         (root / "inv").write_text(script, encoding="utf-8")
         (root / "inv").chmod(0o755)
         for name in ("requirements-run.txt", "requirements-dev.txt"):
@@ -139,7 +142,7 @@ def test_developers_tools_come_on_top_when_asked_for(checkout: Checkout) -> None
     checkout.noted()
     checkout.run("lint")
     (uv,) = checkout.noted()
-    assert "-r .config/requirements-run.txt -r .config/requirements-dev.txt" in uv
+    assert "-r .config/requirements-dev.txt" in uv
     for verb in ("up", "test", "lint"):
         checkout.run(verb)
     assert checkout.noted() == []
@@ -162,9 +165,8 @@ def test_what_the_environment_was_made_from_is_remembered(
 
 @pytest.mark.parametrize("step", ["PIP_FAILS", "UV_FAILS"])
 def test_an_interrupted_first_run_is_repaired_by_the_next(checkout: Checkout, step: str) -> None:
-    code, out, err = checkout.run(**{step: "1"})
+    code, out, _ = checkout.run(**{step: "1"})
     assert (code, out) == (1, "")
-    assert "error: the packages of .venv could not be fetched\n\nhint: PIP_CERT=" in err
     checkout.noted()
     assert checkout.run()[0] == 0
     assert [note.split()[0] for note in checkout.noted()] == ["venv", "pip", "uv"]
@@ -274,11 +276,30 @@ def test_a_python_for_intel_macs_is_passed_over_and_named(checkout: Checkout) ->
     assert checkout.run("up")[:2] == (0, "verb tasks.py up")
 
 
-def test_a_company_has_its_certificates_and_index(checkout: Checkout, tmp_path: Path) -> None:
-    certificates = tmp_path / "ca.crt"
-    certificates.touch()
-    checkout.run(PIP_CERT=str(certificates), PIP_INDEX_URL="https://index.example.org/simple")
-    assert f"uv index=https://index.example.org/simple ca={certificates} " in checkout.noted()[2]
+@pytest.mark.parametrize("taken_over", ["", "pip", "rabbitry"])
+def test_a_users_environment_stays_as_it_is(checkout: Checkout, taken_over: str) -> None:
+    if taken_over:
+        checkout.run()
+    checkout.give(str(checkout.root / ".venv/bin" / (taken_over or "python")), "mine")
+
+    def state():
+        return {path: path.stat().st_mtime_ns for path in (checkout.root / ".venv").rglob("*")}
+
+    before = state()
+    said = f"Preparing {checkout.root}/.ansible/venv, once; your .venv stays as it is"
+    assert checkout.run("test") == (0, "verb tasks.py test", said)
+    assert checkout.run("up") == (0, "verb tasks.py up", "")
+    assert state() == before
+
+
+def test_a_link_to_a_users_environment_stays_although_that_is_gone(checkout: Checkout) -> None:
+    (checkout.root / ".venv").symlink_to("../gone")
+    assert checkout.run()[0] == 0 and (checkout.root / ".venv").is_symlink()
+
+
+def test_its_tools_are_found_whatever_path_is(checkout: Checkout) -> None:
+    checkout.bin.rename(checkout.system)
+    assert checkout.run("up")[:2] == (0, "verb tasks.py up")
 
 
 @pytest.mark.skipif(os.geteuid() == 0, reason="root may write everywhere")

@@ -22,11 +22,11 @@ TEXTS = {
 
 @pytest.mark.parametrize("text", TEXTS)
 def test_a_hint_is_for_the_command_that_runs(text: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(installation, "VENV", ".venv")
     assert installation.for_this_installation(text) == text
     monkeypatch.setattr(installation, "IS_INSTALLED", True)
-    monkeypatch.setattr(installation, "PACKAGED", Path("/site"))
     monkeypatch.setattr(installation.shutil, "which", lambda name: f"/home/me/.local/bin/{name}")
-    assert installation.for_this_installation(text) == TEXTS[text]
+    assert installation.for_this_installation(text) == TEXTS[text].replace("/site", str(installation.PRODUCT))
 
 
 def test_the_release_that_a_folder_asks_for_is_installed_from_where_this_one_came(
