@@ -2,10 +2,16 @@
 
 from __future__ import annotations
 
+import atexit
+import compileall
+import gc
 import importlib
+import itertools
 import os
 import shutil
 import sys
+import sysconfig
+from collections import Counter
 from collections.abc import Generator
 from pathlib import Path
 from typing import Any
@@ -16,19 +22,32 @@ REPOSITORY = Path(__file__).resolve().parents[1]
 COLLECTIONS = REPOSITORY / ".ansible" / "collections"
 LINK = COLLECTIONS / "ansible_collections" / "rabbitry" / "stack"
 
-if not LINK.exists():  # `inv` makes it too; a bare pytest has not asked `inv`
+if not LINK.is_dir():  # `inv` makes it too; a bare pytest has not asked `inv`
     LINK.parent.mkdir(parents=True, exist_ok=True)
+    LINK.unlink(missing_ok=True)  # some programs unpack a link as a file
     LINK.symlink_to("../../../..")
     importlib.invalidate_caches()  # Python remembers that the folder was missing
 sys.path[:0] = [str(REPOSITORY), str(COLLECTIONS)]
+# Many images set this; each Python that a test starts would compile all that it imports.
+os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+sys.dont_write_bytecode = False
+# Most objects come from imports and the collection, and stay: searching them for garbage is lost time.
+gc.set_threshold(50_000)
+atexit.register(gc.freeze)
+importlib.import_module("tests.support.requirements").check(REPOSITORY)
 
-from rabbitry.report import complete_commands  # noqa: E402 - it is importable only from here on
+from rabbitry.contributing.test import PLAIN, STACK  # noqa: E402 - it is importable only from here on
+from rabbitry.report import complete_commands  # noqa: E402 - the same
 from tests.support import evidence, images  # noqa: E402 - the same
 from tests.support.hosts import Host  # noqa: E402 - the same
 from tests.support.isolation import isolated  # noqa: E402 - the same
 from tests.support.lived_in.watch import WATCH  # noqa: E402 - the same
 
 FAILED_STEP = pytest.StashKey[dict[str, str]]()
+HEEDS_WARNINGS = pytest.StashKey[bool]()
+WITHOUT_HOSTS = tuple(f"tests/{suite}/" for suite in PLAIN)
+OF_APPLICATIONS = ("amqp", "billiard", "celery", "click", "dateutil", "kombu", "redis", "vine")
+NUMBERS = itertools.count()
 # The threads are those of pytest-xdist and of other tests. On a test host this warning counts.
 FORK_BESIDE_THREADS = pytest.mark.filterwarnings("ignore:This process .* multi-threaded:DeprecationWarning")
 
@@ -63,14 +82,30 @@ def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "root(why): its subject is what only root may do; skipped for others")
     config.stash[FAILED_STEP] = {}
     WATCH.on = True
+    # A bare `pytest` runs what `./inv test` runs without hosts.
+    if config.args_source is config.ArgsSource.TESTPATHS and not (
+        config.option.keyword or config.option.whole
+    ):
+        config.option.markexpr = config.option.markexpr or "not ci"
     wants_hosts = config.getoption("--require-hosts") and config.getoption("--account") != "ordinary"
     if wants_hosts and (reason := images.why_not_built()):
         raise pytest.UsageError(f"--require-hosts: {reason}")
 
 
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """An application writes no bytecode, and uv installs none: each test's would compile Celery anew."""
+    if not hasattr(session.config, "workerinput"):
+        for name in OF_APPLICATIONS:
+            compileall.compile_dir(Path(sysconfig.get_path("purelib"), name), quiet=2)
+
+
 def pytest_itemcollected(item: pytest.Item) -> None:
-    """Of the suites with test hosts, a plain `./inv test` has only `flow`."""
-    if item.get_closest_marker("hosts") and not item.nodeid.startswith("tests/flow/"):
+    """What a plain `./inv test` does not collect is in the shard `ci`."""
+    is_quick = not (item.get_closest_marker("long") or item.get_closest_marker("ci"))
+    # Other tests also run earlier releases of ours, whose warnings nobody can mend.
+    item.stash[HEEDS_WARNINGS] = is_quick and item.nodeid.startswith("tests/flow/")
+    is_plain = item.nodeid.startswith(WITHOUT_HOSTS) and not item.get_closest_marker("hosts")
+    if not is_plain and not item.nodeid.startswith(f"tests/{STACK}::"):
         item.add_marker("ci")
     item.add_marker(FORK_BESIDE_THREADS)
 
@@ -94,6 +129,11 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
             item.add_marker(pytest.mark.skip(reason=reason))
 
 
+def pytest_collection_finish() -> None:
+    gc.freeze()
+
+
+@pytest.hookimpl(optionalhook=True)
 def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> Any:
     if config.getoption("dist") != "loadscope":
         return None
@@ -109,6 +149,12 @@ def no_inherited_options() -> None:
     os.environ["EDITOR"] = "vi"  # without it, hints name an editor of the machine
 
 
+@pytest.fixture
+def tmp_path(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """As pytest's own, which lists the folders of all earlier tests to find a name."""
+    return tmp_path_factory.mktemp(f"test_{next(NUMBERS)}", numbered=False)
+
+
 @pytest.fixture(autouse=True)
 def no_environment_selected() -> Generator[None]:
     """A command selects its environment for its whole process, which the tests share."""
@@ -119,20 +165,18 @@ def no_environment_selected() -> Generator[None]:
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
     """A test without hosts, with its fixtures, neither sees nor touches what is on this machine."""
-    if item.get_closest_marker("hosts") or not item.nodeid.startswith(("tests/unit/", "tests/repo/")):
+    if item.get_closest_marker("hosts") or not item.nodeid.startswith(WITHOUT_HOSTS):
         return (yield)
     with isolated(*_programs(item)):
         return (yield)
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
-    if (mark := item.get_closest_marker("root")) and os.geteuid():
-        pytest.skip(mark.args[0])
+    if item.get_closest_marker("root") and os.geteuid():
+        pytest.skip("their subject is what only root may do")
     if missing := [name for name in _programs(item) if not shutil.which(name)]:
         pytest.skip(f"{missing[0]} is not installed")
-    # Other tests also run earlier releases of ours, whose warnings nobody can mend.
-    is_default = not (item.get_closest_marker("long") or item.get_closest_marker("ci"))
-    WATCH.filters = item.config.getini("filterwarnings") if is_default else ()
+    WATCH.filters = item.config.getini("filterwarnings") if item.stash[HEEDS_WARNINGS] else ()
     if item.get_closest_marker("steps") and (failed := item.config.stash[FAILED_STEP].get(_sequence(item))):
         pytest.skip(f"builds on {failed}, which failed")
 
@@ -169,9 +213,10 @@ def pytest_runtest_makereport(
 
 
 def pytest_terminal_summary(terminalreporter: Any) -> None:
-    if terminalreporter.stats.get("skipped") and (reason := images.why_not_built()):
-        terminalreporter.section("left out")
-        terminalreporter.write_line(f"Everything that needs test hosts: {reason}")
+    """One line for each reason of skipping."""
+    reasons = Counter(report.longrepr[2] for report in terminalreporter.stats.get("skipped", ()))
+    for reason, count in reasons.most_common():
+        terminalreporter.write_line(f"{count} skipped: {reason.removeprefix('Skipped: ')}")
 
 
 def _programs(item: pytest.Item) -> list[str]:

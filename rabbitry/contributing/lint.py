@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import shlex
 import shutil
+import sys
 import time
 from collections.abc import Sequence
 from pathlib import Path
 
 from rabbitry import report
 from rabbitry.contributing import playbook_syntax
+from rabbitry.contributing.repository import all_files, changed_files
 from rabbitry.controller import programs
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import ROOT
@@ -86,18 +88,18 @@ def commands(root: Path, names: Sequence[str]) -> dict[str, list[str]]:
 
 def _find_or_install_actionlint() -> bool:
     """Whether actionlint can be started. Its makers have no package on PyPI, so where it is missing,
-    micromamba installs conda-forge's build into .venv; StackError if that fails.
+    micromamba installs conda-forge's build into this environment; StackError if that fails.
     """
     if shutil.which("actionlint", path=programs.tools()["PATH"]):
         return True
     if not shutil.which("micromamba"):
         return False
-    folder = ROOT / ".venv" / "actionlint"
+    folder = Path(sys.prefix, "actionlint")
     command = ["micromamba", "create", "--yes", "--prefix", str(folder), "--override-channels"]
     command += ["--channel", "conda-forge", ACTIONLINT]
     if programs.run(command).code:
         raise StackError(f"micromamba cannot install `{ACTIONLINT}`", shlex.join(command))
-    (ROOT / ".venv/bin/actionlint").symlink_to(folder / "bin/actionlint")
+    Path(sys.prefix, "bin/actionlint").symlink_to(folder / "bin/actionlint")
     return True
 
 
@@ -118,42 +120,3 @@ def _is_shell(path: Path) -> bool:
     with path.open("rb") as stream:
         first = stream.readline(80)
     return first.startswith(b"#!") and first.split()[0].rpartition(b"/")[2] in (b"sh", b"bash")
-
-
-# What git calls the main branch of `origin`, whatever its name is.
-MAIN = "origin/HEAD"
-MADE_HERE = (".ansible", ".git", ".state", ".venv")
-
-
-def changed_files(root: Path) -> list[str]:
-    """Return the files that this branch has changed or added since it left origin's main branch, whether
-    committed or not.
-
-    StackError where git does not know that.
-    """
-    left = _git(root, "merge-base", "HEAD", MAIN).strip()
-    differing = _git(root, "diff", "--relative", "--name-only", "--diff-filter=d", "-z", left)
-    new = _git(root, "ls-files", "--others", "--exclude-standard", "-z")
-    return _files(root, differing + new)
-
-
-def all_files(root: Path) -> list[str]:
-    """Every file that git would commit; where there is no git, every file but those that `inv` makes."""
-    try:
-        return _files(root, _git(root, "ls-files", "--cached", "--others", "--exclude-standard", "-z"))
-    except StackError:
-        parts = [part for part in root.iterdir() if part.name not in MADE_HERE]
-        paths = [path for part in parts for path in (part, *part.rglob("*"))]
-        return sorted(str(path.relative_to(root)) for path in paths if path.is_file())
-
-
-def _git(root: Path, *words: str) -> str:
-    answer = programs.run(["git", *words], folder=root)
-    if answer.code:
-        reason = answer.lines[0] if answer.lines else f"status {answer.code}"
-        raise StackError(f"`git {' '.join(words)}` failed: {reason}")
-    return answer.output
-
-
-def _files(root: Path, names: str) -> list[str]:
-    return sorted({name for name in names.split("\0") if name and (root / name).is_file()})

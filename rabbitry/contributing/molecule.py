@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 import sys
 import time
 from collections.abc import Callable, Sequence
@@ -32,6 +33,8 @@ LINE = re.compile(r"^(?:INFO|WARNING|ERROR|CRITICAL)\s+\[\S+ > (\w+)\] (Execut\w
 # A scenario that takes longer hangs.
 TIMEOUT = 1200
 MOST_LINES = 40
+# Molecule itself finds the shared configuration only beside a .git.
+MOLECULE = ("molecule", "--base-config", str(ROOT / ".config/molecule/config.yml"))
 Tell = Callable[[str], None]
 
 
@@ -117,6 +120,8 @@ def molecule(role: str = "", scenario: str = "", platform: str = "", keep: bool 
     --keep: leave the test host running
     """
     runs = molecule_scenarios.choose(role, scenario, platform)
+    if code := programs.call([sys.executable, "-m", "tests.molecule.instance", "check"], folder=ROOT):
+        return code
     outcomes = []
     for run in runs:
         report.note(str(run))
@@ -142,8 +147,8 @@ def execute(run: Run, *, keep: bool = False, tell: Tell = lambda text: None) -> 
         # If this process is killed, the next run sees that by its id and removes the host.
         "RABBITRY_OWNER": "0" if keep else str(os.getpid()),
     }
-    tests = ["molecule", "test", "--scenario-name", run.scenario, "--destroy", "never" if keep else "always"]
-    begin = [["molecule", "destroy", "--scenario-name", run.scenario]] if keep else []
+    tests = [*MOLECULE, "test", "--scenario-name", run.scenario, "--destroy", "never" if keep else "always"]
+    begin = [[*MOLECULE, "destroy", "--scenario-name", run.scenario]] if keep else []
     with outcome.log.open("w", encoding="utf-8") as log:
 
         def hear(line: str) -> None:
@@ -181,4 +186,5 @@ def _enter(run: Run, folder: Path) -> str:
     variables = f"RABBITRY_PLATFORM={run.platform} MOLECULE_EPHEMERAL_DIRECTORY={folder}"
     program = Path(sys.executable).with_name("molecule")
     path = f"PATH={program.parent}:$PATH"
-    return f"cd roles/{run.role} && {path} {variables} molecule login --scenario-name {run.scenario}"
+    login = shlex.join([*MOLECULE, "login", "--scenario-name", run.scenario])
+    return f"cd roles/{run.role} && {path} {variables} {login}"

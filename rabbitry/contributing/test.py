@@ -14,11 +14,13 @@ from rabbitry.stack.environment import ROOT
 
 # Suites that need only Python; the others start test hosts.
 PLAIN = ("unit", "repo")
+# The one file with a test host that the default run has. All other hosts are in the shard `ci`, or long.
+STACK = "flow/team/test_ordinary_user.py"
 NO_TESTS_RAN = 5
 OPENING = """\
-On two cores this takes 8 to 18 minutes, or 2 to 6 without Docker. The first run also builds the images
-of the test hosts. A test that sets up a host prints nothing for a minute or two.
-Left out: what only maintainers need, such as older releases and molecule (./inv test --shard ci),
+On two cores this takes about 5 minutes, or 2 to 3 without Docker. The first run also builds the image
+of the test host, whose set-up prints nothing for a minute or two.
+Left out: further hosts, older releases, molecule and other slow tests (./inv test --shard ci),
 and the long tests of each suite (./inv test --shard list).
 """
 
@@ -30,7 +32,7 @@ def suites() -> list[str]:
 
 
 def test(suite: str = "", verbose: bool = False, shard: str = "") -> int:
-    """Run all tests of one suite, or the quick ones of `unit`, `repo` and `flow`; returns pytest's exit code.
+    """Run all tests of one suite, or the quick ones with one real stack; returns pytest's exit code.
 
     If a suite is named, it fails when its test hosts cannot be started; otherwise such tests are skipped.
 
@@ -61,7 +63,7 @@ def test(suite: str = "", verbose: bool = False, shard: str = "") -> int:
     if suite:
         return parts.pytest(suite, [])
     report.line(OPENING)
-    return _pytest(known, ["-m", f"not {shards.CI}"], verbose)
+    return _pytest([*PLAIN, STACK], ["-m", f"not {shards.CI}"], verbose)
 
 
 def _pytest(names: list[str], further: list[str], verbose: bool) -> int:

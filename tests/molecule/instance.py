@@ -6,6 +6,7 @@ FILE is molecule's list of instances; beside it lie the key and the known host t
 from __future__ import annotations
 
 import os
+import shutil
 import sys
 from pathlib import Path
 
@@ -20,6 +21,16 @@ from tests.support.wait import wait_until
 ADDRESS = "127.0.0.1"
 HOST_KEY = "cat /etc/ssh/ssh_host_ed25519_key.pub"
 SSHD = "mkdir -p /run/sshd && exec /usr/sbin/sshd"
+
+
+def check() -> None:
+    """End with one sentence if this machine cannot have test hosts."""
+    reason = images.why_not_built()
+    if not reason and not shutil.which("ssh-keygen"):
+        reason = "ssh is not installed: sudo apt-get install openssh-client"
+    if reason:
+        missing, _, hint = reason.partition(": ")
+        sys.exit(f"error: molecule starts its hosts in Docker, and {missing}\n\nhint: {hint}")
 
 
 def create(platform: str, file: Path) -> None:
@@ -81,7 +92,10 @@ def _open_ssh(host: Host, public: str, known_hosts: Path) -> int:
 
 if __name__ == "__main__":
     match sys.argv[1:]:
+        case ["check"]:
+            check()
         case ["create", platform, file]:
+            check()
             create(platform, Path(file))
         case ["destroy", file]:
             destroy(Path(file))

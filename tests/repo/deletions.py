@@ -39,8 +39,9 @@ def _below(node: ast.AST, function: str) -> Iterator[str]:
 
 def _deletes(node: ast.AST) -> bool:
     if isinstance(node, ast.Attribute):  # also without a call, as a callback
-        is_gate = ast.unparse(node.value).rpartition(".")[2] == "gate"
-        return not is_gate and (node.attr in CALLS or ast.unparse(node) in QUALIFIED)
+        owner = getattr(node.value, "id", "")
+        is_gate = "gate" in (owner, getattr(node.value, "attr", ""))
+        return not is_gate and (node.attr in CALLS or f"{owner}.{node.attr}" in QUALIFIED)
     if isinstance(node, ast.ImportFrom):
         return node.module in ("os", "shutil") and any(
             name.name in CALLS or f"{node.module}.{name.name}" in QUALIFIED for name in node.names

@@ -6,7 +6,7 @@ import ast
 import functools
 from pathlib import Path
 
-from tests.support.repository import python_files, text
+from tests.support.repository import python_files, syntax
 
 COLLECTION = "ansible_collections.rabbitry.stack"
 
@@ -15,7 +15,7 @@ COLLECTION = "ansible_collections.rabbitry.stack"
 def imports(path: Path, types: bool = True, functions: bool = True) -> frozenset[str]:
     """Return the full names of what a file imports, on request without what only types or functions need."""
     found = set()
-    waiting: list[ast.AST] = [ast.parse(text(path))]
+    waiting: list[ast.AST] = [syntax(path)]
     while waiting:
         node = waiting.pop()
         if isinstance(node, ast.Import):
@@ -27,7 +27,7 @@ def imports(path: Path, types: bool = True, functions: bool = True) -> frozenset
         elif isinstance(node, ast.If) and not types and ast.unparse(node.test).endswith("TYPE_CHECKING"):
             waiting += node.orelse
         elif functions or not isinstance(node, (ast.FunctionDef, ast.AsyncFunctionDef)):
-            waiting += ast.iter_child_nodes(node)
+            waiting += (child for child in ast.iter_child_nodes(node) if not isinstance(child, ast.expr))
     return frozenset(found)
 
 

@@ -12,7 +12,7 @@ from ansible.plugins.inventory import BaseInventoryPlugin
 from ansible.plugins.lookup import LookupBase
 from ansible.plugins.vars import BaseVarsPlugin
 
-from tests.support.repository import ROOT
+from tests.support.repository import ROOT, syntax
 
 # Despite their underscore, these are the API that Ansible gives its own plugins and those of collections.
 PLUGIN_API = {
@@ -78,7 +78,7 @@ def test_no_file_uses_a_private_part() -> None:
         source, name = path.read_text(encoding="utf-8"), path.relative_to(ROOT)
         # The others get none of Ansible's objects, unless they import it.
         is_plugin = name.parts[0] == "plugins" and name.parts[1] != "module_utils"
-        if is_plugin or imported(ast.parse(source)):
+        if is_plugin or imported(syntax(name)):
             found += [f"{name} {offence}" for offence in offences(source)]
     assert found == []
 

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from tests.repo.imports import COLLECTION, imports, loads
-from tests.support.repository import ROOT, python_files, text
+from tests.support.repository import ROOT, nodes, python_files
 
 SHARED = (f"{COLLECTION}.plugins.module_utils",)
 HOST_SIDE = ("ansible.module_utils", *SHARED)
@@ -165,7 +165,7 @@ def test_only_the_report_prints() -> None:
     printing = {
         path
         for path in python_files("rabbitry/", "tasks.py")
-        for node in ast.walk(ast.parse(text(path)))
+        for node in nodes(path)
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id == "print"
     }
     assert printing <= {PRINTER}

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import re
 
-import pytest
 from invoke.collection import Collection
 
 import tasks
 from rabbitry.cli.command import own_and_passed_on, with_option_names
 from rabbitry.doctor.entries import entries
-from tests.support.repository import ROOT, files, text
+from tests.support.repository import ROOT, files, for_each, text
 
 PAGES = [path for path in files() if path.suffix == ".md" and path.parts[0] != "tests"]
 PAGES += [path for path in files() if path.parts[:2] == ("examples", "team") and path.suffix != ".md"]
@@ -26,7 +25,7 @@ def calls(page: str) -> list[str]:
     return CALL.findall(text(page)) + (INSTALLED_CALL.findall(text(page)) if page in INSTALLED else [])
 
 
-@pytest.mark.parametrize("page", PAGES, ids=str)
+@for_each(PAGES)
 def test_its_commands_have_their_verbs_and_options(page: str) -> None:
     unknown = []
     for call in calls(page):

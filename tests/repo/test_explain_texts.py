@@ -8,6 +8,7 @@ import pytest
 
 from rabbitry.commands.diagnosis import explain
 from rabbitry.doctor.entries import entries
+from tests.support.repository import for_each
 from tests.support.repository import text as text_of
 
 KILLED = "[ERROR/MainProcess] Process 'ForkPoolWorker-5' pid:77 exited with 'signal 9 (SIGKILL)'"
@@ -132,7 +133,7 @@ def quoted_messages(page: str) -> list[str]:
     return [span for span in printed if explain.COMMONPLACE.sub("", span.lower()).strip()]
 
 
-@pytest.mark.parametrize("slug", PAGES)
+@for_each(PAGES)
 def test_each_text_that_a_page_speaks_of_is_recognised(slug: str) -> None:
     def found(text: str) -> list[str]:
         return [match.entry.slug for match in explain.rank(text.replace("…", "x1"), entries())]

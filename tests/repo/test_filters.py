@@ -8,11 +8,13 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from ansible_collections.rabbitry.stack.plugins.filter.stack import FILTERS
 
 from tests.support.repository import ROOT, load
 
 
+@pytest.mark.ci
 def test_ansible_explains_each_filter() -> None:
     program = str(Path(sys.executable).with_name("ansible-doc"))
     command = [program, "-t", "filter", "--json", *(f"rabbitry.stack.{name}" for name in FILTERS)]
@@ -40,6 +42,7 @@ def test_each_deprecated_filter_is_deprecated_for_ansible() -> None:
     assert load("meta/runtime.yml")["plugin_routing"]["filter"].keys() == pages
 
 
+@pytest.mark.ci
 def test_ansible_runs_a_deprecated_filter_and_warns_of_that_one_alone(tmp_path: Path) -> None:
     text = "{{ [] | rabbitry.stack.app_vhosts }} {{ ['redis'] | rabbitry.stack.shared_tag([]) }}"
     command = [Path(sys.executable).with_name("ansible"), "localhost", "-m", "debug", "-a", f'msg="{text}"']

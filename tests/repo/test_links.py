@@ -5,9 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-import pytest
-
-from tests.support.repository import ROOT, files, text
+from tests.support.repository import ROOT, files, for_each, text
 
 PAGES = [path for path in files() if path.suffix == ".md" and path.parts[0] != "tests"]
 LINK = re.compile(r"\]\((?!https?:|mailto:)([^)#\s]*)#?([^)\s]*)\)")
@@ -23,7 +21,7 @@ def anchors(page: Path) -> set[str]:
     return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
-@pytest.mark.parametrize("page", PAGES, ids=str)
+@for_each(PAGES)
 def test_its_links_lead_to_files_and_headings(page: Path) -> None:
     broken = []
     for name, anchor in LINK.findall(prose(page)):

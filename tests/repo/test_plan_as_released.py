@@ -17,7 +17,7 @@ import pytest
 import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils import layout
 
-from tests.support.repository import ROOT, files
+from tests.support.repository import ROOT, files, needs_history
 
 pytestmark = pytest.mark.ci
 
@@ -99,6 +99,7 @@ def given(
     )
     (inventory / "group_vars/shop.yml").write_text(variables)
     if released:
+        needs_history(RELEASE)
         command = ["git", "show", f"{RELEASE}:inventory/group_vars/all/wiring.yml"]
         (inventory / "group_vars/all/wiring.yml").write_bytes(subprocess.check_output(command, cwd=ROOT))
     # As the hosts of that release say of each application.

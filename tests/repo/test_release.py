@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 import tomllib
 
-from tests.support.repository import ROOT, files, load, text
+from rabbitry.contributing.repository import TOP, git
+from tests.support.released.version import RELEASES
+from tests.support.repository import ROOT, files, load, needs_history, text
 
 # Housekeeping of tools: nobody looks for them by reading.
 UNMENTIONED = {
@@ -30,6 +32,11 @@ def test_versions_agree() -> None:
 def test_contributing_names_everything_at_the_top() -> None:
     top = {path.parts[0] for path in files()} - UNMENTIONED
     assert sorted(name for name in top if name not in text("docs/contributing/structure.md")) == []
+
+
+def test_nothing_is_committed_at_the_top_that_tests_and_linters_pass_over() -> None:
+    needs_history(RELEASES[-1])
+    assert set(git(ROOT, "ls-tree", "--name-only", "HEAD").splitlines()) == set(TOP)
 
 
 def test_the_first_screen_of_readme_has_the_commands_to_run_and_to_test() -> None:

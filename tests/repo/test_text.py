@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive import IGNORED_DIRECTORIES
 
-from tests.support.repository import ROOT, files, python_files, text
+from tests.support.repository import ROOT, files, nodes, python_files, syntax, text
 
 MOST_LINES = 400
 MOST_FILES = 30
@@ -57,6 +57,7 @@ MAY_READ = {
 }
 
 
+@functools.cache
 def readable() -> list[Path]:
     return [path for path in files() if path != THIS and b"\0" not in (ROOT / path).read_bytes()[:2000]]
 
@@ -66,7 +67,7 @@ def test_no_file_says(pattern: str) -> None:
     lines = [
         f"{path}:{number}: {line.strip()}"
         for path in readable()
-        if path.suffix not in NOT_PROSE
+        if path.suffix not in NOT_PROSE and re.search(pattern, text(path), re.M)
         for number, line in enumerate(text(path).splitlines(), 1)
         if re.search(pattern, line)
     ]
@@ -77,9 +78,7 @@ def test_python_files_start_with_one_sentence() -> None:
     # Ansible wants a module to start with its documentation: its short_description is that sentence.
     paths = [path for path in python_files("") if path.parts[:2] != ("plugins", "modules")]
     openings = {
-        path: (ast.get_docstring(ast.parse(text(path))) or "").split("\n\n")[0]
-        for path in paths
-        if text(path)
+        path: (ast.get_docstring(syntax(path)) or "").split("\n\n")[0] for path in paths if text(path)
     }
     assert [str(path) for path, opening in openings.items() if not opening.endswith((".", "!", "?"))] == []
 
@@ -118,9 +117,9 @@ def test_no_test_depends_on_how_fast_the_machine_is() -> None:
 
 
 def test_scripts_can_be_run() -> None:
-    # A script of the user's that git does not know may have any mode.
-    known = set(subprocess.check_output(["git", "ls-files", "-z"], cwd=ROOT, text=True).split("\0"))
-    scripts = [path for path in files() if str(path) in known and (ROOT / path).read_bytes()[:2] == b"#!"]
+    # A script of the user's, such as an inventory, may have any mode.
+    own = [path for path in files() if path.parts[0] != "inventory"]
+    scripts = [path for path in own if (ROOT / path).read_bytes()[:2] == b"#!"]
     plain = [str(path) for path in scripts if not (ROOT / path).stat().st_mode & 0o100]
     # What a role copies gets its mode on the host, and Ansible starts a module by its first line.
     assert [name for name in plain if not name.startswith(("roles/", "plugins/modules/"))] == []
@@ -132,13 +131,15 @@ def test_no_source_folder_has_a_name_that_is_left_out_of_copies() -> None:
     assert folders & IGNORED_DIRECTORIES == set()
 
 
-def test_git_marks_the_files_that_say_they_are_generated():
+def test_git_marks_the_files_that_say_they_are_generated(tmp_path: Path):
+    subprocess.run(["git", "init", "-q"], cwd=tmp_path, check=True)
+    (tmp_path / ".gitattributes").write_text(text(".gitattributes"))
     names = [
         str(path) for path in files() if (ROOT / path).is_file() and path.suffix in (".md", ".py", ".yml")
     ]
     command = ["git", "check-attr", "--stdin", "linguist-generated"]
     answer = subprocess.run(
-        command, cwd=ROOT, input="\n".join(names), text=True, capture_output=True, check=True
+        command, cwd=tmp_path, input="\n".join(names), text=True, capture_output=True, check=True
     )
     marked = {line.removesuffix(": linguist-generated: set") for line in answer.stdout.splitlines()} & set(
         names
@@ -198,19 +199,9 @@ def reads_own_text(node: ast.AST) -> bool:
     return False
 
 
-@functools.cache
-def trees() -> dict[Path, ast.AST]:
-    paths = python_files("rabbitry/", "plugins/", "roles/celery_app/files/")
-    return {path: ast.parse(text(path)) for path in paths}
-
-
 def places(rule: Callable[[ast.AST], bool]) -> list[tuple[str, str]]:
-    return [
-        (path.name, ast.unparse(node))
-        for path, tree in trees().items()
-        for node in ast.walk(tree)
-        if rule(node)
-    ]
+    paths = python_files("rabbitry/", "plugins/", "roles/celery_app/files/")
+    return [(path.name, ast.unparse(node)) for path in paths for node in nodes(path) if rule(node)]
 
 
 def test_nothing_is_multiplied_or_sliced_by_a_condition() -> None:

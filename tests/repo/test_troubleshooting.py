@@ -6,7 +6,6 @@ import re
 from dataclasses import replace
 from pathlib import Path
 
-import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import SEVERITIES
@@ -17,7 +16,7 @@ from rabbitry.contributing.render import PAGE, index
 from rabbitry.doctor import pages
 from rabbitry.doctor.entries import entries
 from rabbitry.stack import variable_files
-from tests.support.repository import ROOT, files, text
+from tests.support.repository import ROOT, files, for_each, text
 from tests.support.ward import PLATFORMS
 
 ENTRIES = entries()
@@ -26,7 +25,7 @@ HEADINGS = ["What you see", "Why", "Confirm", "Fix", "Keep it from coming back"]
 # A healthy host's logs, as they were printed.
 NOISE = (Path(__file__).parent / "healthy.log").read_text(encoding="utf-8").splitlines()
 
-every_entry = pytest.mark.parametrize("entry", ENTRIES.values(), ids=list(ENTRIES))
+every_entry = for_each(ENTRIES.values(), lambda entry: entry.slug)
 
 
 @every_entry
@@ -94,7 +93,7 @@ def test_a_command_that_is_copied_from_a_page_is_refused_until_it_names_an_envir
 OF_A_HOST = r"(?:sudo|systemctl|journalctl|rabbitmqctl|redis-cli|docker) "
 
 
-@pytest.mark.parametrize("slug", [slug for slug in ENTRIES if not slug.startswith(("macos/", "python/"))])
+@for_each([slug for slug in ENTRIES if not slug.startswith(("macos/", "python/"))])
 def test_a_page_says_which_commands_are_typed_on_the_host(slug: str) -> None:
     for block in re.findall(r"(?ms)^```\w*\n(.*?)^```", body(ENTRIES[slug]).partition("## Confirm")[2]):
         for part in re.split(r"(?m)^(?=# on the host$|# in your project's folder$)", block):
@@ -127,7 +126,7 @@ def test_a_problem_of_the_user_s_own_is_fixed_by_a_command_that_is_given(entry: 
     assert entry.command or entry.fix != "by hand"
 
 
-@pytest.mark.parametrize("slug", [slug for slug, entry in ENTRIES.items() if entry.fix != "by hand"])
+@for_each([slug for slug, entry in ENTRIES.items() if entry.fix != "by hand"])
 def test_a_fix_has_a_check_and_says_what_it_does_without_markdown(slug: str) -> None:
     said = fix.explanation(ENTRIES[slug])
     assert ENTRIES[slug].check and re.fullmatch(r"This .*\.", said)
@@ -152,20 +151,14 @@ def test_every_folder_is_an_entry() -> None:
     assert {"/".join(parts[1:3]) for parts in paths if len(parts) > 3} == ENTRIES.keys()
 
 
-@pytest.mark.parametrize(
-    ("entry", "symptom"),
-    [
-        pytest.param(entry, symptom, id=f"{entry.slug}:{symptom[:40]}")
-        for entry in ENTRIES.values()
-        for symptom in entry.symptoms
-    ],
-)
-def test_a_symptom_names_its_own_entry_first_alone_and_within_a_log(entry: Entry, symptom: str) -> None:
+@for_each((slug, symptom) for slug, entry in ENTRIES.items() for symptom in entry.symptoms)
+def test_a_symptom_names_its_own_entry_first_alone_and_within_a_log(case: tuple[str, str]) -> None:
+    slug, symptom = case
     printed = symptom.replace(explain.PLACEHOLDER, "x1")
     middle = len(NOISE) // 2
     for said in (printed, "\n".join([*NOISE[:middle], printed, *NOISE[middle:]])):
         found = explain.rank(said, ENTRIES)
-        assert found and found[0].entry.slug == entry.slug, [one.entry.slug for one in found[:3]]
+        assert found and found[0].entry.slug == slug, [one.entry.slug for one in found[:3]]
 
 
 def test_a_healthy_log_tells_of_nothing() -> None:

@@ -6,7 +6,6 @@ import copy
 import functools
 import hashlib
 import re
-import subprocess
 import tarfile
 import tempfile
 from collections.abc import Iterator, Mapping
@@ -17,6 +16,7 @@ from typing import Any
 
 import yaml
 
+from rabbitry.contributing.repository import entries
 from tests.support import images
 from tests.support.docker import Result, docker
 from tests.support.hosts import CACHE_VOLUME, Boot, Host
@@ -74,7 +74,7 @@ class Checkout:
         """Commit the working tree's files (ignored ones left out) in the host and clone that."""
         with tempfile.TemporaryFile() as archive:
             with tarfile.open(fileobj=archive, mode="w") as tar:
-                for name in _files():
+                for name in entries(REPOSITORY):
                     tar.add(REPOSITORY / name, arcname=name, filter=_owned_by_root)
             archive.seek(0)
             host.run(["mkdir", "-p", ORIGIN])
@@ -169,19 +169,11 @@ def with_clone(image: str, prepare: str = f"cd {CLONE} && ./inv version") -> str
 @functools.cache
 def _tree_digest() -> str:
     digest = hashlib.sha256()
-    for name in _files():
+    for name in entries(REPOSITORY):
         path = REPOSITORY / name
         content = str(path.readlink()).encode() if path.is_symlink() else path.read_bytes()
         digest.update(f"{name} {path.lstat().st_mode} {len(content)}".encode() + content)
     return digest.hexdigest()
-
-
-def _files() -> list[str]:
-    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
-    listed = subprocess.run(
-        command, cwd=REPOSITORY, capture_output=True, check=True, timeout=30
-    ).stdout.decode()
-    return [name for name in dict.fromkeys(listed.split("\0")) if name and (REPOSITORY / name).exists()]
 
 
 def _owned_by_root(info: tarfile.TarInfo) -> tarfile.TarInfo:

@@ -84,7 +84,10 @@ def inside(container: str, namespace: str, *command: str) -> None:
 def why_not() -> str | None:
     """Say in one line what is missing for test hosts and how to get it; None when nothing is."""
     if shutil.which("docker") is None:
-        return "docker is not installed: apt-get install docker.io iptables, then start dockerd"
-    if docker("version", "--format", "{{.Server.Version}}", seconds=10, check=False).rc != 0:
-        return "no docker daemon answers: start dockerd, or join the group docker"
+        return "docker is not installed: sudo apt-get install docker.io iptables"
+    answer = docker("version", "--format", "{{.Server.Version}}", seconds=10, check=False)
+    if answer.rc and "permission denied" in answer.err:
+        return 'this account may not use docker: sudo usermod -aG docker "$USER"   # then log in again'
+    if answer.rc:
+        return "no docker daemon answers: sudo systemctl start docker   # or start dockerd"
     return None

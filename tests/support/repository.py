@@ -2,24 +2,35 @@
 
 from __future__ import annotations
 
+import ast
 import functools
-import subprocess
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Any
 
+import pytest
 import yaml
 
+from rabbitry.contributing.repository import all_files, git
+from rabbitry.errors import StackError
+
 ROOT = Path(__file__).resolve().parents[2]
+NO_HISTORY = "this copy lacks the history of the releases, which a whole clone has"
 BINARY = (".png", ".jpg")
 
 
 @functools.cache
 def files() -> tuple[Path, ...]:
     """List the files that are committed or would be, relative to the root; ignored ones are left out."""
-    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
-    listed = subprocess.run(command, cwd=ROOT, capture_output=True, check=True, timeout=30).stdout.decode()
-    names = sorted(dict.fromkeys(filter(None, listed.split("\0"))))
-    return tuple(Path(name) for name in names if (ROOT / name).is_file())
+    return tuple(map(Path, all_files(ROOT)))
+
+
+def needs_history(commit: str) -> None:
+    """Skip the running test in a copy whose history lacks this released commit."""
+    try:
+        git(ROOT, "cat-file", "-e", f"{commit}^{{commit}}")
+    except StackError:
+        pytest.skip(NO_HISTORY)
 
 
 def python_files(*folders: str) -> list[Path]:
@@ -32,9 +43,42 @@ def text(path: Path | str) -> str:
     return (ROOT / path).read_text(encoding="utf-8")
 
 
+@functools.cache
+def syntax(path: Path) -> ast.Module:
+    """Return a Python file's syntax tree, which all tests share."""
+    return ast.parse(text(path))
+
+
+@functools.cache
+def nodes(path: Path) -> tuple[ast.AST, ...]:
+    """Return all nodes of that tree."""
+    return tuple(ast.walk(syntax(path)))
+
+
+def for_each(cases: Iterable[Any], name: Callable[[Any], str] = str):
+    """Make one test of a rule for many cases. It tries them all, and names each one that fails."""
+    listed = list(cases)
+
+    def as_one_test(rule):
+        def test() -> None:
+            assert listed, "the rule has no case"
+            failures = []
+            for case in listed:
+                try:
+                    rule(case)
+                except Exception as error:
+                    failures.append(f"{name(case)}: {type(error).__name__}: {error}")
+            if failures:
+                pytest.fail("\n".join(failures), pytrace=False)
+
+        return test
+
+    return as_one_test
+
+
 def load(path: Path | str) -> Any:
     """Return a YAML file's document."""
-    return yaml.safe_load(text(path))
+    return yaml.load(text(path), getattr(yaml, "CSafeLoader", yaml.SafeLoader))
 
 
 def roles() -> list[str]:

@@ -7,6 +7,7 @@ only the public key. That stays secret too, because whoever has it can write a f
 from __future__ import annotations
 
 import contextlib
+import functools
 import hashlib
 import os
 import shutil
@@ -40,6 +41,7 @@ class Encryption(Protocol):
         """Write the chunks as one file of age. Raises CannotEncrypt, and what `chunks` raises."""
 
 
+@functools.lru_cache(maxsize=8)
 def private_key(key: bytes, salt: str) -> bytes:
     """Derive the 32 bytes of an X25519 private key from the user's backup key, with scrypt. A BOM and
     whitespace around the user's key are ignored.

@@ -109,6 +109,7 @@ def _weak(entry: Entry) -> list[Symptom]:
     return [Symptom(text, "|".join(marks)) for text in (*entry.weak, *telling)]
 
 
+@functools.cache
 def _telling(text: str) -> str:
     """A text in lower case, without what errors of all kinds have in common."""
     return COMMONPLACE.sub("", text.lower()).strip(" :'")
@@ -170,6 +171,7 @@ def rank(text: str | Iterable[str], known: Mapping[str, Entry]) -> list[Match]:
     return sorted(found, key=lambda match: match.entry.slug in followers)
 
 
+@functools.cache
 def literal(symptom: str) -> str:
     """The text of a symptom without its `…`."""
     return " ".join(symptom.replace(PLACEHOLDER, " ").split())
@@ -231,7 +233,7 @@ def _first_lines(text: str, symptoms: Iterable[Symptom]) -> dict[Symptom, str]:
     # A log has few different words. To look among them first spares most symptoms a pass through the text.
     words, lines = b" ".join(_words(text)), {}
     for symptom in symptoms:
-        if not all(word in words for word in _required_words(symptom.text)):
+        if not all(map(words.__contains__, _required_words(symptom.text))):
             continue
         for found in pattern(symptom.text).finditer(text):
             start, end = text.rfind("\n", 0, found.start()) + 1, text.find("\n", found.start())

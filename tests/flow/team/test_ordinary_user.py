@@ -104,12 +104,14 @@ def test_wrong_passwords_end_with_one_error(laptop: Laptop) -> None:
     assert "has refused 3 passwords of `dev`" in screen.text
 
 
+@pytest.mark.calls("up")
 def test_up_after_another_sudo_asks_once(laptop: Laptop) -> None:
     screen = laptop.with_ticket("invoke up")
     assert screen.asked == 1 and "2 of 2 queues carried a task" in screen.text
     assert laptop.echoes()
 
 
+@pytest.mark.calls("smoke")
 def test_smoke_is_green(laptop: Laptop) -> None:
     assert laptop.without_ticket("invoke smoke").asked <= 1
 

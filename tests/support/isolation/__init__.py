@@ -21,6 +21,7 @@ HIDE = f"import sys; sys.path.insert(0, {str(Path(__file__).parent)!r}); import 
 # Variables that lead to the user's files, servers or stack.
 USER_VARIABLES = re.compile(
     r"XDG_|RABBITRY_|CELERY_|DJANGO_|RABBITMQ_|REDIS|DATABASE_URL|SSH_|SUDO_|DBUS_|ZDOTDIR"
+    r"|PIP_|UV_|VIRTUAL_ENV|(?i:\w+_proxy$)"
 )
 
 

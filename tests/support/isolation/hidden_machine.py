@@ -26,6 +26,7 @@ View = namedtuple("View", "root folders programs empty pid")
 SYSTEM = re.compile(
     r"/(dev|sys|proc|tmp|(etc|usr/lib)/(os-release|ssl|pki)|etc/localtime|usr/share/zoneinfo|System)(/|$)"
 )
+PROCESS = re.compile(r"/proc/(\d+)")
 # Directories that exist, and whose content is hidden.
 EMPTY = re.compile(r"/(etc|home|opt|run|srv|usr(/local)?|(usr/(local/)?)?(s?bin|lib)|var(/lib|/log)?)?$")
 # Programs that work only on what they are given.
@@ -47,15 +48,24 @@ PATH_EVENTS = {
     **dict.fromkeys(("os.remove", "os.rmdir", "os.truncate", "os.utime", "shutil.rmtree"), 1),
     **dict.fromkeys(("os.link", "os.rename"), 2),
 }
+EVENTS = {*PATH_EVENTS, "os.symlink", "subprocess.Popen", "os.kill", "os.killpg"}
 
 _view: View | None = None
+# How the paths begin that the view shows, and those in the checkout that it hides.
+_shown = _left_by_up = ()
+# The processes that were there before the test's own process; a test may ask for each many times.
+_older: set[int] = set()
 _open, _stat = io.open, os.stat
 
 
 def show_only(view: View | None) -> None:
     """Hide all that `view` does not name from now on; None shows the machine again."""
-    global _view
+    global _view, _shown, _left_by_up
     _install()
+    _older.clear()
+    if view:
+        _shown = tuple(f"{folder}/" for folder in (view.root, *view.folders))
+        _left_by_up = tuple(f"{view.root}/{name}/" for name in IN_CHECKOUT)
     _view = view
 
 
@@ -66,14 +76,14 @@ def is_hidden(path: object) -> bool:
     name = os.fsdecode(path)
     if "/" not in name:
         return False
-    name = os.path.abspath(name)  # noqa: PTH100 - pathlib is slow to import
-    if process := re.match(r"/proc/(\d+)", name):
+    if name[0] != "/" or "//" in name or "./" in f"{name}/":
+        name = os.path.abspath(name)  # noqa: PTH100 - pathlib is slow to import
+    # Nearly every path of a run ends here, and there are millions.
+    if f"{name}/".startswith(_shown):
+        return f"{name}/".startswith(_left_by_up)
+    if process := PROCESS.match(name):
         return process[1] != "1" and _is_other_process(int(process[1]))
-    if _is_below(name, *(f"{_view.root}/{one}" for one in IN_CHECKOUT)):
-        return True
-    if SYSTEM.match(name) or _is_below(
-        name, _view.root, *_view.folders, *filter(os.path.isabs, map(str, sys.path))
-    ):
+    if SYSTEM.match(name) or _is_below(name, *filter(os.path.isabs, map(str, sys.path))):
         return False
     folder, _, program = name.rpartition("/")
     return not (folder.endswith(("bin", "shims")) and (TOOLS.fullmatch(program) or program in _view.programs))
@@ -83,15 +93,30 @@ def _is_other_process(pid: int) -> bool:
     """Whether a process exists that the test has not started; a test's daemon is known by its environment."""
     if pid in (_view.pid, os.getpid()):
         return False
+    if pid in _older:
+        return True
     try:
-        with _open(f"{UNCHECKED}/{pid}/stat", "rb") as file:
-            parent = int(file.read().rpartition(b")")[2].split()[1])
+        parent, start = _parent_and_start(pid)
+        if start < _start_of_test(_view.pid):
+            _older.add(pid)
+            return True
         if parent > 1 and not _is_other_process(parent):
             return False
         with _open(f"{UNCHECKED}/{pid}/environ", "rb") as file:
             return f"{VARIABLE}={tuple(_view)!r}".encode() not in file.read()
     except OSError as error:
         return isinstance(error, PermissionError)
+
+
+def _parent_and_start(pid: int) -> tuple[int, int]:
+    with _open(f"{UNCHECKED}/{pid}/stat", "rb", 0) as file:
+        fields = file.read().rpartition(b")")[2].split()
+    return int(fields[1]), int(fields[19])
+
+
+@functools.lru_cache(maxsize=1)
+def _start_of_test(pid: int) -> int:
+    return _parent_and_start(pid)[1]
 
 
 def _is_below(name: str, *folders: str) -> bool:
@@ -103,7 +128,7 @@ def _refuse(code: int, subject: object) -> None:
 
 
 def _audit(event: str, arguments: tuple) -> None:
-    if _view is None:
+    if event not in EVENTS or _view is None:
         return
     if event in ("open", "os.chdir") and not _is_missing(arguments[0]):
         return

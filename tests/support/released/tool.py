@@ -73,6 +73,7 @@ def wheel(folder: Path, tree: Path = repository.ROOT) -> Path:
 
 def earlier(folder: Path, commit: str) -> Path:
     """The wheel of an earlier commit."""
+    repository.needs_history(commit)
     tree = folder / "earlier"
     tree.mkdir()
     archive = subprocess.run(["git", "archive", commit], cwd=repository.ROOT, capture_output=True, check=True)

@@ -14,8 +14,8 @@ RELEASES = ("d9e2aa8", "8e389a4b", "e0bcbb60", "3e815b14", "ae81309a")
 
 
 def clone_released(host: Host, commit: str) -> Checkout:
-    """Clone a release's code at `CLONE` of the host; AssertionError when the history lacks it."""
-    assert_history(commit)
+    """Clone a release's code at `CLONE` of the host; the test is skipped when the history lacks it."""
+    repository.needs_history(commit)
     host.run(["mkdir", "-p", ORIGIN])
     _publish(host, ["git", "archive", commit])
     host.run(["git", "clone", "-q", f"file://{ORIGIN}", CLONE])
@@ -29,17 +29,6 @@ def pull_today(checkout: Checkout) -> None:
     names = "\0".join(map(str, repository.files()))
     _publish(host, ["tar", "--create", "--null", "--files-from=-"], names)
     host.run(["git", "pull", "-q", "--ff-only"], cwd=CLONE)
-
-
-def assert_history(commit: str) -> None:
-    """Fail, and say how it is mended, when the history of this clone does not reach the released commit."""
-    found = subprocess.run(
-        ["git", "cat-file", "-e", f"{commit}^{{commit}}"], cwd=repository.ROOT, capture_output=True
-    )
-    assert found.returncode == 0, (
-        f"the history of {repository.ROOT} lacks the released commit {commit}, whose code is set up first"
-        "\n\nhint: git fetch --unshallow"
-    )
 
 
 def _publish(host: Host, command: list[str], stdin: str = "") -> None:

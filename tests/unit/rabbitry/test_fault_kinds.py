@@ -19,6 +19,7 @@ from tests.unit.rabbitry import test_events
 environment, no_password = test_events.environment, test_events.no_password
 
 
+@pytest.mark.ci
 def test_a_fault_has_the_kind_of_its_task_and_its_host(environment: Environment) -> None:
     playbook = environment.root / "playbooks" / "site.yml"
     playbook.write_text(

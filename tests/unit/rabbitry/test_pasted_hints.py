@@ -12,7 +12,7 @@ import pytest
 from rabbitry.errors import editing, paging
 from rabbitry.installation import for_this_installation
 from rabbitry.stack.variable_files import ADDITION, with_paths
-from tests.support.repository import python_files, text
+from tests.support.repository import python_files, syntax
 
 OF_ROOT = (
     r"rabbitmqctl|rabbitmq-(?:diagnostics|plugins|queues|upgrade)|supervisorctl|journalctl|chown|sysctl"
@@ -47,7 +47,7 @@ def hints() -> list[tuple[str, str]]:
         (str(path), string)
         for path in python_files("rabbitry", "plugins")
         if "contributing" not in path.parts
-        for string in strings(ast.parse(text(path)))
+        for string in strings(syntax(path))
         if "\n" not in string
     ]
 

@@ -5,12 +5,14 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
+import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
 from rabbitry.backup.keys import Key
 from tests.unit.noted_role import noted, packed
 
 
+@pytest.mark.ci
 def test_it_speaks_tls_when_the_stack_does(tmp_path: Path) -> None:
     given = noted(
         "backup", tmp_path, {"backup_tls": True, "backup_broker_port": 15671, "backup_key": "sesame"}

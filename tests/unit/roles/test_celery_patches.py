@@ -114,6 +114,7 @@ class TestThisCelery(EachPatch):
         ("Celery 6", ["sentinel_port"]),
     ],
 )
+@pytest.mark.ci
 def test_a_program_gets_the_patches_that_it_needs_and_the_switch_leaves(found, case, names):
     assert found[case]["applied"] == sorted(names)
 

@@ -24,6 +24,7 @@ def given(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Any]:
     return noted("watch", folder, {**GIVEN, "watch_stack_file": str(folder / "stack.json")})
 
 
+@pytest.mark.ci
 def test_its_settings_are_those_that_the_watcher_reads(given: dict[str, Any], tmp_path: Path) -> None:
     (secret,) = given["place"]["secret_files"]
     assert (secret["path"], secret["mode"], secret["user"]) == (str(settings.FILE), "0600", "root")

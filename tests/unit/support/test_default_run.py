@@ -1,4 +1,4 @@
-"""A plain `./inv test` calls each everyday command on a host, and fails on our own deprecation warnings."""
+"""`./inv test` has one stack, CI calls each everyday command, and our own deprecation warnings fail."""
 
 from __future__ import annotations
 
@@ -22,13 +22,13 @@ class Calls:
         from tests.support.scheduling import group_of
 
         hosts = [item for item in session.items if item.get_closest_marker("hosts")]
-        print("groups:", *{group_of(item.nodeid) for item in hosts})
-        print("calls:", *(one for item in hosts for mark in item.iter_markers("calls") for one in mark.args))
+        default = [item for item in hosts if not item.get_closest_marker("ci")]
+        print("groups:", *{group_of(item.nodeid) for item in default})
+        for name, items in (("calls:", hosts), ("default:", default)):
+            print(name, *(one for item in items for mark in item.iter_markers("calls") for one in mark.args))
 
-raise SystemExit(pytest.main(["--collect-only", "-qq", "-m", "not ci", "tests/flow"], [Calls()]))
+raise SystemExit(pytest.main(["--collect-only", "-qq", "tests/flow/team"], [Calls()]))
 """
-# Each costs a minute or more.
-GROUPS_WITH_HOSTS = 5
 PIKA = "BlockingConnection is deprecated and will be removed in Pika 2.0. Use Connection instead"
 # A module, the warning that its call causes, and whether the run fails.
 WARNINGS = [
@@ -51,13 +51,16 @@ def collected() -> dict[str, list[str]]:
     return {words[0]: words[1:] for words in map(str.split, done.stdout.splitlines()) if words}
 
 
-def test_it_calls_each_everyday_command_and_those_that_undo_a_loss(collected) -> None:
+@pytest.mark.ci
+def test_ci_calls_each_everyday_command_and_those_that_undo_a_loss(collected) -> None:
     missing = {*EVERYDAY, "rollback", "backup", "restore"} - set(collected["calls:"])
     assert not missing, "add a step to a test with a host, and mark it with `calls`"
 
 
-def test_few_groups_have_a_host(collected) -> None:
-    assert len(collected["groups:"]) <= GROUPS_WITH_HOSTS, "use the host of one of these, or the mark `ci`"
+@pytest.mark.ci
+def test_the_default_run_has_one_real_stack(collected) -> None:
+    assert len(collected["groups:"]) == 1
+    assert {"up", "smoke", "deploy", "status"} <= set(collected["default:"])
 
 
 @pytest.mark.parametrize(

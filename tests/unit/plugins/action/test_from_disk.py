@@ -15,6 +15,8 @@ from ansible_collections.rabbitry.stack.plugins.action import from_disk
 
 from tests.support.repository import ROOT, load
 
+pytestmark = pytest.mark.ci
+
 SECRET = "not-for-the-log-7Qx"
 OLD_CALLBACKS = "rabbitry.stack.local_modules, rabbitry.stack.packed_modules, rabbitry.stack.templates"
 # Ansible says this at -vvv for each module that it packs.

@@ -144,6 +144,7 @@ def test_the_first_fault_is_the_message_and_all_are_listed() -> None:
     assert result["faults"] == [{"message": "a", "hint": "b"}, {"message": "c", "hint": "d"}]
 
 
+@pytest.mark.ci
 def test_a_run_refuses_all_bad_input_at_once(tmp_path: Path) -> None:
     (tmp_path / "play.yml").write_text(PLAY)
     answer = tmp_path / "answer.json"

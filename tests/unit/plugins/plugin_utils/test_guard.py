@@ -106,6 +106,7 @@ OWN = [
         (["own.yml", "--tags", "nginx"], 0, "nginx ran"),
     ],
 )
+@pytest.mark.ci
 def test_a_run_does_what_it_names_or_fails(tmp_path: Path, words: list[str], code: int, said: str) -> None:
     # Without `validate` the playbook `broker` has no host, so this machine stays as it is in any case.
     host = {"localhost": {"ansible_connection": "local", "ansible_become": False}}

@@ -16,6 +16,7 @@ from rabbitry.stack.environment import Environment
     ("given", "reason"),
     [("", "is not set"), ("wrong", "does not give its password"), ("absent", "is not a file")],
 )
+@pytest.mark.ci
 def test_the_error_says_how_to_give_the_password(
     tmp_path: Path, monkeypatch, given: str, reason: str
 ) -> None:

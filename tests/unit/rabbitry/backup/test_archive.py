@@ -37,7 +37,7 @@ def key_file(tmp_path: Path) -> Path:
 
 @pytest.fixture
 def encrypted(tmp_path: Path, key_file: Path) -> Path:
-    return written(tmp_path / "encrypted", FILES, key(str(key_file)).for_age())
+    return written(tmp_path / "encrypted", FILES, key(str(key_file)).for_age("one salt for all tests"))
 
 
 def edit_manifest(place: Path, **changes: object) -> None:

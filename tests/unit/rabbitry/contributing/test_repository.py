@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
 
-from rabbitry.contributing.lint import all_files, changed_files
+from rabbitry.contributing import repository
+from rabbitry.contributing.repository import all_files, changed_files, entries
 from rabbitry.errors import StackError
+from tests.support.repository import ROOT
 
 
 def git(folder: Path, *words: str) -> None:
@@ -23,8 +26,9 @@ def commit(folder: Path, name: str, text: str) -> None:
 
 
 @pytest.fixture
-def clone(tmp_path: Path) -> Path:
+def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """A clone on a branch of its own; origin's main branch, called `trunk`, went on since."""
+    monkeypatch.setattr(repository, "TOP", ["."])
     origin, clone = tmp_path / "origin", tmp_path / "clone"
     origin.mkdir()
     git(origin, "init", "--initial-branch", "trunk")
@@ -66,6 +70,28 @@ def test_without_git_all_files_are_those_that_inv_did_not_make(tmp_path: Path) -
     for name in ("tasks.py", "roles/redis/tasks/main.yml", ".venv/bin/python", ".state/local/stack.json"):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).touch()
+    (tmp_path / ".gitignore").touch()
     with pytest.raises(StackError, match="not a git repository"):
         changed_files(tmp_path)
-    assert all_files(tmp_path) == ["roles/redis/tasks/main.yml", "tasks.py"]
+    assert all_files(tmp_path) == [".gitignore", "roles/redis/tasks/main.yml", "tasks.py"]
+
+
+def test_a_used_copy_has_the_files_of_a_clone_with_and_without_git(tmp_path: Path) -> None:
+    (tmp_path / ".gitignore").write_text("/copy\n")
+    git(tmp_path, "init")
+    copy, link = tmp_path / "copy", ".ansible/collections/ansible_collections/rabbitry/stack"
+    own = [".gitignore", "inventory/local.yml", "tasks.py"]
+    made = [
+        ".ansible/venv/a.py",
+        ".ansible/lock",
+        "compose/.env",
+        "inventory/a/vault.yml",
+        "tests/__pycache__/a",
+    ]
+    for name in (*own, *made, "NOTES.md", "uv.lock", "venv/lib/a.py", link):
+        (copy / name).parent.mkdir(parents=True, exist_ok=True)
+        (copy / name).symlink_to("../../../..") if name == link else (copy / name).touch()
+    shutil.copy(ROOT / ".gitignore", copy)
+    assert entries(copy) == [link, *own]
+    git(copy, "init")
+    assert entries(copy) == [link, *own]

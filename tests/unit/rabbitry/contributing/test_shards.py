@@ -12,6 +12,8 @@ import pytest
 from rabbitry.contributing import shards
 from rabbitry.stack.environment import ROOT
 
+pytestmark = pytest.mark.ci
+
 TESTS = """
 from pathlib import Path
 

@@ -18,6 +18,8 @@ from rabbitry.stack.model import Stack
 from tests.unit import stack_document
 from tests.unit.typed_evidence import app_evidence
 
+pytestmark = pytest.mark.ci
+
 STACK = stack_document.stack()
 HEAD = """\
 import asyncio, enum, functools

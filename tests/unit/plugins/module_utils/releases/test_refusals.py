@@ -22,6 +22,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services.environmen
 
 from tests.support.celery_faults.library import LIB
 
+pytestmark = pytest.mark.ci
+
 PASSWORD = "opensesame"
 HEAD = """\
 import os, redis

@@ -62,7 +62,7 @@ def edit_unseen(path: Path) -> None:
 
 
 @as_root
-@pytest.mark.parametrize("count", [300, 3000])
+@pytest.mark.parametrize("count", [300, pytest.param(3000, marks=pytest.mark.ci)])
 def test_one_changed_line_reads_sends_and_writes_one_file(host: Host, monkeypatch, count: int) -> None:
     host.ships({f"static/{number // 100}/{number}.css": os.urandom(50).hex() for number in range(count)})
     next_tick()

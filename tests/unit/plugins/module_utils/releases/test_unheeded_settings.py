@@ -15,6 +15,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_che
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.unheeded_settings import notes
 
+pytestmark = pytest.mark.ci
+
 PLAIN = 'app.config_from_object("shop.conf")\n'
 PREFIXED = 'app.config_from_object("shop.conf", namespace="CELERY")\n'
 DAILY = '{"daily": {"task": "x", "schedule": 60}}'

@@ -22,6 +22,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_si
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements
 from ansible_collections.rabbitry.stack.plugins.modules import venv
 
+pytestmark = pytest.mark.ci
+
 UV = str(Path(sys.executable).with_name("uv"))
 
 

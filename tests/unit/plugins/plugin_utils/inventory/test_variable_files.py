@@ -32,6 +32,7 @@ PLAYBOOK = """\
 """
 
 
+@pytest.mark.ci
 def test_values_arrive_as_they_are_spelled_in_each_kind_of_file(tmp_path: Path) -> None:
     vault = VaultLib([("default", VaultSecret(b"open"))]).encrypt("vault_pin: 0042\n").decode()
     environment = (

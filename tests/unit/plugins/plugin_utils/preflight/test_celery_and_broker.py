@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import itertools
 import re
 from dataclasses import dataclass, replace
@@ -29,6 +30,13 @@ BROKERS = ["redis", "3.8.9", "3.10.8", "4.2.9", "4.4.1", "managed"]
 URL = "amqp://me:pw@mq.example.org/v"
 
 
+@functools.cache
+def planned_app(requirements: str, **decided: str):
+    facts = {"app": {"pins": required_versions(requirements)}}
+    (app,) = planned(stored={"application_facts": facts}, **decided).apps
+    return app
+
+
 @dataclass(frozen=True)
 class Case:
     """A project and its stack. The managed broker has upstream's defaults until it gets `lines`."""
@@ -43,7 +51,7 @@ class Case:
         pins = required_versions(self.requirements)
         decided = {"stack_queue_type": self.queue_type, "stack_celery_set": self.asked}
         decided |= {"stack_broker": "redis"} if self.broker == "redis" else {}
-        (app,) = planned(stored={"application_facts": {"app": {"pins": pins}}}, **decided).apps
+        app = planned_app(self.requirements, **decided)
         source = Application(celery=pins, packages=Packages(origin="requirements.txt"))
         found = list(application.judge_celery({}, app, source, {**HEALTHY, **decided}))
         if self.broker == "managed":

@@ -25,6 +25,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.loader_variab
 from tests.support.celery_faults.library import LIB
 from tests.unit.plans import ALONE, CLUSTER, planned
 
+pytestmark = pytest.mark.ci
+
 SILENT = {
     "stack_app_source": "../shop",
     "stack_app_results": "redis",

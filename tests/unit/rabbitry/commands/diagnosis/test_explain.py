@@ -119,6 +119,7 @@ def test_a_log_is_read_in_the_encoding_that_it_was_saved_in(
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
 @pytest.mark.parametrize("noise", ["a line of a log\n", "no end of line "])
+@pytest.mark.ci
 def test_a_long_log_is_searched_to_its_end_in_little_memory(
     noise: str,
     encoding: str,
