@@ -34,7 +34,7 @@ sys.dont_write_bytecode = False
 # Most objects come from imports and the collection, and stay: searching them for garbage is lost time.
 gc.set_threshold(50_000)
 atexit.register(gc.freeze)
-importlib.import_module("tests.support.requirements").check(REPOSITORY)
+importlib.import_module("tests.requirements").check(REPOSITORY)
 
 from rabbitry.contributing.test import PLAIN, STACK  # noqa: E402 - it is importable only from here on
 from rabbitry.report import complete_commands  # noqa: E402 - the same

@@ -16,6 +16,7 @@
         url_username: "{{ stack_admin_user }}"
         url_password: "{{ rabbitry_plan.accounts.passwords.admin }}"
         force_basic_auth: true
+        use_proxy: false
         return_content: true
         timeout: 10
       register: export_first
@@ -62,6 +63,7 @@
         url_username: "{{ stack_admin_user }}"
         url_password: "{{ rabbitry_plan.accounts.passwords.admin }}"
         force_basic_auth: true
+        use_proxy: false
         return_content: true
         timeout: 10
       vars:

@@ -21,6 +21,8 @@ from ansible.module_utils.common.json import Direction, get_module_decoder, get_
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__ as ANSIBLE_VERSION
 
+from ..module_utils import programs
+from ..module_utils.host import downloads
 from ..plugin_utils import host_code
 from ..plugin_utils.supported import is_newer_than_tested
 
@@ -31,6 +33,7 @@ COLLECTIONS = Path(__file__).absolute().parents[5]
 ANSIBLE = Path(ansible.__file__).parent
 # The format in which a module that is started by hand reads its arguments and writes its result.
 PROFILE = "legacy"
+DOWNLOADING = {f"rabbitry.stack.{name}" for name in ("packages", "probe", "services", "venv")}
 # Root may not have the user's Ansible in its path, and must not write bytecode into the user's folders.
 PROGRAM = (
     "import gc, os, runpy, sys; gc.set_threshold(50_000); "
@@ -49,6 +52,8 @@ class ModuleRunner(ActionBase):
         Where it cannot run from files, Ansible packs it.
         """
         given, ended = task_vars or {}, None
+        if name in DOWNLOADING and (variables := self.download_variables(given)):
+            arguments = {**arguments, programs.DOWNLOAD_ARGUMENT: json.dumps(variables)}
         if self.can_run_from_files():
             if self._connection.transport == "ssh" and self._connection.become:
                 ended = self.run_from_copy(name, self.request(name, arguments), given)
@@ -60,6 +65,14 @@ class ModuleRunner(ActionBase):
         if ended is None:
             return dict(self._execute_module(name, dict(arguments), task_vars=task_vars))
         return result_of(name, ended)
+
+    def download_variables(self, given: Vars) -> dict[str, str]:
+        """How the task's host downloads: this machine as its user does, and any host by `stack_proxy`."""
+        variables = downloads.of_this_account() if self._connection.transport == "local" else {}
+        if proxy := self._templar.template(given.get("stack_proxy")):
+            direct = self._templar.template(given.get("stack_no_proxy"))
+            variables |= downloads.through_proxy(str(proxy), str(direct or ""))
+        return variables
 
     def can_run_from_files(self) -> bool:
         """Whether a module would run as the user who logs in or as root, and could read standard input."""

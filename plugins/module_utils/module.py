@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import socket
 from collections.abc import Iterator, Mapping
@@ -10,6 +11,7 @@ from typing import Any
 
 from ansible.module_utils import basic
 
+from . import programs
 from .errors import REPORTED, as_hinted
 
 
@@ -24,8 +26,12 @@ def ansible_module(
     message ends with the name of this host.
     """
     os.umask(0o022)  # services must be able to read new files, whatever umask the caller has
+    arguments = {**arguments, programs.DOWNLOAD_ARGUMENT: {"type": "str", "no_log": True}}
     # Looked up now: ansible-lint replaces the class to check a task's arguments without running the module.
     module = basic.AnsibleModule(argument_spec=arguments, supports_check_mode=True)
+    programs.download_variables.update(
+        json.loads(module.params.pop(programs.DOWNLOAD_ARGUMENT, None) or "{}")
+    )
     try:
         yield module
     except REPORTED as caught:

@@ -11,6 +11,9 @@ from typing import Any
 SYSTEM_FOLDERS = ("/usr/sbin", "/usr/bin", "/sbin", "/bin", "/usr/local/sbin", "/usr/local/bin")
 # Environment variables for programs of the system whose output is read.
 SYSTEM = {"PATH": os.pathsep.join(SYSTEM_FOLDERS), "LC_ALL": "C"}
+# What the controller has sent for programs that download, as JSON in this argument: see host/downloads.py.
+DOWNLOAD_ARGUMENT = "download_variables"
+download_variables: dict[str, str] = {}
 
 
 def search_path() -> str:

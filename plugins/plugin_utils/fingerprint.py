@@ -23,6 +23,8 @@ UNDECIDING = {
     "celery_app_consumed",
     "celery_app_facts",
     "celery_app_uv",
+    "stack_proxy",
+    "stack_no_proxy",
     "stack_app_index",
     "celery_app_index",
     "backup_inventory",

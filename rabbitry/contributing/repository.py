@@ -13,6 +13,7 @@ from rabbitry.errors import StackError
 
 # What git calls the main branch of `origin`, whatever its name is.
 MAIN = "origin/HEAD"
+LINK = ".ansible/collections/ansible_collections/rabbitry/stack"
 # Anything else at the top is the user's, such as notes or a virtualenv.
 TOP = (
     *(".ansible", ".ci", ".config", ".gitattributes", ".github", ".gitignore"),
@@ -30,8 +31,13 @@ def entries(root: Path) -> list[str]:
         with contextlib.suppress(StackError):
             listed = git(root, "ls-files", "--cached", "--others", "--exclude-standard", "-z", "--", *TOP)
             return sorted({name for name in listed.split("\0") if name and (root / name).exists()})
-    ignored = GitIgnoreSpec.from_lines((root / ".gitignore").read_text(encoding="utf-8").splitlines())
-    return sorted(_walk(root, TOP, ignored))
+    rules = root / ".gitignore"
+    ignored = GitIgnoreSpec.from_lines(
+        rules.read_text(encoding="utf-8").splitlines() if rules.exists() else ()
+    )
+    # pathspec does not follow the exceptions by which git keeps only the link of .ansible.
+    link = [LINK] if (root / LINK).exists() else []
+    return sorted([*link, *_walk(root, set(TOP) - {".ansible"}, ignored)])
 
 
 def all_files(root: Path) -> list[str]:
@@ -64,8 +70,7 @@ def _walk(root: Path, names: Iterable[str], ignored: GitIgnoreSpec) -> Iterator[
     for name in names:
         path = root / name
         if path.is_dir() and not path.is_symlink():
-            # `.ansible/**` matches the folder's name with a slash too, unlike in git.
-            if name in TOP or not ignored.match_file(f"{name}/"):
+            if not ignored.match_file(f"{name}/"):
                 yield from _walk(root, (f"{name}/{inner.name}" for inner in path.iterdir()), ignored)
         elif path.exists() and not ignored.match_file(name):
             yield name

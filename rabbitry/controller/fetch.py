@@ -27,9 +27,10 @@ def fetch(command: Sequence[str]) -> None:
         "PIP_DISABLE_PIP_VERSION_CHECK": "1",
     }
     # pip brings its own certificates, without those that a company has added to the machine.
-    for bundle in (variables.get("SSL_CERT_FILE", ""), *BUNDLES):
+    for bundle in (variables.get("PIP_CERT", ""), variables.get("SSL_CERT_FILE", ""), *BUNDLES):
         if Path(bundle).is_file():
-            variables.setdefault("PIP_CERT", bundle)
+            variables |= {"PIP_CERT": bundle, "SSL_CERT_FILE": bundle}
+            break
     answer = programs.run(command, environment=variables)
     if answer.code:
         cause, setting = _explained(answer.lines, variables)
@@ -40,7 +41,7 @@ def fetch(command: Sequence[str]) -> None:
 
 def _explained(lines: Sequence[str], variables: Mapping[str, str]) -> tuple[str, str]:
     """Return (why the command has failed, the variable that may mend it)."""
-    address = re.sub(r"//[^/]*@", "//", variables.get("PIP_INDEX_URL", ""))
+    address = downloads.without_logins(variables.get("PIP_INDEX_URL", ""))
     index = f"the package index `{address}`" if address else "the package index"
     if any(map(UNTRUSTED.search, lines)):
         return f"this machine does not trust the certificate of {index}", "PIP_CERT=/path/to/company-ca.crt"

@@ -19,6 +19,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import NoReturn
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.programs import find, search_path
+
 from rabbitry.errors import StackError
 
 
@@ -57,12 +59,12 @@ FOREIGN = re.compile(r"LANG|LANGUAGE|LC_.*|PYTHON.*")
 def inherited() -> dict[str, str]:
     """The environment variables for a program: the user's, but with messages in English and UTF-8."""
     kept = {name: value for name, value in os.environ.items() if not FOREIGN.fullmatch(name)}
-    return {**kept, "LC_ALL": "en_US.UTF-8" if is_mac() else "C.UTF-8"}
+    return {**kept, "PATH": search_path(), "LC_ALL": "en_US.UTF-8" if is_mac() else "C.UTF-8"}
 
 
 def tools() -> dict[str, str]:
-    """The variable PATH with the programs of .venv before all others."""
-    return {"PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ.get('PATH', os.defpath)}"}
+    """The variable PATH with the programs of this Python's environment before all others."""
+    return {"PATH": f"{Path(sys.executable).parent}{os.pathsep}{search_path()}"}
 
 
 def is_root() -> bool:
@@ -153,7 +155,7 @@ def replace_process(argv: Sequence[str]) -> NoReturn:
     # Python ignores these signals, and the new program would inherit that.
     ignored = {number: signal.signal(number, signal.SIG_DFL) for number in (signal.SIGPIPE, signal.SIGXFSZ)}
     try:
-        os.execvp(words[0], words)
+        os.execvp(find(words[0]) or words[0], words)
     except OSError as error:
         raise _missing(words, error) from error
     finally:

@@ -7,10 +7,12 @@ from __future__ import annotations
 
 import getpass
 import re
-import shutil
+import shlex
 import threading
 import time
 from collections.abc import Sequence
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.programs import find
 
 from rabbitry import report
 from rabbitry.controller import programs
@@ -22,6 +24,7 @@ TICKET_SECONDS = 2.0
 # The words of sudo and of sudo-rs: that a password is needed or wrong, and that the user has no right at all.
 ABOUT_PASSWORD = re.compile(r"password|authentication (is required|failed)|try again", re.I)
 NO_RIGHT = re.compile(r"may not run sudo|not in the sudoers file|not allowed to|afraid I can't do that", re.I)
+NEEDS_TERMINAL = re.compile(r"must have a tty")
 CONTAINERS = "./inv up --on compose   # the stack in containers needs Docker, and no sudo"
 
 _asking = threading.Lock()
@@ -85,13 +88,20 @@ def _has_ticket() -> bool:
 
 
 def _succeeds(argv: Sequence[str], *, new_session: bool = False) -> bool:
-    if not shutil.which("sudo"):
+    if not find("sudo"):
         raise StackError(
             f"the stack on this machine needs root, and `{getpass.getuser()}` cannot become root: "
             "sudo is not installed",
             CONTAINERS,
         )
-    return programs.run(argv, new_session=new_session).code == 0
+    answer = programs.run(argv, new_session=new_session)
+    if NEEDS_TERMINAL.search(answer.errors):
+        line = shlex.quote(f"Defaults:{getpass.getuser()} !requiretty")
+        raise StackError(
+            "sudo on this machine has the setting `requiretty`, and Rabbitry calls sudo without a terminal",
+            f"echo {line} | sudo EDITOR='tee -a' visudo",
+        )
+    return answer.code == 0
 
 
 def _ask() -> str:

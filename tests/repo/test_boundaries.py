@@ -76,6 +76,7 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/contributing/settings.py": ("rabbitry", *PURE, "yaml"),
     "rabbitry/contributing/inventory_variables.py": ("rabbitry", *PURE, "yaml"),
     "rabbitry/contributing/ports.py": ("rabbitry", *PURE),
+    "rabbitry/contributing/repository.py": ("rabbitry", "pathspec"),
     # It names the ports that a firewall must guard.
     "rabbitry/projects/servers.py": ("rabbitry", f"{COLLECTION}.plugins.plugin_utils.schema.ports"),
     # It notes the deleted passwords as the playbooks do.

@@ -110,6 +110,7 @@ def test_every_decision_reaches_the_plan_a_role_or_a_playbook() -> None:
     read |= {one.name for one in fields(Decisions)} & attributes | set(DECISIONS.values())
     # Two are for use in other decisions, and the actions `guard` and `seal` read the third.
     assert load(MODEL).keys() - read == {
+        *("stack_proxy", "stack_no_proxy"),  # action/from_disk.py gives them to modules
         "stack_app_broker_url",
         "stack_app_backend_url",
         "stack_app_redis_url",

@@ -8,6 +8,10 @@ stack_env: "{{ lookup('ansible.builtin.env', 'RABBITRY_ENV', default=inventory_f
 stack_project: ""
 # Where the stack runs. `compose` is in containers on this machine, as with `./inv up --on compose`. One of `hosts`, `compose`.
 stack_runs_on: "{{ lookup('ansible.builtin.env', 'RABBITRY_ON') or 'hosts' }}"
+# The HTTP proxy through which hosts download packages, with any credentials. If empty, your own machine uses your shell's proxy.
+stack_proxy: ""
+# The servers from which hosts download without `stack_proxy`, separated by commas.
+stack_no_proxy: ""
 # The memory limit of each container.
 stack_container_memory: 1GB
 # How many RabbitMQ nodes a stack in containers has. 3 are a cluster that survives the loss of one. One of `1`, `3`.

@@ -9,7 +9,6 @@ from __future__ import annotations
 import contextlib
 import functools
 import hashlib
-import os
 import shutil
 import subprocess
 import tempfile
@@ -18,6 +17,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import IO, Protocol
 
+from .. import programs
 from ..layout import HERE
 
 ALPHABET = "qpzry9x8gf2tvdw0s3jn54khce6mua7l"
@@ -89,7 +89,7 @@ class Program:
 
     def encrypt(self, chunks: Iterable[bytes], target: IO[bytes]) -> None:
         # launchd's PATH lacks Homebrew's programs.
-        program = shutil.which("age", path=f"{os.environ.get('PATH', os.defpath)}:{HERE.prefix}/bin")
+        program = shutil.which("age", path=f"{programs.search_path()}:{HERE.prefix}/bin")
         if program is None:
             raise CannotEncrypt("the program `age` is not installed")
         with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryFile() as errors:

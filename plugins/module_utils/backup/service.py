@@ -16,7 +16,7 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from .. import tls
+from .. import programs, tls
 from ..host import trees
 from ..packing import pack
 from ..rabbitmq.management_api import Management
@@ -170,7 +170,7 @@ def take_away(settings: Settings) -> None:
     directory, last = Path(settings["directory"]), newest(settings)
     if not settings["command"] or not last or last[1].name in listing.copied_backups(directory):
         return
-    place, environment = last[1], {**os.environ, "RABBITRY_COMMAND": settings["command"]}
+    place, environment = last[1], {**programs.environment(), "RABBITRY_COMMAND": settings["command"]}
     done = subprocess.run(["/bin/sh", "-c", SHELL, "sh", str(place)], env=environment, check=False)
     if done.returncode:
         (directory / listing.FAILED).write_text(str(done.returncode), encoding="utf-8")

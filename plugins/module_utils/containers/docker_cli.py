@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import functools
 import json
-import os
 import subprocess
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -54,7 +53,7 @@ def run(argv: Sequence[str], seconds: float = SHORT, both: bool = False, failing
     """
     try:
         errors = subprocess.STDOUT if both else subprocess.PIPE
-        environment = {**os.environ, **build_environment()}
+        environment = {**programs.environment(), **build_environment()}
         result = programs.run(argv, seconds, stderr=errors, encoding="utf-8", env=environment)
     except FileNotFoundError:
         raise DockerError("`docker` is not installed on this machine", "command -v docker") from None

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import hashlib
 import json
-import os
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -61,7 +60,7 @@ class ReleaseContainer(commands.Place):
         return [*self.compose.argv(*words, self.service), *shell, *command]
 
     def options(self) -> PopenOptions:
-        return {"env": {**os.environ, **build_environment()}}
+        return {"env": {**programs.environment(), **build_environment()}}
 
     def end(self) -> None:
         """Remove the container, which still runs after `docker compose run` was killed."""

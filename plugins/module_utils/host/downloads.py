@@ -14,8 +14,6 @@ from pathlib import Path
 
 from .. import programs
 
-# The argument of every module by which the controller sends variables, as JSON.
-ARGUMENT = "download_variables"
 PIP_OPTIONS = {
     "index-url": "PIP_INDEX_URL",
     "cert": "PIP_CERT",
@@ -28,21 +26,18 @@ VARIABLE = re.compile(
 )
 INDEXES = ("UV_DEFAULT_INDEX", "UV_INDEX_URL", "PIP_INDEX_URL")
 SYSTEM_CERTIFICATES = Path("/etc/ssl/certs")
-# What pip, uv, apt and dnf print when no server answers.
+# What pip and uv print when no server answers.
 NO_NETWORK = re.compile(
-    r"dns error|failure (in name resolution|resolving)|Name or service not known|nodename nor servname"
-    r"|Could not (resolve|connect)|Network is unreachable|No route to host|Connection (refused|timed out)"
-    r"|ConnectTimeout|operation timed out|ProxyError|tunnel error|407 +Proxy"
+    r"dns error|failure in name resolution|Name or service not known|nodename nor servname"
+    r"|Network is unreachable|No route to host|Connection (refused|timed out)"
+    r"|ConnectTimeout|operation timed out|ProxyError|tunnel error"
 )
-PROXY_HINT = "stack_proxy: http://proxy.example.org:3128   # if this host needs a proxy"
-
-# What the controller has sent to this process.
-sent: dict[str, str] = {}
+PROXY_HINT = "stack_proxy: http://proxy.example.org:3128   # or name another index in stack_app_index"
 
 
 def environment() -> dict[str, str]:
     """The environment variables for a program that downloads."""
-    return programs.environment() | sent
+    return programs.environment() | programs.download_variables
 
 
 def of_this_account() -> dict[str, str]:
@@ -53,16 +48,16 @@ def of_this_account() -> dict[str, str]:
     return _overridden(_overridden(_pip_configuration(), _uv_configuration()), exported)
 
 
-def through_proxy(proxy: str, direct: list[str]) -> dict[str, str]:
+def through_proxy(proxy: str, direct: str) -> dict[str, str]:
     """The variables that send downloads through `proxy`, except those from the hosts `direct`."""
     variables = {"http_proxy": proxy, "https_proxy": proxy}
-    variables["no_proxy"] = ",".join(["localhost", "127.0.0.1", *direct])
+    variables["no_proxy"] = ",".join(["localhost", "127.0.0.1", *direct.replace(",", " ").split()])
     return variables | {name.upper(): value for name, value in variables.items()} | {"PIP_PROXY": ""}
 
 
 def for_python_packages() -> dict[str, str]:
     """The environment variables with which pip and uv download alike; neither reads the other's settings."""
-    variables = _overridden(programs.environment() | of_this_account(), sent)
+    variables = _overridden(programs.environment() | of_this_account(), programs.download_variables)
     if index := next(filter(None, map(variables.get, INDEXES)), ""):
         # For uv an index may have a name, as in `company=https://…`.
         variables |= {"UV_DEFAULT_INDEX": index, "PIP_INDEX_URL": re.sub(r"^[\w.-]+=", "", index)}
@@ -71,7 +66,7 @@ def for_python_packages() -> dict[str, str]:
     if hosts := variables.get("PIP_TRUSTED_HOST"):
         variables.setdefault("UV_INSECURE_HOST", hosts)
     if certificates := variables.get("PIP_CERT"):
-        variables["SSL_CERT_DIR" if Path(certificates).is_dir() else "SSL_CERT_FILE"] = certificates
+        variables.setdefault("SSL_CERT_DIR" if Path(certificates).is_dir() else "SSL_CERT_FILE", certificates)
         if SYSTEM_CERTIFICATES.is_dir():  # uv also downloads from other servers than the index
             variables.setdefault("SSL_CERT_DIR", str(SYSTEM_CERTIFICATES))
     return variables
@@ -81,8 +76,13 @@ def unreachable(what: str, variables: Mapping[str, str]) -> str:
     """Say that a download with these variables has not reached `what`, without a password."""
     proxy = next(filter(None, map(variables.get, ("https_proxy", "HTTPS_PROXY", "http_proxy"))), "")
     if proxy:
-        return f"{what} cannot be reached through the proxy `{proxy.rpartition('@')[2]}`"
+        return f"{what} cannot be reached through the proxy `{proxy.rpartition('@')[2].rpartition('://')[2]}`"
     return f"{what} cannot be reached over the network"
+
+
+def without_logins(text: str) -> str:
+    """The text without the users and passwords of its addresses."""
+    return re.sub(r"://[^/\s]*@", "://", text)
 
 
 def _overridden(weaker: Mapping[str, str], stronger: Mapping[str, str]) -> dict[str, str]:

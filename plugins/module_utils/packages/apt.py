@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Sequence
 from pathlib import Path
 
+from ..host import downloads
 from . import errors, pins
 from .base_manager import NO_LOG
 from .dpkg import Dpkg
@@ -93,8 +93,7 @@ class Apt(Dpkg):
         ]
 
     def _run(self, *command: str) -> tuple[bool, str]:
-        environment = {**os.environ, **ENVIRONMENT}
-        environment["PATH"] = os.environ.get("PATH", "") + ":/usr/local/sbin:/usr/sbin:/sbin:/usr/bin:/bin"
+        environment = {**downloads.environment(), **ENVIRONMENT}
         return errors.run(command, environment, self.log)
 
     def _change(self, *arguments: str) -> tuple[bool, str]:

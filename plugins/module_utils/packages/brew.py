@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import json
-import os
 import subprocess
 from collections.abc import Mapping
 from pathlib import Path
 from typing import IO, Any
 
 from .. import programs
+from ..host import downloads
 from ..layout import HERE, Layout
 
 ENVIRONMENT = {
@@ -31,7 +31,7 @@ ENVIRONMENT = {
 
 def environment(domain: str = "") -> dict[str, str]:
     """The environment variables for brew; `domain` is the launchd domain for `brew services`."""
-    variables = {**os.environ, **ENVIRONMENT}
+    variables = {**downloads.environment(), **ENVIRONMENT}
     variables.pop("SSH_TTY", None)
     if domain.startswith("user/"):
         # brew chooses this domain when it runs over ssh, which it detects by SSH_TTY; Ansible's ssh has no

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import configparser
-import os
 import re
 from collections.abc import Sequence
 from pathlib import Path
 
 from .. import programs
+from ..host import downloads
 from . import errors, pins
 from .errors import PackageError, failure, quoted
 from .rpm import Rpm
@@ -82,7 +82,7 @@ class Dnf(Rpm):
     def manual(self) -> set[str]:
         # Not through `_run`, whose log says what an installation has added.
         query = ["dnf", "--disablerepo=*", "repoquery", "--userinstalled", f"--queryformat={QUERY}"]
-        said = programs.run(query, env={**os.environ, "LC_ALL": "C.UTF-8"}).stdout
+        said = programs.run(query, env={**downloads.environment(), "LC_ALL": "C.UTF-8"}).stdout
         return {name for name, _ in _ANSWER.findall(said)}
 
     def traces_of(self, source: Path) -> list[Path]:
@@ -91,7 +91,7 @@ class Dnf(Rpm):
         return [path for cache in CACHES for name in names for path in sorted(cache.glob(f"{name}-*"))]
 
     def _run(self, *command: str) -> tuple[bool, str]:
-        environment = {**os.environ, "LC_ALL": "C.UTF-8"}
+        environment = {**downloads.environment(), "LC_ALL": "C.UTF-8"}
         return errors.run(["dnf", *OPTIONS, *command], environment, self.log)
 
     def newest(self, names: Sequence[str], aside: Path | None) -> dict[str, str]:

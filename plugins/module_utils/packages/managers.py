@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import shutil
 from pathlib import Path
 
-from .. import layout
+from .. import layout, programs
 from ..host import trees
 from . import dpkg
 from .apt import Apt
@@ -23,9 +22,9 @@ def manager_or_none(log: Path = NO_LOG) -> Manager | None:
     """
     if layout.is_darwin():
         return Homebrew(log)
-    if (dpkg.DATABASE / "status").exists() and shutil.which("apt-get", path="/usr/bin:/bin"):
+    if (dpkg.DATABASE / "status").exists() and programs.find("apt-get"):
         return Apt(log)
-    if shutil.which("dnf", path="/usr/bin:/bin") and shutil.which("rpm", path="/usr/bin:/bin"):
+    if programs.find("dnf") and programs.find("rpm"):
         return Dnf(log)
     return None
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Collection, Sequence
 from pathlib import Path
@@ -20,7 +19,7 @@ _read: dict[str, dict[str, str]] = {}
 
 def rpm(*arguments: str) -> tuple[bool, str]:
     """Run rpm; returns (whether it succeeded, its output and errors)."""
-    environment = {**os.environ, "LC_ALL": "C.UTF-8"}
+    environment = {**programs.environment(), "LC_ALL": "C.UTF-8"}
     done = programs.run(["rpm", *arguments], env=environment)
     return done.returncode == 0, done.stdout + done.stderr
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import re
 import shlex
-import shutil
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -19,7 +18,6 @@ from ..uninstall_report import UninstallReport
 
 KIND = "selinux"
 ENFORCE = Path("/sys/fs/selinux/enforce")
-TOOLS = "/usr/sbin:/sbin:/usr/bin:/bin"
 # Types of ports that belong to no service; another label may be added to such a port.
 GENERIC = re.compile(r"^(?:unreserved|ephemeral|reserved|hi_reserved|.*unreserved)_port_t$")
 PROTOCOL = "tcp"
@@ -56,7 +54,7 @@ class SelinuxError(Refused):
 
 def run(command: Sequence[str]) -> tuple[bool, str]:
     """Run a program; returns (whether it succeeded, its output and errors)."""
-    environment = {**os.environ, "LC_ALL": "C.UTF-8", "PATH": TOOLS}
+    environment = {**programs.environment(), "LC_ALL": "C.UTF-8"}
     try:
         done = programs.run(command, env=environment)
     except FileNotFoundError:
@@ -113,7 +111,7 @@ class Labels:
     install: Callable[[str], None]
     run: Run = run
     label_of: Callable[[Path], str] = label_of
-    find: Callable[[str], str | None] = lambda name: shutil.which(name, path=TOOLS)
+    find: Callable[[str], str | None] = lambda name: programs.find(name)
 
     def converge(self, ports: Sequence[PortLabel], directories: Sequence[DirectoryLabel]) -> None:
         """Give each port, and each directory with everything in it, its wanted SELinux type."""

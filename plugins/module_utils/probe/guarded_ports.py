@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import ipaddress
-import shutil
 import socket
 from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 
+from .. import programs
 from ..layout import HERE, Layout
 from .answer import PortGuards
 
@@ -61,5 +61,5 @@ def is_own(address: str) -> bool:
     except (OSError, ValueError):
         return False
     parsed = ipaddress.ip_address(number)
-    can_look_up = number == address or bool(shutil.which("getent"))
+    can_look_up = number == address or bool(programs.find("getent"))
     return can_look_up and not parsed.is_loopback and not parsed.is_unspecified

@@ -5,13 +5,13 @@ from __future__ import annotations
 import json
 import os
 import re
-import shutil
 import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
 
+from .. import programs
 from ..layout import SUDO
 from ..services import epmd
 from .broker import Broker, BrokerError, Run
@@ -61,7 +61,7 @@ class BrokerWithoutLogin(Broker):
     def read(self, seconds: float) -> Fields:
         """Return the exported definitions. Raises BrokerError if the node does not run after `seconds`."""
         # Without an epmd, rabbitmqctl would start one that listens on every address.
-        if not (shutil.which(self._rabbitmqctl) and epmd.has_node(EPMD)):
+        if not (programs.find(self._rabbitmqctl) and epmd.has_node(EPMD)):
             raise BrokerError("RabbitMQ does not run", f"{SUDO}rabbitmq-diagnostics status")
         try:
             exported: Fields = self._json("export_definitions", "-")

@@ -144,7 +144,7 @@ class Control:
 def run(command: Sequence[str], seconds: float | None = 60) -> subprocess.CompletedProcess[str]:
     """Run a supervisor's command in the locale C. Raises SupervisorError when it is missing or too slow."""
     try:
-        return programs.run(command, seconds, env={**os.environ, "LC_ALL": "C"})
+        return programs.run(command, seconds, env={**programs.environment(), "LC_ALL": "C"})
     except FileNotFoundError:
         raise SupervisorError(f"`{command[0]}` is not installed") from None
     except subprocess.TimeoutExpired:

@@ -11,6 +11,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
 
+from .. import programs
+
 TIMES = (
     # RabbitMQ, Celery and the journal's short-iso; without a zone the time is this machine's
     (
@@ -115,7 +117,9 @@ def zone_offset(lines: Sequence[str], written: float) -> float:
 
 def _journal(name: str, options: list[str]) -> Iterator[Line]:
     argv = ["journalctl", "--no-pager", "--quiet", "--all", "--output=json", "--output-fields=MESSAGE"]
-    with subprocess.Popen([*argv, *units([name]), *options], stdout=subprocess.PIPE) as journal:
+    with subprocess.Popen(
+        [*argv, *units([name]), *options], stdout=subprocess.PIPE, env=programs.environment()
+    ) as journal:
         assert journal.stdout is not None
         for line in journal.stdout:
             entry = json.loads(line)

@@ -167,7 +167,8 @@ def compile_bytecode(path: Path) -> None:
 
 def uv_for(params: Mapping[str, Any], home: Path, python: str, ledger: Ledger) -> uv.Uv:
     """Find uv, or install it with the interpreter `python` when the host has none."""
-    environment = uv.environment(params["ca_file"], params["index"])
+    wanted = f"{params['requirements']}\n{params['own_lock']}"
+    environment = uv.environment(params["ca_file"], params["index"], wanted)
     if params["archive"]:
         archive.unpack(archive.entries_in(Path(params["archive"])), sent_packages_directory(params))
         environment[requirements.SENT] = str(sent_packages_directory(params))

@@ -15,6 +15,7 @@ import urllib.request
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
+from .. import programs
 from .pythons import is_list
 
 # uv tries the first, then the second.
@@ -33,6 +34,7 @@ def obstacle(version: str, mirror: str, request: str = "") -> str:
 
     `request` is that of `pythons.Python`, which may allow only some patch levels.
     """
+    os.environ.update(programs.download_variables)  # where urllib looks for the proxy
     mirror = mirror or next(filter(None, map(os.environ.get, VARIABLES)), "")
     if is_list(mirror):
         return _of_list(version, mirror, request or version)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
 import subprocess
 import sys
 from collections.abc import Mapping
@@ -12,7 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from .. import programs
-from ..host import trees
+from ..host import downloads, trees
 from ..layout import HERE, is_darwin, stable_path
 from ..masking import masked
 from ..releases.error import DeploymentError
@@ -46,7 +45,10 @@ HINTS = (
         "celery_app_python to that version; else lock again for this system, with the host's index",
     ),
     (r"No space left", "df -h /opt"),
-    (r"Failed to fetch|dns error|connect|timed out", "env | grep -i -E 'proxy|uv_|pip_'"),
+    (
+        r"Failed to fetch",
+        "stack_app_index: https://index.example.org/simple   # an index that has the packages",
+    ),
 )
 
 
@@ -62,17 +64,16 @@ class Uv:
         return run([self.path, *words], self.environment, f"uv {' '.join(words[:2])}")
 
 
-def environment(ca_file: str, index: str = "") -> dict[str, str]:
-    """The environment variables for uv and pip: the caller's, set to trust the certificates in `ca_file` and
-    to use the package `index`.
+def environment(ca_file: str, index: str = "", requirements: str = "") -> dict[str, str]:
+    """The environment variables for uv and pip, with this machine's settings for downloads.
 
-    They trust the certificates in `ca_file`, or else those of the system, and install packages from `index`,
-    or else from the index that the caller's pip is configured for.
+    They trust the certificates in `ca_file`, or else the machine's. They install packages from `index`, or
+    else from the index that the text `requirements` names, or else from the machine's.
     """
+    has_index = re.search(r"^(-i|--index-url)\b", requirements, re.MULTILINE)
+    left_out = ("VIRTUAL_ENV", "PYTHONPATH", "PYTHONHOME", *(downloads.INDEXES if has_index else ()))
     variables = {
-        name: value
-        for name, value in os.environ.items()
-        if name not in ("VIRTUAL_ENV", "PYTHONPATH", "PYTHONHOME")
+        name: value for name, value in downloads.for_python_packages().items() if name not in left_out
     }
     variables |= {
         "UV_PYTHON_DOWNLOADS": "never",
@@ -87,7 +88,6 @@ def environment(ca_file: str, index: str = "") -> dict[str, str]:
         variables.setdefault("PKG_CONFIG_PATH", f"{HERE.prefix}/opt/mysql-client/lib/pkgconfig")
     if ca_file:
         variables |= {"SSL_CERT_FILE": ca_file, "PIP_CERT": ca_file}
-    index = index or variables.get("UV_DEFAULT_INDEX") or variables.get("PIP_INDEX_URL", "")
     if index:
         variables |= {"UV_DEFAULT_INDEX": index, "PIP_INDEX_URL": index}
     return variables
@@ -112,6 +112,9 @@ def run(command: list[str], environment: Mapping[str, str], name: str) -> str:
             line.strip(f"{CROSS} ") for line in lines if line.strip().lower().startswith(("error", CROSS))
         ]
         message = errors[0] if errors else f"status {result.returncode}"
+        if downloads.NO_NETWORK.search(text):
+            message = f"{downloads.unreachable('the server', environment)}: {message.removeprefix('error: ')}"
+            hint = downloads.PROXY_HINT
         raise DeploymentError(f"`{name}` failed: {message}", hint, lines[-LOGGED:])
     return result.stdout
 
@@ -146,7 +149,7 @@ def of_version(wanted: str) -> list[str]:
     name = f"python{wanted}"
     folders = [f"{HERE.prefix}/bin"] if HERE.prefix else ["/usr/bin", "/usr/local/bin"]
     paths = [f"{folder}/{name}" for folder in folders if os.access(f"{folder}/{name}", os.X_OK)]
-    return paths[:1] or [shutil.which(name) or f"{folders[0]}/{name}"]
+    return paths[:1] or [programs.find(name) or f"{folders[0]}/{name}"]
 
 
 def python_version(path: str) -> tuple[int, ...]:
@@ -171,7 +174,7 @@ def find_uv(wanted: str, home: Path) -> str:
             )
         return wanted
     installed = home / "uv" / "bin" / "uv"
-    return shutil.which("uv") or (str(installed) if os.access(installed, os.X_OK) else "")
+    return programs.find("uv") or (str(installed) if os.access(installed, os.X_OK) else "")
 
 
 def make_uv(home: Path, python: str, lock: str, environment: Mapping[str, str]) -> str:

@@ -34,6 +34,21 @@ ENVIRONMENT = {
         example="hosts",
         more="`compose` is in containers on this machine, as with `./inv up --on compose`.",
     ),
+    "stack_proxy": Setting(
+        "the HTTP proxy through which hosts download packages, with any credentials",
+        "",
+        form="web address",
+        secret=True,
+        example="http://proxy.example.org:3128",
+        change="deploy",
+        more="If empty, your own machine uses your shell's proxy.",
+    ),
+    "stack_no_proxy": Setting(
+        "the servers from which hosts download without `stack_proxy`, separated by commas",
+        "",
+        example="index.example.org,.internal",
+        change="deploy",
+    ),
     "stack_container_memory": Setting(
         "the memory limit of each container", "1GB", type="raw", form="size", shape="str | int"
     ),

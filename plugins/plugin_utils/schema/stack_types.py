@@ -130,6 +130,8 @@ class StackVariables(TypedDict):
     stack_env: str | None
     stack_project: str | None
     stack_runs_on: str | None
+    stack_proxy: str | None
+    stack_no_proxy: str | None
     stack_container_memory: str | int | None
     stack_broker_nodes: int | None
     stack_broker: str | None
@@ -258,6 +260,8 @@ class StackValues:
     stack_env: str
     stack_project: str
     stack_runs_on: str
+    stack_proxy: str
+    stack_no_proxy: str
     stack_container_memory: str | int
     stack_broker_nodes: int
     stack_broker: str

@@ -12,6 +12,7 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from ...module_utils.host import downloads
 from ...module_utils.masking import masked
 from ...module_utils.virtualenv.uv import CROSS
 from ..locked_folder import locked
@@ -30,7 +31,7 @@ class Tools:
 
     cache: Path
     index: str = ""
-    environment: Mapping[str, str] = field(default_factory=lambda: dict(os.environ))
+    environment: Mapping[str, str] = field(default_factory=downloads.for_python_packages)
     run: str = ""
 
     def uv(self, *words: str, cwd: Path = Path("/")) -> str:

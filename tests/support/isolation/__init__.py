@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils import programs as host_programs
 
 from tests.support.isolation import hidden_machine
 from tests.support.repository import ROOT
@@ -37,6 +38,7 @@ def isolated(*programs: str) -> Iterator[None]:
         for name in filter(USER_VARIABLES.match, list(os.environ)):
             patch.delenv(name)
         patch.setenv("PATH", os.pathsep.join([str(Path(sys.executable).parent), _tools(programs)]))
+        patch.setattr(host_programs, "SYSTEM_FOLDERS", ())
         patch.setenv("HOME", home)
         patch.setenv("ANSIBLE_REMOTE_TMP", f"{home}/.ansible/tmp")  # Ansible asks a shell for `~USER`
         patch.setenv("PYTHONPATH", str(Path(__file__).parent))

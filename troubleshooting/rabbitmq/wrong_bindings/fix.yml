@@ -10,4 +10,5 @@
         url_username: "{{ stack_admin_user }}"
         url_password: "{{ stack_admin_password }}"
         force_basic_auth: true
+        use_proxy: false
         status_code: 204

@@ -104,6 +104,20 @@ def test_of_a_managed_login_only_the_password_is_masked_afterwards(tmp_path: Pat
     assert "msg: ./inv logs shop" in output and SECRET not in output
 
 
+def test_the_proxy_reaches_a_download_and_neither_a_command_nor_the_output(tmp_path: Path) -> None:
+    uv, seen = tmp_path / "uv", tmp_path / "seen"
+    uv.write_text(f'#!/bin/sh\necho "$https_proxy" | tee -a {seen}\nexit 1\n')
+    uv.chmod(0o755)
+    arguments = {"owner": "test", "home": str(tmp_path), "lock": "", "uv": str(uv), "python": sys.executable}
+    # The module's process lacks the variable, as it does behind sudo.
+    task = {"rabbitry.stack.venv": arguments, "environment": {"https_proxy": ""}, "ignore_errors": True}
+    named = {**task, "vars": {"stack_proxy": "http://ann:{{ secret }}@named", "ansible_pipelining": False}}
+    of_shell = f"http://ann:{SECRET}@shell"
+    output, _ = play(tmp_path, [task, named], f"--extra-vars=secret={SECRET}", https_proxy=of_shell)
+    assert seen.exists() and SECRET not in output, output[-3000:]
+    assert seen.read_text().split() == [of_shell, f"http://ann:{SECRET}@named"]
+
+
 def test_environment_and_async_keep_their_meaning(tmp_path: Path) -> None:
     docker, seen = tmp_path / "docker", tmp_path / "seen"
     docker.write_text(f'#!/bin/sh\necho "$MARK" >>{seen}\nexit 1\n')

@@ -70,10 +70,9 @@ def test_without_git_all_files_are_those_that_inv_did_not_make(tmp_path: Path) -
     for name in ("tasks.py", "roles/redis/tasks/main.yml", ".venv/bin/python", ".state/local/stack.json"):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).touch()
-    (tmp_path / ".gitignore").touch()
     with pytest.raises(StackError, match="not a git repository"):
         changed_files(tmp_path)
-    assert all_files(tmp_path) == [".gitignore", "roles/redis/tasks/main.yml", "tasks.py"]
+    assert all_files(tmp_path) == ["roles/redis/tasks/main.yml", "tasks.py"]
 
 
 def test_a_used_copy_has_the_files_of_a_clone_with_and_without_git(tmp_path: Path) -> None:

@@ -40,6 +40,13 @@ def test_without_a_right_no_password_is_asked(words: str, tmp_path: Path) -> Non
     assert caught.value.log == [words] and caught.value.hint.startswith("./inv up --on compose")
 
 
+def test_requiretty_is_named_before_a_password_is_asked(tmp_path: Path) -> None:
+    refusing(tmp_path, "sudo: sorry, you must have a tty to run sudo")
+    with pytest.raises(StackError, match="has the setting `requiretty`") as caught:
+        sudo.password()
+    assert " !requiretty' | sudo " in caught.value.hint
+
+
 def test_without_a_terminal_the_hint_makes_no_files_of_roots(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

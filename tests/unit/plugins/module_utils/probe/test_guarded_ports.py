@@ -58,5 +58,5 @@ def test_only_one_address_of_an_interface_can_be_listened_on(monkeypatch, number
 
     monkeypatch.setattr(socket, "getaddrinfo", lambda *_: [(0, 0, 0, "", (one, 0)) for one in numbers])
     monkeypatch.setattr(socket.socket, "bind", bind)
-    monkeypatch.setattr(guarded_ports.shutil, "which", lambda _: "/usr/bin/getent")
+    monkeypatch.setattr(guarded_ports.programs, "find", lambda _: "/usr/bin/getent")
     assert guarded_ports.is_own("q1") is is_own
