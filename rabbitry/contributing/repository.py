@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
-
-from pathspec import GitIgnoreSpec
 
 from rabbitry.controller import programs
 from rabbitry.errors import StackError
@@ -31,13 +29,15 @@ def entries(root: Path) -> list[str]:
         with contextlib.suppress(StackError):
             listed = git(root, "ls-files", "--cached", "--others", "--exclude-standard", "-z", "--", *TOP)
             return sorted({name for name in listed.split("\0") if name and (root / name).exists()})
+    from pathspec import GitIgnoreSpec  # a test tool, and the list of commands imports this file
+
     rules = root / ".gitignore"
     ignored = GitIgnoreSpec.from_lines(
         rules.read_text(encoding="utf-8").splitlines() if rules.exists() else ()
     )
     # pathspec does not follow the exceptions by which git keeps only the link of .ansible.
     link = [LINK] if (root / LINK).exists() else []
-    return sorted([*link, *_walk(root, set(TOP) - {".ansible"}, ignored)])
+    return sorted([*link, *_walk(root, set(TOP) - {".ansible"}, ignored.match_file)])
 
 
 def all_files(root: Path) -> list[str]:
@@ -66,11 +66,11 @@ def git(root: Path, *words: str) -> str:
     return answer.output
 
 
-def _walk(root: Path, names: Iterable[str], ignored: GitIgnoreSpec) -> Iterator[str]:
+def _walk(root: Path, names: Iterable[str], is_ignored: Callable[[str], bool]) -> Iterator[str]:
     for name in names:
         path = root / name
         if path.is_dir() and not path.is_symlink():
-            if not ignored.match_file(f"{name}/"):
-                yield from _walk(root, (f"{name}/{inner.name}" for inner in path.iterdir()), ignored)
-        elif path.exists() and not ignored.match_file(name):
+            if not is_ignored(f"{name}/"):
+                yield from _walk(root, (f"{name}/{inner.name}" for inner in path.iterdir()), is_ignored)
+        elif path.exists() and not is_ignored(name):
             yield name
