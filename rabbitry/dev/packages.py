@@ -25,6 +25,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import (
     uv,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.requirements import Line
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.locked_folder import locked
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versions import lock_text
 
 from rabbitry.ansible import inventory
@@ -122,7 +123,9 @@ class Packages:
             elif self.description.venv:
                 venv = Path(self.description.venv)
             else:
-                return self._built(), []
+                # `call` builds it too, where no `dev` runs.
+                with locked(self.description.directory / "venvs"):
+                    return self._built(), []
             return venv, self._add(venv)
         except HintedError as error:
             raise _with_inventory_names(error) from error

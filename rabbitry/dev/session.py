@@ -11,7 +11,7 @@ from pathlib import Path
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 
 from rabbitry.controller import programs
-from rabbitry.dev import databases, dotenv_files, file_watcher, first_worker, workers
+from rabbitry.dev import causes, databases, dotenv_files, file_watcher, first_worker, workers
 from rabbitry.dev.addresses import ELSEWHERE
 from rabbitry.dev.commands import Command
 from rabbitry.dev.debugger import Terminal
@@ -218,15 +218,24 @@ class Session:
         if own and running:
             self._say_once(own.unconsumed(taken, () if takes_new else sent))
 
-    def _say_end(self, process: Process) -> None:
-        if process.code is not None:
-            ending = programs.describe_exit(process.code)
-            line = f"`{process.command.name}` {ending}; the next save starts it again"
-            if line not in (state := self._state).ended:
-                needed = [*state.needed, line] if process.command.kind in ("beat", "web") else state.needed
-                self._state = replace(state, ended=[*state.ended, line], needed=needed)
-                self._state.save(self._environment, self._app)
-            self._say_once([line])
+    def _say_end(self, process: Process) -> str:
+        """Say once that a process has ended, with its known cause; returns the hint for that cause, or ""."""
+        if process.code is None:
+            return ""
+        line = (
+            f"`{process.command.name}` {programs.describe_exit(process.code)}; the next save starts it again"
+        )
+        if line not in (state := self._state).ended:
+            needed = [*state.needed, line] if process.command.kind in ("beat", "web") else state.needed
+            self._state = replace(state, ended=[*state.ended, line], needed=needed)
+            self._state.save(self._environment, self._app)
+        # After a signal, the last lines are about something else.
+        has_failed = line not in self._news and 0 < process.code < 128
+        cause = causes.known_cause(list(process.last_lines), self._place.venv) if has_failed else None
+        if cause:
+            self._warn_once(StackError.of([cause]), "error")
+        self._say_once([line])
+        return cause.hint if cause else ""
 
     def _say_once(self, lines: Iterable[str]) -> None:
         for line in lines:
@@ -260,7 +269,7 @@ class Session:
             self._log.say("waiting for the next save")
             self._tell("failed", stopped.message, stopped.hint)
             return
-        self._say_end(first)
+        hint = self._say_end(first)
         self._own = self._own and replace(self._own, needs_dotenv=False)
         refusal = default_logins.refusal(self._place.stack, "\n".join(output), "dev")
         if refusal and self._own and self._offer(f"{refusal.message}."):
@@ -268,7 +277,7 @@ class Session:
             self._start()
             return
         reason = f"its worker {programs.describe_exit(first.code or 0)}: {first_worker.cause(output)}"
-        self._tell("failed", reason, first_worker.edit_command(output, self._workplaces.top))
+        self._tell("failed", reason, hint or first_worker.edit_command(output, self._workplaces.top))
 
     def _choose(self, report: Report) -> None:
         """Choose the project's broker and result backend from its worker's `report`, and offer to turn the

@@ -38,6 +38,7 @@ local:
 """
 # In hints about a server that does not work; `./inv init && ./inv up` is meant as it stands.
 UP = re.compile(r"(?<!&& )\./inv (?:up|logs [\w-]+)(?:   # .*)?$", re.M)
+RESTART = re.compile(r"\./inv restart\b.*$", re.M)
 
 
 @dataclass(frozen=True)
@@ -66,6 +67,9 @@ class FoundEnvironment(Environment):
         return self.state / "client" / self.app() / "records"
 
     def with_option(self, text: str) -> str:
+        text = RESTART.sub(
+            "./inv dev   # after Ctrl-C in its terminal; a save restarts its processes too", text
+        )
         return super().with_option(UP.sub("./inv dev   # checks the project's servers again", text))
 
     def agreed(self) -> list[str]:
@@ -112,6 +116,11 @@ def for_command(command: str, options: Mapping[str, object]) -> FoundEnvironment
     """
     folder = project_around()
     found = of_folder(folder) if folder else None
+    if found and command == "call" and os.path.isdir(found.state):  # noqa: PTH112 - never raises
+        from rabbitry.call.dev_watch import DevWatch
+
+        # The first `dev` has yet to decide whether the project stays on found servers.
+        DevWatch(found, found.app()).wait(warns=False)
     if not (found and os.path.isfile(found.stack)) or is_in_stack(found.folder):  # noqa: PTH113 - never raises
         return None
     if command in COMMANDS:

@@ -36,7 +36,7 @@ def refuse(environment: Environment, command: str, only: str = "*") -> None:
 
 def refuse_running(environment: Environment, app: str) -> None:
     """StackError while another `dev` runs; the processes of a killed one have its lock for a few seconds."""
-    if (pid := holder(environment, app)) and processes.find(pid):
+    if (pid := holder(environment, app)) and pid != os.getpid() and processes.find(pid):
         message = f"`dev` runs the application `{app}` already, in process {pid}"
         raise StackError(message, f"kill {pid}   # or press Ctrl-C in its terminal")
 
@@ -51,9 +51,11 @@ def held(environment: Environment, app: str) -> Iterator[int]:
     """
     refuse_running(environment, app)
     lock = path(environment, app)
-    lock.unlink(missing_ok=True)
-    with os.fdopen(os.open(lock, os.O_WRONLY | os.O_CREAT, 0o600), "w") as stream:
+    new = lock.with_suffix(f".{os.getpid()}")
+    with os.fdopen(os.open(new, os.O_WRONLY | os.O_CREAT, 0o600), "w") as stream:
         stream.write(str(os.getpid()))
         stream.flush()
         fcntl.flock(stream, fcntl.LOCK_EX)
+        # In one step, since this process may hold the file before.
+        new.replace(lock)
         yield stream.fileno()

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Literal
@@ -41,6 +42,15 @@ class DevState:
 
     def save(self, environment: Environment, app: str) -> None:
         files.write(_path(environment, app), json.dumps(asdict(self)).encode(), 0o600)
+
+
+@contextmanager
+def preparing(environment: Environment, app: str) -> Iterator[None]:
+    """A block from the start of `dev` on, in which `call` waits. StackError beside another `dev`."""
+    dev_lock.refuse_running(environment, app)
+    DevState("preparing").save(environment, app)
+    with dev_lock.held(environment, app):
+        yield
 
 
 def read(environment: Environment, app: str) -> DevState | None:

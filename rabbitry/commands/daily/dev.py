@@ -12,7 +12,7 @@ from rabbitry import report
 from rabbitry.connections import connect
 from rabbitry.errors import StackError
 from rabbitry.projects import membership
-from rabbitry.stack import dev_lock
+from rabbitry.stack import dev_lock, dev_state
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Endpoint, Stack
 
@@ -54,9 +54,11 @@ def dev(
     stack = description.stack_for_app(environment, app)
     if not stack.found and (endpoint := _silent_server(stack)):
         raise StackError(f"the stack does not run: nothing answers at {endpoint}", "./inv up")
-    dev_lock.refuse_running(environment, stack.app.name)
     # The path of a socket may have about a hundred bytes.
-    with tempfile.TemporaryDirectory(prefix="rabbitry-", dir="/tmp") as run:
+    with (
+        tempfile.TemporaryDirectory(prefix="rabbitry-", dir="/tmp") as run,
+        dev_state.preparing(environment, stack.app.name),
+    ):
         log, offer = Log(), partial(servers.offer_default_logins, environment)
         session = Session(environment, stack, Path(run), log, offer, debug=debug)
         if stack.app.services:

@@ -13,7 +13,7 @@ from rabbitry.found import choice, model, probe
 from rabbitry.found import environment as found_environment
 from rabbitry.found.choice import NotThere, Place
 from rabbitry.found.environment import FoundEnvironment
-from rabbitry.stack import dev_lock, own_broker
+from rabbitry.stack import dev_state, own_broker
 from rabbitry.stack.environment import RUNS_ON, Environment
 from rabbitry.stack.model import Stack
 from rabbitry.stack.own_broker import Address
@@ -37,17 +37,17 @@ def on_found_servers(found: FoundEnvironment, run: Callable[[], object]) -> Envi
     """Call `run`, which runs the project on found servers, and return None. If a server is missing, add the
     project to the machine's stack instead, and return that environment.
     """
-    dev_lock.refuse_running(found, found.app())
     places: Mapping[str, Place] | None = None
-    try:
-        _prepare(found)
-        run()
-        return None
-    except NotThere as error:
-        places = error.places
-    finally:
-        if places is not None or not found.agreed():
-            found_environment.forget(found, own_settings.OF_DEV)
+    with dev_state.preparing(found, found.app()):
+        try:
+            _prepare(found)
+            run()
+            return None
+        except NotThere as error:
+            places = error.places
+        finally:
+            if places is not None or not found.agreed():
+                found_environment.forget(found, own_settings.OF_DEV)
     return _joined(found.folder, "", places, is_agreed=found.is_agreed)
 
 
