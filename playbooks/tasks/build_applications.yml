@@ -12,6 +12,7 @@
     wiring_app: "{{ rabbitry_each_app }}"
     __celery_app_has_packages: "{{ 'rabbitry_python' in group_names }}"
     __celery_app_kept: "{{ rabbitry_each_app.label in rabbitry_plan.kept }}"
+    __celery_app_stays: "{{ rabbitry_each_app.label in ansible_facts.rabbitry.kept | default([]) }}"
 
 - name: Tell the other hosts
   ansible.builtin.import_tasks: group_by_import.yml

@@ -56,7 +56,7 @@ class ActionModule(ModuleRunner):
             arguments.update(more)
             return self.run_module("rabbitry.stack.release", arguments, task_vars)
 
-        if arguments.get("existing"):
+        if arguments.get("existing") or arguments.get("kept"):
             return call()
         package, cache = arguments.get("package"), arguments.get("cache")
         entries = installed(str(package)) if package else folder.read(source, arguments.get("exclude") or [])

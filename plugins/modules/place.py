@@ -82,6 +82,12 @@ options:
     suboptions:
       <<: *file
       content: {description: The text of the file., type: raw, required: true, no_log: true}
+  provisional:
+    description:
+      - The directory of an application. If its next build fails, M(rabbitry.stack.venv) or
+        M(rabbitry.stack.release) puts back what the first of O(secret_files) has replaced.
+    type: str
+    default: ""
   links:
     description: Symbolic links.
     type: list
@@ -184,6 +190,7 @@ hint:
 from ..module_utils.arguments.place import ARGUMENTS
 from ..module_utils.ledger import Ledger
 from ..module_utils.module import ansible_module
+from ..module_utils.placement import provisional
 from ..module_utils.placement.place import Placement
 
 
@@ -193,6 +200,8 @@ def main() -> None:
         ledger = Ledger(module.params["owner"])
         placement = Placement(ledger, module.check_mode)
         changed = so_far["paths"] = placement.changes.names
+        if module.params["provisional"] and not module.check_mode:
+            provisional.remember(module.params["provisional"], module.params["secret_files"][0])
         try:
             placement.all(module.params)
         finally:

@@ -42,6 +42,10 @@ options:
     description: An existing directory on the host to use as the release; nothing is copied.
     type: str
     default: ""
+  kept:
+    description: Whether to install nothing, and only to import the release in use with these settings.
+    type: bool
+    default: false
   package:
     description: The package that installs the application in O(venv). The release is then only its working
       directory.
@@ -209,12 +213,19 @@ notes:
 
 from ..module_utils.arguments.release import ARGUMENTS
 from ..module_utils.module import ansible_module
+from ..module_utils.placement import provisional
+from ..module_utils.releases.installing.in_use import try_in_use
 from ..module_utils.releases.installing.install import converge
 
 
 def main() -> None:
     with ansible_module(ARGUMENTS) as module:
-        module.exit_json(**converge(module.params, module.check_mode))
+        params, check = module.params, module.check_mode
+        with provisional.undone_by_failure(params["home"], params["owner"], check=check):
+            result = (try_in_use if params["kept"] else converge)(params, check)
+        if not (check or result.get("needed")):
+            provisional.forget(params["home"])
+        module.exit_json(**result)
 
 
 if __name__ == "__main__":

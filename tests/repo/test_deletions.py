@@ -70,6 +70,7 @@ EXCEPTIONS = {
         backup/archive.py staging_directory
         backup/service.py take_away
         releases/installing/release_files.py undo_changes
+        placement/provisional.py forget
         releases/store.py prune read
         backup/writer.py write
         current_run.py _write

@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.drift.differences i
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import writes
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, import_check, transfer
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import in_use, install
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import checksums
 
 IS_ROOT = os.geteuid() == 0
@@ -59,7 +59,7 @@ class Host:
             "digest": checksums.digest(listed), "writable": [], "build_commands": [], "collectstatic": True,
             "public": [], "beat": False, "before_servers": False, "keeps_backend": False,
         }  # fmt: skip
-        return install.converge(given | more, is_check)
+        return (in_use.try_in_use if more.get("kept") else install.converge)(given | more, is_check)
 
     def runs(self, code: str) -> str:
         """What the application's account gets of some code in the release in use."""
@@ -81,6 +81,7 @@ def prepared_host(monkeypatch: pytest.MonkeyPatch) -> Iterator[Host]:
     with tempfile.TemporaryDirectory() as folder:
         Path(folder).chmod(0o755)
         monkeypatch.setattr(install, "import_check", imported)
+        monkeypatch.setattr(in_use, "import_check", imported)
         monkeypatch.setattr(install, "Ledger", lambda owner: Ledger(owner, Path(folder, "ledger")))
         monkeypatch.setattr(install, "compile_bytecode", lambda *_: None)
         host = Host(Path(folder).resolve())

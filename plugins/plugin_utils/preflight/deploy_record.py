@@ -23,7 +23,7 @@ from . import deploy
 
 # The arguments that a task takes from the tasks before it, or from the run.
 OF_RELEASE_RUN = {"source", "package", "existing", "venv", "packages", "facts", "before_servers"}
-OF_RELEASE_RUN |= {"again", "origin", "cache"}
+OF_RELEASE_RUN |= {"again", "origin", "cache", "kept"}
 OF_ROLLOUT_RUN = {"release", "venv", "part", "by", "run", "later"}
 COMMANDS = {"commands": "{{ celery_app_release_commands if celery_app_release_first else [] }}"}
 # Many templates use them, so they are resolved first.

@@ -17,6 +17,8 @@
         mode: "0640"
         user: root
         group: "{{ celery_app_group }}"
+    # Once the servers are changed, only the new variables have their addresses.
+    provisional: "{{ celery_app_home if __celery_app_before_servers | default(false) and __celery_app_is_tried else '' }}"
     trees: "{{ __celery_app_trees }}"
   # The report of its build may have brought a deployment other settings.
   when: not __celery_app_again or __celery_app_has_new_settings | default(false)
@@ -52,4 +54,4 @@
 
 - name: Release is tested and put in use
   ansible.builtin.import_tasks: use_release.yml
-  when: not __celery_app_kept | default(false)
+  when: __celery_app_is_tried

@@ -9,6 +9,7 @@
       cache: "{{ celery_app_cache }}"
       package: "{{ [__celery_app_built.source.shown, __celery_app_built.source.identity] | join(' ') if __celery_app_built.source.package else '' }}"
       existing: "{{ __celery_app_built.source.existing }}"
+      kept: "{{ __celery_app_stays | default(false) }}"
       origin: "{{ __celery_app_built.source.origin }}"
       venv: "{{ __celery_app_built.venv }}"
       module: "{{ celery_app_module }}"

@@ -100,8 +100,12 @@ __celery_app_environment_text: "{{ __celery_app_variables
 
 __celery_app_commands: "{{ celery_app_release_commands }}"
 __celery_app_in_steps: "{{ celery_app_release_shared | bool and __celery_app_commands | length > 0 }}"
+# A release that preflight keeps in place of the source gets the source's settings, so it is imported with them.
+__celery_app_is_tried: "{{ not __celery_app_kept | default(false) or __celery_app_stays | default(false) }}"
 # What a release is made of, and its environment.
-__celery_app_built: {source: "{{ __celery_app_fetched }}", venv: "{{ __celery_app_venv.path }}"}
+__celery_app_built: "{{ __celery_app_nothing if __celery_app_stays | default(false)
+  else {'source': __celery_app_fetched, 'venv': __celery_app_venv.path} }}"
+__celery_app_nothing: {source: {root: "", package: "", existing: "", origin: {}, packages: {}}, venv: ""}
 
 # The application's own, for what it writes.
 __celery_app_data: "{{ __celery_app_layout.state }}/data{{ __celery_app_suffix }}"

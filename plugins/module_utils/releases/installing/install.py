@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import hashlib
 import os
 import shlex
-import shutil
-import socket
 import subprocess
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -22,7 +19,7 @@ from ...model_settings import is_own_backend, replaced_backend
 from ...services.environment_file import secrets_in
 from .. import history, manifest, privacy, repair, restore, sharing, transfer
 from ..commands import Place, command_hashes, name_of, run_all, run_due, words_of
-from ..error import DeploymentError, ServersNeededError
+from ..error import ServersNeededError
 from ..import_check import Imported, account, import_check, trial_words, unconsumed_queue_warnings
 from ..manifest import Manifest
 from ..origin import origin_of
@@ -32,6 +29,7 @@ from ..side_by_side import VersionedDirectory, switch, target
 from . import release_files
 from .building import Build, Steps, is_collectstatic
 from .data_folders import DataFolders, make_missing
+from .in_use import check_programs, conditions, try_in_use
 from .missing_variables import import_naming_missing_variables
 
 
@@ -163,23 +161,6 @@ def _place(params: ReleaseArguments, release: Path) -> Place:
     return Place(release, environment_of(params), *account_and_limit)
 
 
-def check_programs(commands: Iterable[str | Sequence[str]], environment: Path) -> None:
-    """Raise DeploymentError for a command whose program neither the virtual environment nor the host has.
-
-    A program with a path is not looked for: it may lie in the release.
-    """
-    path = os.pathsep.join([f"{environment}/bin", os.environ.get("PATH", os.defpath)])
-    for command in commands:
-        program = words_of(command)[0]
-        if "/" not in program and not shutil.which(program, path=path):
-            raise DeploymentError(
-                f"the program `{program}` is neither in the application's environment "
-                f"nor on host {socket.gethostname()}",
-                f"add the package that brings `{program}` to the application's packages",
-                missing=program.removesuffix("-serve"),
-            )
-
-
 def converge(params: ReleaseArguments, check: bool) -> dict[str, Any]:
     """Install the release that `params` describe, and switch to it.
 
@@ -232,18 +213,10 @@ def _install(params: ReleaseArguments, check: bool, intact: Sequence[str]) -> di
     )
     if is_refused and not params["again"]:
         digests = {"digest": Path(old_links[0]).name, "venv": Path(old_links[1]).name}
-        return {"changed": False, "path": str(home / old_links[0]), **digests}
+        return {**try_in_use(params, check, "./inv deploy"), "path": str(home / old_links[0]), **digests}
     # A release is imported once for each environment and its variables, and each command runs once. An
     # existing directory is always checked, as its files may have changed.
-    trial = [
-        Path(new_links[1]).name,
-        params["module"],
-        params["user"],
-        environment_checksum(params["environment_file"]),
-    ]
-    trials = (note or {}).get("tried", [])
-    trial += [] if params["collectstatic"] else ["without collectstatic"]
-    trial += ["with beat"] if params["beat"] else []
+    trial, trials = conditions(params, new_links[1]), (note or {}).get("tried", [])
     # Notes that earlier versions wrote lack what the import and the build have found.
     # The note has the report of the last import alone.
     tried = trials[-1:] == [trial] and all((note or {}).get(key) is not None for key in ("report", "built"))
@@ -344,12 +317,6 @@ def _record_origin(params: ReleaseArguments, ledger: Ledger) -> None:
         home = Path(params["home"])
         pair = history.Release(params["digest"], Path(environment_link(params) or target(home, "venv")).name)
         history.record_origin(home, pair, origin_of(params["origin"]), ledger)
-
-
-def environment_checksum(environment_file: str) -> str:
-    """A checksum of the application's environment file, to notice changed variables; "" without that file."""
-    path = Path(environment_file)
-    return hashlib.sha256(path.read_bytes()).hexdigest()[:16] if environment_file and path.exists() else ""
 
 
 def _links(release: str, venv: str, *commands: str) -> str:
