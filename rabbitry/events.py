@@ -142,6 +142,32 @@ def notes(results: Iterable[Result]) -> list[Fault]:
     return [_for_all(hosts) for hosts in alike.values()]
 
 
+class Unprinted:
+    """The warnings that a command's runs have brought, and that it has not printed."""
+
+    def __init__(self) -> None:
+        self._results: list[Result] = []
+        self._printed: set[object] = set()
+
+    def hear(self, event: Event) -> None:
+        if isinstance(event, Result) and event.notes:
+            self._results.append(event)
+
+    def drop(self, note: Fault) -> None:
+        """Leave out a warning that was printed, and others about its subject."""
+        self._printed.add(note.subject or note.message)
+
+    def take(self) -> list[Fault]:
+        """Return the warnings, one for each subject, and begin anew."""
+        found = {note.subject or note.message: note for note in notes(self._results)}
+        left = [note for key, note in found.items() if key not in self._printed]
+        self._results, self._printed = [], set()
+        return left
+
+
+unprinted = Unprinted()
+
+
 def _for_all(hosts: Mapping[Fault, str]) -> Fault:
     """One warning for several that differ in the names of their `hosts`."""
     first, *others = hosts

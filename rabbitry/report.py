@@ -22,7 +22,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 
 from rabbitry import terminal_text
 from rabbitry.errors import Fault, StackError
-from rabbitry.events import Event, Play, Result, Task
+from rabbitry.events import Event, Play, Result, Task, unprinted
 from rabbitry.installation import for_this_installation
 
 Clock = Callable[[], float]
@@ -187,6 +187,7 @@ def warnings(notes: Iterable[Fault]) -> None:
     A warning that hosts keep as one text has its hint in a last line, after `hint: `.
     """
     for each in notes:
+        unprinted.drop(each)
         message, _, hint = (each.message, "", each.hint) if each.hint else each.message.partition("\nhint: ")
         finding(Fault(message, hint, each.log), "warning" if hint else "note")
 
@@ -287,6 +288,7 @@ class Progress:
         return self._clock() - self._began
 
     def hear(self, event: Event) -> None:
+        unprinted.hear(event)
         if isinstance(event, Play):
             self._begin_play(event)
         phase = self._phase

@@ -10,7 +10,8 @@ import os
 import re
 import signal
 import sys
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
 from functools import partial
 from importlib import import_module
 from inspect import Parameter, Signature, signature
@@ -31,6 +32,7 @@ from rabbitry.ansible import vault_password
 from rabbitry.cli import completion, help_text, short_options, wrong_turns
 from rabbitry.cli.words import WORDS, as_invoke_reads, own_and_passed_on, value_options, with_option_names
 from rabbitry.errors import StackError
+from rabbitry.events import unprinted
 from rabbitry.installation import IS_INSTALLED, ROOT, check_version, for_this_installation, version
 from rabbitry.projects import WITH_ALL
 from rabbitry.roster import LEAVE_OUT
@@ -138,6 +140,7 @@ class Command(Task[Any]):
             check_version(ROOT)
             self._confirm_letters(options)
             with (
+                warnings_before_failure(),
                 state_access.explained(ROOT),
                 wrong_turns.explained(self.name, options),
                 vault_password.explained(),
@@ -214,6 +217,19 @@ class Command(Task[Any]):
             from_hosts.kept_in_step(environment, self.name, options),
         ):
             return self.function(environment, **options)
+
+
+@contextmanager
+def warnings_before_failure() -> Iterator[None]:
+    """A command's block. If it fails, the warnings of its runs are printed, since they may name the cause."""
+    unprinted.take()
+    try:
+        yield
+    except (HintedError, KeyboardInterrupt):
+        if left := unprinted.take():
+            report.warnings(left)
+            report.note("")
+        raise
 
 
 def _interrupt(number: int, frame: object) -> None:

@@ -11,6 +11,7 @@ from typing import TextIO, cast
 import pytest
 
 from rabbitry import report, terminal_text
+from rabbitry.cli.command import warnings_before_failure
 from rabbitry.commands.setup import addresses
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Play, Result, Task
@@ -220,3 +221,13 @@ def test_what_users_wrote_keeps_its_commands(tmp_path: Path, capsys: pytest.Capt
     report.document(found=[{"hint": "./inv up", "args": ["./inv up"]}])
     (found,) = json.loads(capsys.readouterr().out)["found"]
     assert found == {"hint": "./inv up --env prod", "args": ["./inv up"]}
+
+
+def test_a_command_that_fails_prints_each_warning_of_its_runs_once(capsys) -> None:
+    shown, kept = Fault("a port is open", "close it"), Fault("the release stays", "git pull")
+    with pytest.raises(StackError), warnings_before_failure():
+        report.Progress().hear(Result("web1", "Check", "ok", 0, "", "", (), (), (shown, kept)))
+        report.warnings([shown])
+        raise StackError("no worker starts")
+    printed = capsys.readouterr().err
+    assert [printed.count(one.message) for one in (shown, kept)] == [1, 1]
