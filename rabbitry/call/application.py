@@ -20,7 +20,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.redis.keys import A
 from rabbitry import report
 from rabbitry.call import names
 from rabbitry.call.arguments import Task
-from rabbitry.call.dev_watch import DevWatch
 from rabbitry.connections import connect
 from rabbitry.controller import programs
 from rabbitry.errors import Fault, StackError
@@ -28,6 +27,7 @@ from rabbitry.messages import called, workers
 from rabbitry.projects import membership
 from rabbitry.servers.clients import Clients
 from rabbitry.stack import dev_lock
+from rabbitry.stack.dev_watch import DevWatch
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 

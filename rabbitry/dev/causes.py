@@ -14,6 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.failure im
 from rabbitry.ansible import inventory
 from rabbitry.dev import first_worker
 from rabbitry.doctor.entries import entries
+from rabbitry.doctor.symptoms import rank
 from rabbitry.errors import Fault
 
 # How the pages of known problems install a package.
@@ -39,8 +40,6 @@ def hint_for(entry: Entry, venv: Path) -> str:
 
 def known_cause(output: Sequence[str], venv: Path) -> Fault | None:
     """Why a process in `venv` has ended with these last lines; None if no known problem prints them."""
-    from rabbitry.commands.diagnosis.explain import rank
-
     if sure := [match.entry for match in rank("\n".join(output), entries()) if match.is_sure]:
         return Fault(sure[0].why, hint_for(sure[0], venv))
     missing = re.search(r"No module named '(\w+)'", first_worker.cause(output))

@@ -18,6 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.host import trees
 from rabbitry.errors import Fault, StackError
 from rabbitry.installation import OWN, for_this_installation, project_around, read_link
 from rabbitry.stack import dev_lock, dev_state, machine, project_folder
+from rabbitry.stack.dev_watch import DevWatch
 from rabbitry.stack.environment import DEFAULT, Environment
 from rabbitry.stack.model import Stack
 from rabbitry.stack.project_folder import SETTINGS, Project
@@ -117,8 +118,6 @@ def for_command(command: str, options: Mapping[str, object]) -> FoundEnvironment
     folder = project_around()
     found = of_folder(folder) if folder else None
     if found and command == "call" and os.path.isdir(found.state):  # noqa: PTH112 - never raises
-        from rabbitry.call.dev_watch import DevWatch
-
         # The first `dev` has yet to decide whether the project stays on found servers.
         DevWatch(found, found.app()).wait(warns=False)
     if not (found and os.path.isfile(found.stack)) or is_in_stack(found.folder):  # noqa: PTH113 - never raises

@@ -6,8 +6,8 @@ import re
 
 import pytest
 
-from rabbitry.commands.diagnosis import explain
 from rabbitry.doctor.entries import entries
+from rabbitry.doctor.symptoms import COMMONPLACE, rank
 from tests.support.repository import for_each
 from tests.support.repository import text as text_of
 
@@ -111,7 +111,7 @@ TEXTS = {
 
 @pytest.mark.parametrize(("slug", "text"), [(slug, text) for slug, texts in TEXTS.items() for text in texts])
 def test_a_text_names_its_entry_first_or_none(slug: str, text: str) -> None:
-    found = [match.entry.slug for match in explain.rank(text, entries())]
+    found = [match.entry.slug for match in rank(text, entries())]
     assert found[:1] == ([slug] if slug else [])
 
 
@@ -130,13 +130,13 @@ def quoted_messages(page: str) -> list[str]:
     """The texts in backticks that a program prints, except those of the operating system."""
     spans = re.findall(r"`([^`]+)`", " ".join(BLOCK.sub("", page).split()))
     printed = [span for span in spans if " " in span and not TYPED.match(span)]
-    return [span for span in printed if explain.COMMONPLACE.sub("", span.lower()).strip()]
+    return [span for span in printed if COMMONPLACE.sub("", span.lower()).strip()]
 
 
 @for_each(PAGES)
 def test_each_text_that_a_page_speaks_of_is_recognised(slug: str) -> None:
     def found(text: str) -> list[str]:
-        return [match.entry.slug for match in explain.rank(text.replace("…", "x1"), entries())]
+        return [match.entry.slug for match in rank(text.replace("…", "x1"), entries())]
 
     seen = PAGES[slug].partition("## What you see")[2].partition("## Why")[0]
     assert [block for block in BLOCK.findall(seen) if slug not in found(block)] == []
@@ -151,13 +151,13 @@ def test_a_traceback_of_another_client_of_an_entrys_service_counts() -> None:
     raise self._reap_last_connection_workflow_error(error)
 pika.exceptions.AMQPConnectionError
 """
-    assert "celery/default_login" in [match.entry.slug for match in explain.rank(text, entries())]
+    assert "celery/default_login" in [match.entry.slug for match in rank(text, entries())]
 
 
 def test_a_symptom_that_leaves_the_error_open_is_a_guess() -> None:
     text = "beat raised exception <class '_gdbm.error'>: error(28, 'No space left')"
-    assert not any(match.is_sure for match in explain.rank(text, entries()))
-    assert explain.rank(f"{text}\n  in _destroy_open_corrupted_schedule", entries())[0].is_sure
+    assert not any(match.is_sure for match in rank(text, entries()))
+    assert rank(f"{text}\n  in _destroy_open_corrupted_schedule", entries())[0].is_sure
 
 
 LOGS = {
@@ -180,7 +180,7 @@ AS_ROOT = "You're running the worker with superuser privileges: this is\nabsolut
 
 def answer(text: str, form: str = "{}\n") -> list[str]:
     log = "".join(map(form.format, text.splitlines()))
-    return [match.entry.slug for match in explain.rank(log, entries())]
+    return [match.entry.slug for match in rank(log, entries())]
 
 
 @pytest.mark.parametrize("log", LOGS | RARER_LOGS)

@@ -11,10 +11,11 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import SEVERITIES
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import DECISIONS
 
-from rabbitry.commands.diagnosis import explain, fix
+from rabbitry.commands.diagnosis import fix
 from rabbitry.contributing.render import PAGE, index
 from rabbitry.doctor import pages
 from rabbitry.doctor.entries import entries
+from rabbitry.doctor.symptoms import PLACEHOLDER, pattern, rank
 from rabbitry.stack import variable_files
 from tests.support.repository import ROOT, files, for_each, text
 from tests.support.ward import PLATFORMS
@@ -39,7 +40,7 @@ def test_an_entry_is_whole(entry: Entry) -> None:
     assert len(body.splitlines()) <= 70
     seen = body.partition("## What you see")[2].partition("## Why")[0]
     assert "```" in seen
-    assert any(explain.pattern(symptom).search(seen) for symptom in (*entry.symptoms, *entry.weak))
+    assert any(pattern(symptom).search(seen) for symptom in (*entry.symptoms, *entry.weak))
     assert entry.severity in SEVERITIES
     assert entry.symptoms and entry.why and entry.services and entry.platforms
     assert not entry.why.endswith(".")
@@ -154,17 +155,17 @@ def test_every_folder_is_an_entry() -> None:
 @for_each((slug, symptom) for slug, entry in ENTRIES.items() for symptom in entry.symptoms)
 def test_a_symptom_names_its_own_entry_first_alone_and_within_a_log(case: tuple[str, str]) -> None:
     slug, symptom = case
-    printed = symptom.replace(explain.PLACEHOLDER, "x1")
+    printed = symptom.replace(PLACEHOLDER, "x1")
     middle = len(NOISE) // 2
     for said in (printed, "\n".join([*NOISE[:middle], printed, *NOISE[middle:]])):
-        found = explain.rank(said, ENTRIES)
+        found = rank(said, ENTRIES)
         assert found and found[0].entry.slug == slug, [one.entry.slug for one in found[:3]]
 
 
 def test_a_healthy_log_tells_of_nothing() -> None:
     assert len(NOISE) >= 200
     strong = {slug: replace(entry, weak=()) for slug, entry in ENTRIES.items()}
-    assert [(one.entry.slug, one.line) for one in explain.rank("\n".join(NOISE), strong)] == []
+    assert [(one.entry.slug, one.line) for one in rank("\n".join(NOISE), strong)] == []
 
 
 def test_the_index_is_current() -> None:

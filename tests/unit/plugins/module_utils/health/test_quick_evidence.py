@@ -14,8 +14,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import NEVER
 from ansible_collections.rabbitry.stack.plugins.module_utils.model import Stack
 
-from rabbitry.commands.diagnosis.explain import rank
 from rabbitry.doctor.entries import entries
+from rabbitry.doctor.symptoms import rank
 from tests.unit.looks import BEAT, JUDGE, NOW, WORKER, broker, quick, service, settings, with_queue
 from tests.unit.stack_document import application, document
 

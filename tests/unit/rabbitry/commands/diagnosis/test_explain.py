@@ -12,6 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import
 
 from rabbitry.commands.diagnosis import explain
 from rabbitry.doctor import log_text
+from rabbitry.doctor.symptoms import rank
 
 
 def entry(slug: str, *symptoms: str, **more: Any) -> Entry:
@@ -44,7 +45,7 @@ KNOWN = {
 
 
 def slugs(text: str) -> list[str]:
-    return [match.entry.slug for match in explain.rank(text, KNOWN)]
+    return [match.entry.slug for match in rank(text, KNOWN)]
 
 
 @pytest.mark.parametrize(
@@ -141,5 +142,5 @@ def test_a_long_log_is_searched_to_its_end_in_little_memory(
 
 
 def test_a_symptom_that_lies_in_two_parts_is_found() -> None:
-    (match,) = explain.rank(["noise\n" * 1000 + "x: [Errno 111]\n", "Connection refused\n"], KNOWN)
+    (match,) = rank(["noise\n" * 1000 + "x: [Errno 111]\n", "Connection refused\n"], KNOWN)
     assert (match.entry.slug, match.line) == ("celery/refused", "x: [Errno 111]")

@@ -6,8 +6,8 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import service
 
-from rabbitry.commands.diagnosis import explain
 from rabbitry.doctor.entries import entries
+from rabbitry.doctor.symptoms import rank
 from rabbitry.stack.model import Stack
 from tests.unit.looks import BEAT, NOW, WORKER, broker, look, settings, with_queue
 from tests.unit.stack_document import document
@@ -24,7 +24,7 @@ def said(alerts=None, watched=True, limit=0, **parts):
     plan["hosts"][0]["services"] += [{"name": "stack-watch", "description": ""}] * watched
     found = judge_of(Stack.from_data(plan)).findings([look(**parts).evidence])
     new = [one for one in found if not one.service or one.slug.startswith("backup")]
-    assert [explain.rank(one.wrong, entries())[0].entry.slug for one in new] == [one.slug for one in new]
+    assert [rank(one.wrong, entries())[0].entry.slug for one in new] == [one.slug for one in new]
     return [one.wrong for one in found]
 
 
