@@ -22,7 +22,7 @@ from ..plugin_utils import dry_state, passwords, reads, tags
 from ..plugin_utils.collection import COLLECTION, resolve_inventory_path, role_options
 from ..plugin_utils.fault import Fault, refusal
 from ..plugin_utils.fingerprint import changed_parts
-from ..plugin_utils.inventory import variable_files, variables
+from ..plugin_utils.inventory import open_variables, variable_files, variables
 from ..plugin_utils.inventory.apps import applications, needs_others
 from ..plugin_utils.inventory.broker_kind import check_server
 from ..plugin_utils.inventory.programs import judge_packages
@@ -42,11 +42,9 @@ from ..plugin_utils.preflight import (
 from ..plugin_utils.preflight.containers import judge_contained
 from ..plugin_utils.preflight.deploy_record import Recorder
 from ..plugin_utils.preflight.facts import host_facts
-from ..plugin_utils.preflight.foreign_servers import ssh_command
 from ..plugin_utils.preflight.host import judge, judge_disks
 from ..plugin_utils.preflight.managed import managed_logins
-from ..plugin_utils.preflight.probed_host import ProbedHost, unused_roles
-from ..plugin_utils.preflight.wanted import Wanted
+from ..plugin_utils.preflight.probed_host import ProbedHost, unused_roles, with_places
 from ..plugin_utils.run_record import DeployRecord, HostRecord
 from ..plugin_utils.schema.app_types import App
 from ..plugin_utils.schema.option import Option
@@ -117,7 +115,8 @@ class ActionModule(ModuleRunner):
         with read.of_sources():
             fetched = self.fetch_sources(inventory)
 
-        user = str(given.get("celery_app_user", "celery"))
+        # The plan's value is a template, which needs the host's facts.
+        user = "celery" if "{{" in (named := str(given.get("celery_app_user", "celery"))) else named
         asked = questions.probe_arguments(stack, target, user, fetched, inventory.planned_apps)
         absent = inventory.hosts if arguments["alone"] else given.get("rabbitry_without", ())
         asked["peers"] = [peer for peer in asked["peers"] if peer["name"] not in absent]
@@ -347,6 +346,13 @@ def read_roles(
         facts=facts,
         engine=engine,
         current=gather.current_of(given),
+        open_variables=[
+            warning
+            for app in applications(stack)
+            if app["label"] not in inventory.kept and not faults
+            for path in variable_files.of_application(given, inventory.state, app)
+            for warning in open_variables.warnings(path, app["environment"] or {})
+        ],
     )
     return host, resolver.values(["wiring_project"], given)[0].get("wiring_project", "")
 
@@ -360,20 +366,6 @@ def save_record(
     unchanged.save(inventory.state, C.DEFAULT_LOCAL_TMP, inventory.target.host, record, taken, found)
 
 
-def with_places(wanted: Wanted, inventory: Inventory) -> Wanted:
-    """Add what the hints about servers of somebody else need: where variables, passwords and the host are."""
-    given = inventory.given
-    names = [f"ansible_{name}" for name in ("connection", "host", "port", "user")]
-    way, _ = inventory.resolver.values([name for name in names if name in given], given)
-    return replace(
-        wanted,
-        add_variable=variable_files.append_command(given, wanted.env),
-        secrets=str(inventory.state.resolve() / passwords.SECRETS),
-        ssh=ssh_command(way, wanted.host),
-        address=str(inventory.stack["stack_address"] or wanted.host) if len(inventory.hosts) > 1 else "",
-    )
-
-
 def judge_host(inventory: Inventory, host: ProbedHost, project: str) -> list[str]:
     """Check the probed host, or Docker and its compose `project` for a stack in containers. Adds the faults
     to `inventory.faults`, and returns the warnings.
@@ -384,7 +376,11 @@ def judge_host(inventory: Inventory, host: ProbedHost, project: str) -> list[str
         connection = str(given.get("ansible_connection", "ssh"))
         faults += judge_contained(facts, engine, host.wanted, project, inventory.hosts, connection, host.apps)
     else:
-        wanted = with_places(host.wanted, inventory) if facts["strangers"] else host.wanted
+        wanted = host.wanted
+        if facts["strangers"]:
+            names = [f"ansible_{name}" for name in ("connection", "host", "port", "user")]
+            way, _ = inventory.resolver.values([name for name in names if name in given], given)
+            wanted = with_places(host, inventory.hosts, way, variable_files.append_command(given, wanted.env))
         of_system, warnings = judge(facts, wanted)
         faults += of_system
     faults += host.faults()

@@ -39,6 +39,7 @@ class ActionModule(ActionBase):
             install=given["install"],
             venv=given["venv"],
             exclude=given["exclude"],
+            constraints=given["constraints"],
             chosen=Chosen(given["groups"], given["extras"]),
             sample=Path(given["sample"]),
             poetry=lock_text("poetry.txt"),

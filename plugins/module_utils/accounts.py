@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import grp
 import pwd
+import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -123,3 +124,15 @@ def name_of_id(kind: str, number: int) -> str:
         return pwd.getpwuid(number).pw_name if kind == "user" else grp.getgrgid(number).gr_name
     except KeyError:
         return str(number)
+
+
+def ownership_hint(path: str, owner: str, user: str, variable: str) -> str:
+    """How the account `user` gets to write in a directory, without taking it from its `owner`.
+
+    `variable` chooses the account of the services.
+    """
+    if owner == "root" or owner.isdecimal():
+        # Root keeps its access, and a number is no account any more.
+        give = f"sudo find {shlex.quote(path)} -xdev -user {owner} -exec chown -h {user} {{}} +"
+        return f"{give}   # files of other accounts stay theirs"
+    return f"write `{variable}: {owner}` in your group_vars, so that the services run as that account"

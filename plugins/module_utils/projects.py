@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
@@ -91,7 +92,7 @@ def project_of(folder: Path) -> Path | None:
 
 def without_release_part(settings: str) -> str:
     """The text of a project's settings, as far as it counts while the project runs as it is."""
-    return f"\n{settings}".partition(f"\n{FOR_RELEASES}")[0][1:]
+    return re.split(rf"(?:^|\r?\n|\r){FOR_RELEASES}", settings)[0]
 
 
 def recorded(state: Path) -> list[Project]:

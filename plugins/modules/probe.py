@@ -66,6 +66,7 @@ options:
         them; while it does not exist, the account C(nobody) is tried. C(beat) is the service of a beat that
         is going to share its schedule with the beats of other hosts. C(wish) are the Pythons that the project
         allows, and C(home) is the directory of all applications, below which this one has C(folder).
+        The groups of the account C(run_as) are returned, and the owners of C(directories).
     type: list
     elements: dict
     default: []

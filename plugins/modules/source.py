@@ -47,6 +47,11 @@ options:
     type: list
     elements: str
     default: []
+  constraints:
+    description: Constraints files for the requirements, by their paths from the folder of the source.
+    type: list
+    elements: str
+    default: []
   groups:
     description: Dependency groups whose packages are installed too.
     type: list

@@ -16,6 +16,7 @@ PLANNED = {
     "celery_app_environment": "environment",
     "celery_app_index": "index",
     "celery_app_pools": "workers",
+    "celery_app_user": "run_as",
 }
 
 

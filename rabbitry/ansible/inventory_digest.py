@@ -95,7 +95,7 @@ def _state_of(
         inner = {
             name: status
             for name, status in inner.items()
-            if f"{path}/{name}{'/' * stat.S_ISDIR(status.st_mode)}" not in unsent
+            if f"{path}/{name}{'/' if stat.S_ISDIR(status.st_mode) else ''}" not in unsent
         }
     names = [name for name in inner if name not in IGNORED_DIRECTORIES]
     found = [status for status in inner.values() if with_files and not stat.S_ISDIR(status.st_mode)]

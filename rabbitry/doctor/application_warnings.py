@@ -29,12 +29,14 @@ def warnings(environment: Environment, stack: Stack, only: str = "") -> list[Fau
     facts: dict[str, Any] = {}
     with suppress(OSError, ValueError):
         facts = json.loads((environment.state / "applications.json").read_text(encoding="utf-8"))
+    # The command of a project has only its part of the stack.
+    whole = Stack.load(environment.stack) if environment.project else stack
     return [
         fault
         for of_app in stack.per_app()
         if only in ("", of_app.app.name)
         if (project := facts.get(of_app.app.name, {}).get("report", {}).get("project"))
-        for fault in of_project(stack, of_app, project)
+        for fault in of_project(whole, of_app, project)
     ]
 
 
@@ -48,7 +50,7 @@ def of_project(whole: Stack, stack: Stack, project: Mapping[str, object]) -> Ite
         if app.vhost == stack.app.vhost
         for worker in app.workers
     }
-    evidence = _evidence(stack, {"project": project, "nodes": nodes})
+    evidence = _evidence(stack, {"project": project, "nodes": nodes}).for_app(stack.app, whole.apps)
     for slug, check in checks().items():
         if check.__module__ == application.__name__ and isinstance(found := check(stack, evidence), Finding):
             yield Fault(found.wrong, found.command or entries()[slug].command, found.evidence)

@@ -33,11 +33,15 @@ SECONDS = 5.0
 
 @dataclass(frozen=True)
 class Redis:
-    """What is known of the stack's Redis. `with_keys` is None if that server could not be asked."""
+    """What is known of the stack's Redis. `with_keys` is None if that server could not be asked.
+
+    `named` is the database of `stack_backend_url`, if the user has chosen it for the tasks too.
+    """
 
     with_keys: Collection[int] | None = None
     is_broker: bool = False
     has_own_tasks_database: bool = False
+    named: int | None = None
 
 
 def chosen_for(environment: Environment, stack: Stack | None, project: Project) -> Project:
@@ -57,10 +61,11 @@ def choose_again(environment: Environment, stack: Stack | None) -> None:
     ):
         return
     server = _asked(environment, stack)
-    for project in new if server.with_keys is not None else ():
+    for project in new if server.with_keys is not None or server.named is not None else ():
         if (chosen := _chosen(environment, stack, project, server)).db != project.db:
             replace(project, db=chosen.db).save(environment.state)
-            report.note(f"`{project.name}` gets Redis database {chosen.db}, because {project.db} is not free")
+            why = "`stack_backend_url` names it" if chosen.db == server.named else f"{project.db} is not free"
+            report.note(f"`{project.name}` gets Redis database {chosen.db}, because {why}")
 
 
 def keep(environment: Environment) -> None:
@@ -91,6 +96,11 @@ def _chosen(environment: Environment, stack: Stack | None, project: Project, ser
     used, named = uses.of_stack(environment, stack), uses.named_in(project.folder)
     with_keys = sorted(server.with_keys or ())
 
+    others = [other for other in project_folder.recorded(environment.state) if other.name != project.name]
+    is_meant = environment.app() in ("", project.name)
+    if server.named is not None and is_meant and all(other.db != server.named for other in others):
+        return replace(project, db=server.named, is_provisional=True)
+
     def is_free(number: int) -> bool:
         part = database(number)
         return not (number in with_keys or part in named or used.users(part, beside=project.name))
@@ -102,7 +112,6 @@ def _chosen(environment: Environment, stack: Stack | None, project: Project, ser
     for number in numbers:
         if is_free(number) and (not server.has_own_tasks_database or is_free(LAST_DATABASE - number)):
             return replace(project, db=number, is_provisional=server.with_keys is None)
-    others = [other for other in project_folder.recorded(environment.state) if other.name != project.name]
     reasons = [f"the projects {listed(other.name for other in others)} have theirs"] if others else []
     reasons += [f"the databases {', '.join(map(str, with_keys))} have keys"] if with_keys else []
     reasons += [f"its code names {', '.join(sorted(part.name for part in named))}"] if named else []
@@ -158,10 +167,15 @@ def _of_inventory(environment: Environment) -> Redis:
     login = {"password": password} if "@" in url else {}
     tls = {"ssl_ca_certs": given.get("stack_managed_ca") or None} if address.startswith("rediss") else {}
     is_broker = given.get("stack_broker") == "redis"
+    is_shared = is_broker and given.get("stack_broker_database") == "shared"
+    # An application of the inventory has that database itself.
+    is_left = is_shared and not (given.get("stack_app_source") or given.get("stack_apps"))
+    number = re.search(r"/(\d+)(\?.*)?$", url)
     return Redis(
         _with_keys(lambda number: redis.Redis.from_url(address, db=number, **options, **login, **tls)),
         is_broker,
-        is_broker and given.get("stack_broker_database") != "shared",
+        is_broker and not is_shared,
+        (int(number[1]) if number else 0) if is_left else None,
     )
 
 

@@ -155,6 +155,8 @@ stack_app_install: auto
 # A requirements file to use instead of the one that Rabbitry finds. Rabbitry looks for uv.lock, poetry.lock, pylock.toml,
 # requirements.txt and pyproject.toml.
 stack_app_requirements: ""
+# Constraints files for the requirements, like those of `pip install -c`. Paths begin at the application's folder.
+stack_app_constraints: []
 # Additional dependency groups to install. Example: `[server]`.
 stack_app_groups: []
 # Extras of your package to install. Example: `[postgres]`.
@@ -185,6 +187,9 @@ stack_app_redis_url: "{{ '<stack_app_redis_url>' if stack_apps else rabbitry_pla
 stack_app_database_url: ""
 # Operating system packages that the application needs. Example: `[libmagic1]`.
 stack_app_packages: []
+# The Unix account of all the application's services; if empty, it gets one of its own. An account that exists is never changed or
+# removed. Not used on macOS or in containers.
+stack_app_run_as: ""
 # Further Unix groups of the application's account. They must exist. Not used on macOS or in containers.
 stack_app_user_groups: []
 # Directories outside of the release that the application writes to. They are made for its account: `[/srv/shop/media]`.

@@ -13,6 +13,7 @@ ARGUMENTS: Spec = {
     'exclude': {'type': 'list', 'elements': 'str', 'default': []},
     'cache': {'type': 'str', 'default': ''},
     'existing': {'type': 'str', 'default': ''},
+    'kept': {'type': 'bool', 'default': False},
     'package': {'type': 'str', 'default': ''},
     'origin': {'type': 'dict', 'default': {}},
     'venv': {'type': 'str', 'default': ''},
@@ -50,6 +51,7 @@ class ReleaseArguments(TypedDict):
     exclude: list[str]
     cache: str
     existing: str
+    kept: bool
     package: str
     origin: dict[str, object]
     venv: str

@@ -12,6 +12,7 @@ ARGUMENTS: Spec = {
     'install': {'type': 'str', 'default': 'auto', 'choices': ['auto', 'copy', 'wheel']},
     'venv': {'type': 'str', 'default': ''},
     'exclude': {'type': 'list', 'elements': 'str', 'default': []},
+    'constraints': {'type': 'list', 'elements': 'str', 'default': []},
     'groups': {'type': 'list', 'elements': 'str', 'default': []},
     'extras': {'type': 'list', 'elements': 'str', 'default': []},
     'fetch': {'type': 'bool', 'default': True},

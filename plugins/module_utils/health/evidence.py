@@ -66,6 +66,7 @@ class Evidence:
     """In the evidence for one application, its name."""
     of_other_apps: frozenset[str] = frozenset()
     """In the evidence for one application, the services of the others."""
+    other_apps: tuple[App, ...] = ()
     database: int | None = None
     """In the evidence for one of several applications, its database in Redis."""
 
@@ -93,7 +94,11 @@ class Evidence:
         """A copy of the evidence for checking the application `app`; `apps` are all of the stack's."""
         others = frozenset(name for other in apps if other != app for name in other.services)
         return replace(
-            self, app_name=app.name, of_other_apps=others, database=app.db if len(apps) > 1 else None
+            self,
+            app_name=app.name,
+            of_other_apps=others,
+            other_apps=tuple(other for other in apps if other != app),
+            database=app.db if len(apps) > 1 else None,
         )
 
     def with_status(self, changes: Status) -> Evidence:

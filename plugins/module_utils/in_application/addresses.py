@@ -87,7 +87,7 @@ def _tables(app: Any) -> Iterator[tuple[str, dict[str, object]]]:
     yield "", {name: value for name, value in of_django.items() if name not in ("DATABASES", "CACHES")}
     yield "", dict(app.conf.changes)
     modules = {name: attributes(module) for name, module in sorted(sys.modules.copy().items())}
-    own = {name: table for name, table in modules.items() if _is_own(str(table.get("__file__")))}
+    own = {name: table for name, table in modules.items() if is_own(str(table.get("__file__")))}
     for module, table in own.items():
         # A module of Django's settings may have a value that a later one has replaced.
         yield f"{module}.", {name: value for name, value in table.items() if name not in of_django}
@@ -100,7 +100,8 @@ def _tables(app: Any) -> Iterator[tuple[str, dict[str, object]]]:
     yield "$", {name: value for name, value in os.environ.items() if name not in URLS}
 
 
-def _is_own(file: str) -> bool:
+def is_own(file: str) -> bool:
+    """Whether a module's file is the project's, and not that of a package."""
     return file.startswith(RELEASE + os.sep) and "site-packages" not in file
 
 

@@ -99,6 +99,10 @@ class Project:
     bad_entries: Sequence[BadEntry] = ()
     replaced_variables: Mapping[str, str] = field(default_factory=dict)
     """{variable that the stack sets and the import replaces: the file that does}."""
+    old_broker: str = ""
+    """The project's address of its broker, if the workers have another one."""
+    left_behind: int = 0
+    """Its tasks that wait there. A release's report has 0, since it must be the same at each import."""
 
     @classmethod
     def of(cls, facts: Mapping[str, object]) -> Project:

@@ -21,6 +21,7 @@ from typing import Any, TypeVar, cast
 
 from .fact_types import CelerySettings, OverdueTask, PrintedFacts, Project
 from .late_handlers import imported_app
+from .old_broker import left_behind
 from .project import project_facts
 from .settings import ignored_settings, old_settings
 
@@ -93,7 +94,8 @@ def add_settings(found: PrintedFacts, app: Any) -> None:
     found["ignored"] = ignored_settings(app)
     found["tasks"] = sorted(name for name in app.tasks if not name.startswith("celery."))
     found["schedule"] = {name: str(entry.get("task")) for name, entry in (conf.beat_schedule or {}).items()}
-    found["project"] = project_facts(app)
+    facts = project_facts(app)
+    found["project"] = facts and facts | {"left_behind": left_behind(app)}
     found["sends_to"] = sorted(Project.of(found["project"]).sends_to)
 
 

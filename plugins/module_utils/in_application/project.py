@@ -219,7 +219,7 @@ def project_facts(app: Any) -> dict[str, object]:
 
 def _facts(app: Any) -> Project:
     # `dev` imports this folder without its parent, for the queues alone.
-    from . import address_trial, misfits, variables
+    from . import address_trial, misfits, old_broker, variables
 
     tasks = {name: task for name, task in sorted(app.tasks.items()) if not name.startswith(FOREIGN_TASKS)}
     options = {name: {"queue": task.queue} for name, task in tasks.items() if getattr(task, "queue", None)}
@@ -247,4 +247,5 @@ def _facts(app: Any) -> Project:
         need_heartbeat=misfits.need_heartbeat(app, tasks),
         bad_entries=list(misfits.bad_entries(app)),
         replaced_variables=variables.replaced_variables(),
+        old_broker=old_broker.old_broker(app),
     )

@@ -20,6 +20,7 @@ from .address_trial import own_brokers
 from .addresses import DATABASE
 from .fact_types import Project
 from .late_handlers import imported_app
+from .old_broker import left_behind
 from .report import report_of
 from .settings import ignored_settings, old_settings
 from .stack_servers import ServerWatch
@@ -63,11 +64,14 @@ def main(module: str, *words: str) -> None:
         addresses = [*Project.of(report["project"]).addresses, *(own_brokers(app) if pools else ())]
         if any(address["error"] and address["kind"] != DATABASE for address in addresses):
             servers.end_if_used()
+        # From here on, connections are not the application's.
+        servers.places.clear()
         result = {
             "tasks": sorted(name for name in app.tasks if not name.startswith("celery.")),
             "ignored": ignored_settings(app),
             "databases": database_files(app),
             "report": report,
+            "left_behind": left_behind(app),
             "addresses": addresses,
             "writes": {**writes(), "of_tasks": written_folders(app)},
             "seconds": round(seconds, 1),

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import shlex
 import stat
 from contextlib import suppress
 from functools import partial
@@ -11,7 +10,6 @@ from pathlib import Path
 
 from .. import accounts, files, layout
 from ..changes import Changes
-from ..layout import SUDO
 from ..ledger import Ledger
 from ..ledger_entry import Facts, Original
 from . import selinux
@@ -244,7 +242,9 @@ def _refuse_other_owner(item: OwnedPath, status: os.stat_result, uid: int | None
         owner = describe(status.st_uid, status.st_gid, stat.S_IMODE(status.st_mode))
         raise files.Refused(
             f"`{item['path']}` exists and belongs to others ({owner}): `{item['user']}` must own it",
-            f"{SUDO}chown -R {item['user']}:{item['group']} {shlex.quote(str(item['path']))}",
+            accounts.ownership_hint(
+                str(item["path"]), owner.partition(":")[0], item["user"], "celery_app_user"
+            ),
         )
 
 

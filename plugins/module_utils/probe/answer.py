@@ -122,6 +122,14 @@ class AppBeat(TypedDict):
     table: str
 
 
+class AppAccount(TypedDict):
+    """An account that exists: its primary `group`, all its `groups`, and whether Rabbitry has made it."""
+
+    group: str
+    groups: list[str]
+    is_ours: bool
+
+
 class AppOnHost(TypedDict, total=False):
     """What the host already has of an application; only the keys that the request asked for are present."""
 
@@ -129,6 +137,9 @@ class AppOnHost(TypedDict, total=False):
     existing: AppDirectory
     venv: AppVenv
     beat: AppBeat
+    account: AppAccount
+    # {directory that Rabbitry did not make: its owner}
+    owners: dict[str, str]
 
 
 class ManagedFault(TypedDict, total=False):
@@ -152,7 +163,8 @@ class Contents(TypedDict, total=False):
     """Where a server of somebody else listens, and what it shows without a password.
 
     `addresses` is empty for a stopped one. `keys` is by Redis database, and `database` one without keys.
-    `queues` and `messages` are by virtual host, and `user` has permissions on `vhost`.
+    `queues` and `messages` are by virtual host, and `user` has permissions on `vhost`. `with_queues` are
+    the Redis databases in which Celery has declared queues, and `has_clients` says that one is connected.
     """
 
     port: int
@@ -160,6 +172,8 @@ class Contents(TypedDict, total=False):
     has_password: bool
     keys: dict[str, int]
     database: int
+    with_queues: list[str]
+    has_clients: bool
     queues: dict[str, int]
     messages: dict[str, int]
     more_vhosts: int

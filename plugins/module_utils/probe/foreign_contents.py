@@ -14,7 +14,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from .. import programs
-from ..host.ports import Listener
+from ..host.ports import Listener, clients_of
 from ..redis import client
 from ..redis.databases import LAST_DATABASE
 from .answer import Contents, ForeignServer
@@ -73,7 +73,8 @@ def _of_package(root: Path, server: ForeignServer, listeners: Sequence[Listener]
 
 
 def _place(port: int, listeners: Sequence[Listener]) -> Contents:
-    return {"port": port, "addresses": [listener["address"] for listener in listeners]}
+    place: Contents = {"port": port, "addresses": [listener["address"] for listener in listeners]}
+    return {**place, "has_clients": True} if listeners and clients_of([port], Path("/")).get(port) else place
 
 
 def _address(place: Contents) -> str:
@@ -95,6 +96,7 @@ def _in_redis(place: Contents) -> Contents | None:
     try:
         with client.Session(_address(place), place["port"], "") as redis:
             keyspace = redis.info("keyspace")
+            with_queues = [name[2:] for name in keyspace if _has_queues(redis, name[2:])]
     except client.Refused as refused:
         return {**place, "has_password": True} if refused.code in ("NOAUTH", "NOPERM") else None
     except (client.NotReady, ValueError):
@@ -103,7 +105,16 @@ def _in_redis(place: Contents) -> Contents | None:
         name[2:]: int(count[1]) for name, text in keyspace.items() if (count := re.match(r"keys=(\d+)", text))
     }
     free = next((number for number in range(LAST_DATABASE + 1) if str(number) not in keys), 0)
-    return {**place, "keys": keys, "database": free}
+    found: Contents = {**place, "keys": keys, "database": free}
+    return {**found, "with_queues": with_queues} if with_queues else found
+
+
+def _has_queues(redis: client.Session, database: str) -> bool:
+    """Whether a database has the bindings of Celery's default queue, or those that each worker makes."""
+    with suppress(client.Refused):
+        redis.call("SELECT", database)
+        return bool(redis.call("EXISTS", "_kombu.binding.celery", "_kombu.binding.celery.pidbox"))
+    return False
 
 
 def _in_rabbitmq(place: Contents, rabbitmqctl: Path) -> Contents:

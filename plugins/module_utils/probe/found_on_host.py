@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import os
 import pwd
 import subprocess
+from contextlib import suppress
 from pathlib import Path
 
+from .. import ledger
+from ..accounts import name_of_id
 from ..in_application import scheduler
 from ..layout import HERE
 from ..packing import pack
@@ -68,7 +72,29 @@ def inspect_application(application: AppRequest, mirror: str = "") -> AppOnHost:
         result["venv"] = {"fault": fault, "version": python, "packages": requirements.installed(venv)}
     if application.get("beat"):
         result["beat"] = {"table": own_beat_scheduler(str(application["beat"]))}
+    if application.get("run_as") or application.get("directories"):
+        result.update(ownership(application))
     return result
+
+
+def ownership(application: AppRequest) -> AppOnHost:
+    """The application's chosen account and the owners of its directories, as far as they exist."""
+    found: AppOnHost = {"owners": {}}
+    # Preflight reports a ledger that cannot be read.
+    with suppress(ledger.LedgerError, PermissionError):
+        entries = (entry for one in ledger.load_all() for entry in one.entries)
+        made = {(entry["kind"], entry["name"]) for entry in entries if entry.get("created")}
+        for path in map(Path, application.get("directories", ())):
+            if path.is_dir() and ("directory", str(path)) not in made:
+                found["owners"][str(path)] = name_of_id("user", path.stat().st_uid)
+        with suppress(KeyError):
+            user = pwd.getpwnam(application.get("run_as", ""))
+            found["account"] = {
+                "group": name_of_id("group", user.pw_gid),
+                "groups": [name_of_id("group", one) for one in os.getgrouplist(user.pw_name, user.pw_gid)],
+                "is_ours": ("user", user.pw_name) in made,
+            }
+    return found
 
 
 def interpreter(application: AppRequest, mirror: str, user: str) -> AppPython:
@@ -112,7 +138,7 @@ def directory_fault(place: Path, module: str, user: str) -> str:
     if _run(["/bin/sh", "-c", f"{READ} && echo yes", "sh", str(place)], user) is None:
         return f"cannot be read by the user `{user}`"
     name = module.partition(":")[0].replace(".", "/")
-    if not any((place / file).is_file() for file in (f"{name}.py", f"{name}/__init__.py")):
+    if module and not any((place / file).is_file() for file in (f"{name}.py", f"{name}/__init__.py")):
         return f"has no module `{module}`"
     return ""
 

@@ -32,6 +32,8 @@ class AppRequest(TypedDict, total=False):
     module: str
     venv: str
     beat: str
+    run_as: str
+    directories: list[str]
 
 
 class AppUrl(TypedDict):

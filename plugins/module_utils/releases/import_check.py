@@ -24,7 +24,7 @@ from ..services.environment_file import secrets_in
 from . import unheeded_settings
 from .error import CannotImportError, DeploymentError, ServersNeededError
 from .failure import Failure, explain
-from .refusals import refuse_settings
+from .refusals import left_behind_fault, refuse_settings
 from .shapes import Account, Writes
 from .shell_environment import ENVIRONMENT as ENVIRONMENT
 from .shell_environment import VARIABLES
@@ -131,6 +131,9 @@ def read_result(
     notes = unheeded_settings.notes(module, answer.get("ignored", []))
     tasks, databases = answer.get("tasks", []), answer.get("databases", [])
     report, writes = answer.get("report", {}), answer.get("writes", {})
+    if count := answer.get("left_behind"):
+        fault = left_behind_fault(module, report["project"].get("old_broker", ""), count)
+        notes.append({"message": fault.message, "hint": fault.hint})
     return Imported(
         tasks, notes, databases, report, writes, answer.get("addresses", []), answer.get("seconds", 0)
     )

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from ..errors import Fault
 from ..in_application.fact_types import RefusedSetting, TriedAddress
+from ..phrases import counted
 from .error import DeploymentError
 from .failure import Failure, diagnose
 
@@ -69,3 +70,12 @@ def _error(faults: Sequence[Fault], first: Failure) -> DeploymentError:
     every = {"faults": [fault.as_dict() for fault in faults]} if faults[1:] else {}
     error = DeploymentError(faults[0].message, faults[0].hint, (), missing=first.module, **every)
     return error.because(first.cause, first.variables)
+
+
+def left_behind_fault(module: str, address: str, count: int) -> Fault:
+    """The fault of tasks that wait at the `address` that an application has without the stack."""
+    return Fault(
+        f"{counted(count, 'task')} of `{module}` {'waits' if count == 1 else 'wait'} at {address}, the "
+        "project's own broker, from which the stack's workers take none",
+        "./inv help application/left_behind   # keep that broker, or give the senders the stack's",
+    )

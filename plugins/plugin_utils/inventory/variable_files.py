@@ -15,7 +15,9 @@ from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import is_encrypted
 
+from ...module_utils import projects
 from ..collection import COLLECTION
+from ..schema.app_types import App
 from ..stack.description import stack_hosts
 from .variables import PREFIX
 
@@ -89,6 +91,13 @@ def append_command(given: Mapping[str, Any], env: str) -> str:
     folder = "" if path.parent.is_dir() else f"mkdir -p {shlex.quote(str(path.parent))} && "
     write = r"printf '\n%s\n'" if text and not text.endswith("\n") else "echo"
     return f"{folder}{write} {{line}} >> {shlex.quote(str(path))}"
+
+
+def of_application(given: Mapping[str, Any], state: Path, app: App) -> list[Path]:
+    """The files into which `init` or `new app` may have written an application's variables."""
+    if app.get("project"):
+        return [one.settings_file for one in projects.recorded(state) if one.name == app["name"]]
+    return [] if app["name"] else [path for path in dict.fromkeys(_paths(given)) if path.is_file()]
 
 
 def _paths(given: Mapping[str, Any]) -> Iterator[Path]:

@@ -23,6 +23,8 @@ from .servers import Servers
 
 @dataclass(frozen=True, kw_only=True, repr=False)
 class CeleryApp:
+    user: str
+    group: str
     index: str
     cache: str
     uv: str
@@ -119,7 +121,10 @@ def _celery_app(
     broker_url = overrides.celery_app_broker_url or _broker_url(servers, app)
     result_backend = overrides.celery_app_result_backend or _database_url(servers, app, app["db"])
     environment = environment_texts(app["environment"]) | program_variables(app["programs"])
+    user = ("" if servers.is_contained else app["run_as"]) or "-".join(filter(None, ["celery", app["name"]]))
     return CeleryApp(
+        user=inputs.host.layout["user"] or user,
+        group=inputs.host.layout["group"] or inputs.host.primary_groups.get(app["label"], user),
         # On this machine the controller's index, uv and certificates serve the application too.
         index=app["index"] or (controller.index if is_local else ""),
         uv=controller.uv if is_local else "",

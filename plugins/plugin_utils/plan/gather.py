@@ -319,6 +319,7 @@ class _Gatherer:
             broker_release=probed.get("broker_release"),
             permits_deprecated=probed.get("permits_deprecated", False),
             open_roles=probed.get("ports", {}).get("open", Host.open_roles),
+            primary_groups=probed.get("primary_groups", {}),
             has_address=probed.get("ports", {}).get("has_address", False),
         )
 

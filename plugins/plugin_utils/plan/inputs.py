@@ -67,6 +67,8 @@ class Host:
     """The roles that were set up here with open ports."""
     has_address: bool = False
     """Whether a service can listen on `stack_address`."""
+    primary_groups: Mapping[str, str] = field(default_factory=dict)
+    """By the label of each application whose `run_as` names an account that exists."""
 
     @property
     def is_local(self) -> bool:

@@ -63,11 +63,13 @@ backup_broker_user: "{{ stack_admin_user }}"
 # The role shell_path.
 shell_path_users: "{{ stack_shell_path_users }}"
 
-# These keep their roles' defaults: the application's `user` is an account at the broker, not on the host.
-celery_app_user: null
-celery_beat_user: null
-celery_worker_user: null
-flower_user: null
+# All services have the account of the role celery_app; the application's own `user` is one at the broker.
+celery_beat_user: "{{ wiring_app_roles.celery_app.user }}"
+celery_beat_group: "{{ wiring_app_roles.celery_app.group }}"
+celery_worker_user: "{{ wiring_app_roles.celery_app.user }}"
+celery_worker_group: "{{ wiring_app_roles.celery_app.group }}"
+flower_user: "{{ wiring_app_roles.celery_app.user }}"
+flower_group: "{{ wiring_app_roles.celery_app.group }}"
 
 # What a command or a playbook says about one run.
 rabbitmq_former_node: "{{ rabbitry_node | default('') }}"

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from ...module_utils.accounts import ownership_hint
 from ...module_utils.groups import APPLICATION_GROUPS
+from ...module_utils.phrases import some_names
 from ...module_utils.probe.answer import AppOnHost, AppVenv, HostFacts
 from ...module_utils.probe.request import AppRequest
 from ...module_utils.version import numbers
@@ -47,10 +49,15 @@ def probe_request(
             arguments["python"] = app["python"]
         if directory:
             arguments["existing"] = directory
-        if directory and app["module"]:
+        # A virtual environment may have the module.
+        if directory and app["module"] and not app["venv"]:
             arguments["module"] = app["module"]
         if app["venv"]:
             arguments["venv"] = app["venv"]
+        if app["run_as"]:
+            arguments["run_as"] = app["run_as"]
+        if paths := [one if isinstance(one, str) else one["path"] for one in app["directories"] or () if one]:
+            arguments["directories"] = paths
         if beats > 1 and "scheduler" in groups and app["beat"]:
             arguments["beat"] = app_service(app, "beat")
         if (wish := wishes.get(app["label"])) and wish.versions:
@@ -61,7 +68,7 @@ def probe_request(
             if app["name"]:
                 arguments["folder"] = f"apps/{app['name']}"
         if arguments:
-            account = f"{user}-{app['name']}" if app["name"] else user
+            account = app["run_as"] or (f"{user}-{app['name']}" if app["name"] else user)
             questions.append({"name": app["label"], "user": account, **arguments})
     return questions
 
@@ -101,6 +108,27 @@ def judge_application(seen: AppOnHost, app: App, groups: tuple[str, ...], host: 
         )
     if venv := seen.get("venv"):
         yield from _environment(venv, app, groups, host)
+
+
+def judge_account(seen: AppOnHost, app: App, user: str, host: str) -> Iterator[Fault]:
+    """Yield faults for directories of other accounts than `user`, and if a found account would change."""
+    variable = variable_of(app, "run_as")
+    for path, owner in seen.get("owners", {}).items():
+        # The hint for the others needs an account that the run has yet to make.
+        if owner not in (user, "root") and not owner.isdecimal():
+            message = f"`{path}` on host {host} belongs to `{owner}`, and the services would run as `{user}`"
+            yield Fault(message, ownership_hint(path, owner, user, variable))
+    found = seen.get("account")
+    if (
+        found
+        and not found["is_ours"]
+        and (lacking := [name for name in app["user_groups"] or () if name not in found["groups"]])
+    ):
+        yield Fault(
+            f"the account `{user}` on host {host} is not in {some_names(lacking)}, and Rabbitry changes no "
+            f"account that `{variable}` finds",
+            f"sudo usermod --append --groups {','.join(lacking)} {user}   # on {host}",
+        )
 
 
 def judge_download(seen: AppOnHost, app: App, wish: Wish, host: str, system: HostFacts) -> Iterator[Fault]:
@@ -156,5 +184,6 @@ def _environment(venv: AppVenv, app: App, groups: tuple[str, ...], host: str) ->
     elif numbers(venv["version"]) < NEEDED:
         yield Fault(f"{start} has Python {venv['version']}, and 3.11 or newer is needed", f"ls {path}/bin")
     elif missing:
-        hint = f"{path}/bin/pip install {' '.join(missing)}"
+        install = f"{path}/bin/pip install" if "pip" in packages else f"uv pip install --python {path}"
+        hint = f"{install} {' '.join(missing)}"
         yield Fault(f"{start} has no {' and no '.join(missing)}", hint)

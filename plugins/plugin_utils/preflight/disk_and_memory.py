@@ -84,8 +84,8 @@ def release_bytes(entries: Iterable[Entry], present: Container[str] = (), *, cop
     def needed(entry: Entry) -> int:
         if entry.kind != "file" or entry.name not in present:
             return 4 * entry.size + 2 * BLOCK
-        with_bytecode = 3 if entry.name.endswith(".py") else 1
-        return LISTED + (with_bytecode * (entry.size + BLOCK) if copies else 0)
+        factor = 3 if entry.name.endswith(".py") else 1  # for the bytecode
+        return LISTED + (factor * (entry.size + BLOCK) if copies else 0)
 
     return sum(map(needed, entries))
 

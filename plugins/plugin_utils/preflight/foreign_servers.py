@@ -8,16 +8,18 @@ from dataclasses import dataclass
 from urllib.parse import quote
 
 from ...module_utils.host.ports import Listener
-from ...module_utils.phrases import counted
+from ...module_utils.in_application.named_brokers import Named
+from ...module_utils.phrases import counted, some_names
 from ...module_utils.probe.answer import Contents, ForeignServer, HostFacts
 from ..fault import Fault
 from ..schema.ports import SERVER_PORTS
 from .macos import is_mac
-from .ports import ANY, held_port_fault, is_loopback, judge_ports
+from .ports import ANY, freeing_command, held_port_fault, is_loopback, judge_ports
 from .wanted import Wanted
 
 GROUPS = {"rabbitmq": "brokers", "redis": "backends"}
 GUEST = "guest"
+BEAT = ". Stop your own beat first, if one runs"
 INDENT = " " * len("hint: ")
 
 
@@ -43,25 +45,38 @@ def judge_foreign_servers(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault],
             choices = [_out_of_service(server, seen, wanted)]
         elif ports:
             # It shares no file with the stack's own server, so other ports help.
-            held = held_port_fault(
-                next(one for one in own if one["port"] == ports[0].number), ports[0], wanted.host
-            )
+            holder = next(one for one in own if one["port"] == ports[0].number)
+            held = held_port_fault(holder, ports[0], wanted.host)
             what = f"{held.message}, a {server['title']} that this stack did not set up"
             variables = " and ".join(f"`{port.variable}`" for port in ports if port.variable)
             choices = [
                 Choice(f"run the stack's own beside it: give {variables} another number in your group_vars"),
-                Choice("take it out of service, with all that it holds", held.hint.partition("   #")[0]),
+                Choice("take it out of service, with all that it holds", freeing_command(holder)),
             ]
         else:
             continue
         others = [listener for listener in others if listener not in own]
+        if _as_broker(server, wanted) or server.get("contents", {}).get("has_clients"):
+            choices[-1] = Choice("move the programs that use it to other servers first: docs/moving.md")
         choices = [*_use(server, seen, wanted), *choices]
+        is_beside = any(_as_broker(one, wanted) for one in seen["strangers"] if one["server"] == "redis")
+        if server["server"] == "rabbitmq" and is_beside:
+            choices.insert(0, Choice("leave it alone, if you keep Redis as the broker"))
         hint = f"\n{INDENT}or ".join(
             f"{choice.text}:\n{INDENT}  {choice.command}" if choice.command else choice.text
             for choice in choices
         )
         faults.append(Fault(what, hint, _holdings(server)))
     return faults, others
+
+
+def _as_broker(server: ForeignServer, wanted: Wanted) -> Named | None:
+    """The project's broker at this server. If its files name none, one with Celery's queues."""
+    contents = server.get("contents", {})
+    port, used = contents.get("port", 0), contents.get("with_queues", [])
+    known = wanted.own_brokers or [Named("redis", "", port, database, "") for database in used]
+    here = (one for one in known if (one.server, one.port) == (server["server"], port))
+    return max(here, key=lambda one: one.part in used, default=None)
 
 
 def _listeners_of(server: ForeignServer, listeners: Sequence[Listener], wanted: Wanted) -> list[Listener]:
@@ -106,7 +121,7 @@ def _holdings(server: ForeignServer) -> tuple[str, ...]:
 
 
 def _use(server: ForeignServer, seen: HostFacts, wanted: Wanted) -> list[Choice]:
-    """The choice to use a server as a managed one; [] if it cannot start, or has no port."""
+    """The choices to use a server as a managed one; [] if it cannot start, or has no port."""
     contents = server.get("contents", {})
     is_stopped = bool(server["evidence"]) and not server.get("pids")
     if not contents.get("port") or (is_stopped and not server.get("is_installed")):
@@ -116,23 +131,59 @@ def _use(server: ForeignServer, seen: HostFacts, wanted: Wanted) -> list[Choice]
     is_on_loopback = not reachable or reachable != addresses or bool(ANY & set(addresses))
     host = wanted.address or ("localhost" if is_on_loopback else reachable[0])
     place = f"[{host}]:{contents['port']}" if ":" in host else f"{host}:{contents['port']}"
-    line, secret, login = _variable(server["server"], contents, place, is_remote=bool(wanted.address))
-    text = "start it and use it" if is_stopped else "use it"
-    text += f" {login}, which deletes nothing" if login else ", which deletes nothing"
-    if server["server"] == "rabbitmq":
-        text += f"; the stack's workers then take the tasks in their queues of `{contents.get('vhost', '/')}`"
-    if wanted.address and addresses and not reachable:
-        text = f"let it listen on {wanted.address} too, for the other hosts, and {text}"
+    own, is_redis = _as_broker(server, wanted), server["server"] == "redis"
+
+    def choice(text: str, chosen: Contents, more: Sequence[str] = (), effect: str = "") -> Choice:
+        line, secret, login = _variable(server["server"], chosen, place, is_remote=bool(wanted.address))
+        text = f"start it and {text}" if is_stopped else text
+        text = f"{text} {login}".rstrip() + f", which deletes nothing{effect}"
+        if wanted.address and addresses and not reachable:
+            text = f"let it listen on {wanted.address} too, for the other hosts, and {text}"
+        start = [_on_host(_control(server, seen, "start"), wanted)] if is_stopped else []
+        return _writing(text, [*more, line], secret, server["title"], start, wanted)
+
+    if not is_redis:
+        chosen: Contents = {**contents, "user": own.user or GUEST, "vhost": own.part} if own else contents
+        effect = f"; the stack's workers then take the tasks in their queues of `{chosen.get('vhost', '/')}`"
+        return [
+            choice(
+                "keep it as the broker," if own else "use it", chosen, effect=effect + BEAT if own else effect
+            )
+        ]
+    if not own or not own.part.isdecimal():
+        return [choice("use it", contents)]
+    more = [*([] if wanted.is_redis_broker else ["stack_broker: redis"]), "stack_broker_database: shared"]
+    effect = f"; the stack's workers then take the tasks of database {own.part}"
+    effect += "" if wanted.own_brokers else ", so these must be this application's"
+    if wanted.own_backends and str(own) not in map(str, wanted.own_backends):
+        effect += (
+            f". To keep the results at {wanted.own_backends[0]}, also write `stack_app_results: settings`"
+        )
+    return [
+        choice("keep it as the broker", {**contents, "database": int(own.part)}, more, effect + BEAT),
+        choice("use it", contents, effect=f"; the stack's workers then take no task of database {own.part}"),
+    ]
+
+
+def _writing(
+    text: str, lines: Sequence[str], secret: str, title: str, first: Sequence[str], wanted: Wanted
+) -> Choice:
+    """The choice to write variables, after the commands `first` and a question for the password `secret`."""
     if not wanted.add_variable:
         password = f", and its password as `stack_{secret}_password` into a vault" if secret else ""
-        return [Choice(f"{text}: write `{line}` into your group_vars{password}")]
-    steps = [_on_host(_control(server, seen, "start"), wanted)] if is_stopped else []
+        return Choice(f"{text}: write {some_names(lines)} into your group_vars{password}")
+    steps = [*first]
     if secret:
         folder = shlex.quote(wanted.secrets)
-        ask = f"printf 'password for {server['title']}: ' && read -rs typed && echo"
+        ask = f"printf 'password for {title}: ' && read -rs typed && echo"
         steps.append(f'(umask 077 && mkdir -p {folder} && {ask} && printf %s "$typed" > {folder}/{secret})')
-    steps.append(wanted.add_variable.replace("{line}", shlex.quote(line), 1))
-    return [Choice(f"{text}. Paste this line, and run your command again", " && ".join(steps))]
+    add = (
+        wanted.add_variable.replace("echo {line}", r"printf '%s\n' {line}")
+        if lines[1:]
+        else wanted.add_variable
+    )
+    steps.append(add.replace("{line}", shlex.join(lines), 1))
+    return Choice(f"{text}. Paste this line, and run your command again", " && ".join(steps))
 
 
 def _variable(server: str, contents: Contents, place: str, *, is_remote: bool) -> tuple[str, str, str]:

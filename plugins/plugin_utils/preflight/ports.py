@@ -27,6 +27,10 @@ class WantedPort:
     # Programs that may hold the port already: on a Mac the broker uses them, and systemd stops their unit.
     shared_with: tuple[str, ...] = ()
 
+    @property
+    def is_of_program(self) -> bool:
+        return "programs (" in self.variable
+
 
 def judge_ports(
     listeners: Iterable[Listener], wanted: Iterable[WantedPort], host: str, is_mac: bool = False
@@ -90,28 +94,38 @@ def is_loopback(address: str) -> bool:
         return address in LOOPBACK_NAMES
 
 
+def freeing_command(listener: Listener) -> str:
+    """The command that ends the holder of a port, or shows it if it is not known."""
+    if listener["pid"] is None:
+        return f"sudo ss -ltnp 'sport = :{listener['port']}'"
+    if listener["program"] == "docker-proxy":
+        return f"docker stop $(docker ps -q --filter publish={listener['port']})"
+    return f"sudo systemctl stop {listener['unit']}" if listener["unit"] else f"sudo kill {listener['pid']}"
+
+
 def held_port_fault(listener: Listener, port: WantedPort, host: str) -> Fault:
-    """The fault for one port and the process that holds it, with the command that frees the port."""
+    """The fault for one port and the process that holds it; no hint stops a service if the port can move."""
+    command = freeing_command(listener)
     if listener["pid"] is None:
         several = " or ".join(
             f"{suspect['program']} (pid {suspect['pid']})" for suspect in listener["suspects"]
         )
         holder = f"a process of the account `{listener['user']}`" + (f", {several}," if several else "")
-        command = f"sudo ss -ltnp 'sport = :{port.number}'"
     else:
         shown = listener["program"] or "a program without a name"
         holder = f"{shown} (pid {listener['pid']}{', unit ' + listener['unit'] if listener['unit'] else ''})"
-        command = f"sudo kill {listener['pid']}"
-        if listener["unit"]:
-            command = f"sudo systemctl stop {listener['unit']}"
-        if listener["program"] == "docker-proxy":
-            command = f"docker stop $(docker ps -q --filter publish={port.number})"
     message = f"port {port.number} on host {host}, needed for {port.purpose}, is held by {holder}"
     message += f" at {listener['address']}"
     if listener["user"] == "root" and listener["program"] in DAEMONS and not listener["unit"]:
         shown = f" (`{listener['command']}`)" if listener["command"] else ""
         message += f"; root started it by hand{shown}, and the files that it writes become root's"
         command += " && ./inv up"
+    elif port.is_of_program:
+        programs = port.variable.rpartition(" (")[0]
+        hint = f"if that is your site and it stays, write `{programs}: []` in your group_vars"
+        return Fault(message, f"{hint}; or give `{port.variable}` another number")
+    elif port.variable and (listener["unit"] or listener["program"] == "docker-proxy"):
+        return Fault(message, f"give `{port.variable}` another number; or, if nothing uses that: {command}")
     return Fault(
         message, f"{command}   # or give `{port.variable}` another number" if port.variable else command
     )

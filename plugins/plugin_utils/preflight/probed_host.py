@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
-from dataclasses import dataclass
+from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
 from typing import Any
 
 from ...module_utils.containers.engine import Engine
 from ...module_utils.groups import APPLICATION, APPLICATION_GROUPS
+from ...module_utils.in_application.named_brokers import BACKEND, BROKER, FILES, Named, urls_in
 from ...module_utils.ledger_entry import Difference
 from ...module_utils.probe.answer import AppOnHost, HostFacts
 from ...module_utils.probe.request import ManagedServers
+from ...module_utils.releases.archive import BundleError
 from .. import fingerprint, passwords
 from ..collection import checksum
 from ..fault import Fault
@@ -36,6 +39,8 @@ from . import (
     roles,
 )
 from .facts import Work
+from .foreign_servers import ssh_command
+from .macos import is_mac
 from .managed import managed_logins
 from .system import judge_valkey
 from .wanted import Wanted
@@ -69,6 +74,8 @@ class ProbedHost:
     """The managed servers and logins that the probe has tried."""
     current: str = ""
     """The project or application that the run is for."""
+    open_variables: Sequence[str] = ()
+    """The warnings about variables for which `init` has asked in vain."""
 
     def faults(self) -> list[Fault]:
         """Return the faults that keep the host from working with the stack's other servers or from running
@@ -97,6 +104,11 @@ class ProbedHost:
                 used, wish = self.sources[app["label"]].packages, self.sources[app["label"]].python
                 faults += application.judge_download(existing, app, wish, host, facts)
                 faults += filter(None, [celery_versions.python_fault(used.pins, python, used.origin)])
+        for app, values in zip(self.apps, self.role_variables, strict=False):
+            if (user := values.get("celery_app_user")) and not is_mac(facts):
+                faults += application.judge_account(
+                    facts["applications"].get(app["label"], {}), app, user, host
+                )
         return faults
 
     def warnings(self) -> list[str]:
@@ -108,6 +120,7 @@ class ProbedHost:
             *between_hosts.judge_brokers(groups.get("brokers", []), host),
             *encryption.plain_text_notes(self.stack, groups, host),
             *self._of_handshake[1],
+            *self.open_variables,
         ]
 
     def notes(self) -> list[Vars]:
@@ -258,6 +271,33 @@ class ProbedHost:
             backup=bool(self.role_variables[0].get("backup_enabled")),
             monitoring="monitoring" in groups and bool(stack["stack_metrics"]),
         )
+
+
+def with_places(
+    host: ProbedHost, hosts: Sequence[str], way: Mapping[str, object], add_variable: str
+) -> Wanted:
+    """Add what hints about servers of somebody else need: where variables, passwords and the host are, and
+    the project's own addresses. `hosts` are all of the stack, and `way` has this one's `ansible_*` variables.
+    """
+    wanted, stack = host.wanted, host.stack
+    entries = (entry for app in host.apps if app["source"] for entry in host.sources[app["label"]].entries)
+    texts: list[str] = []
+    with suppress(BundleError):
+        texts += (one.content.decode(errors="replace") for one in entries if FILES.fullmatch(one.name))
+    of_tasks, of_results = (
+        tuple(one for one in map(Named.of, urls_in(texts, setting)) if one.is_on_host)
+        for setting in (BROKER, BACKEND)
+    )
+    return replace(
+        wanted,
+        add_variable=add_variable,
+        secrets=str(Path(str(stack["stack_state_dir"])).resolve() / passwords.SECRETS),
+        ssh=ssh_command(way, wanted.host),
+        address=str(stack["stack_address"] or wanted.host) if hosts[1:] else "",
+        own_brokers=of_tasks,
+        own_backends=of_results,
+        is_redis_broker=brokers.kind_of(stack) != brokers.RABBITMQ,
+    )
 
 
 def unused_roles(target: questions.TargetHost) -> list[str]:

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 
+from ...module_utils.in_application.named_brokers import Named
 from .ports import WantedPort
 
 
@@ -44,3 +45,7 @@ class Wanted:
     secrets: str = ""
     ssh: str = ""
     address: str = ""
+    # The addresses on this host that the project's files give to its broker and to its results.
+    own_brokers: tuple[Named, ...] = ()
+    own_backends: tuple[Named, ...] = ()
+    is_redis_broker: bool = False

@@ -38,6 +38,15 @@ APPLICATION = {
         change="source",
         more="Rabbitry looks for uv.lock, poetry.lock, pylock.toml, requirements.txt and pyproject.toml.",
     ),
+    "stack_app_constraints": Setting(
+        "constraints files for the requirements, like those of `pip install -c`",
+        [],
+        elements=Option("a file, from the application's folder", example="constraints.txt"),
+        scope="app",
+        in_role="public",
+        change="source",
+        more="Paths begin at the application's folder.",
+    ),
     "stack_app_groups": Setting(
         "additional dependency groups to install",
         [],
@@ -138,6 +147,14 @@ APPLICATION = {
         scope="app",
         in_role="public",
         more="Example: `[libmagic1]`.",
+    ),
+    "stack_app_run_as": Setting(
+        "the Unix account of all the application's services; if empty, it gets one of its own",
+        "",
+        form="unix user",
+        example="www-data",
+        scope="app",
+        more="An account that exists is never changed or removed. Not used on macOS or in containers.",
     ),
     "stack_app_user_groups": Setting(
         "further Unix groups of the application's account",

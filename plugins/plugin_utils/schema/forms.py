@@ -130,6 +130,9 @@ FORMS = {
     "absolute path": Form("an absolute path", pattern(r"/[^\0\n]*")),
     "directory": Form('an absolute path, or `{path: /srv/shop/media, mode: "0750"}`', is_directory),
     "package": Form("the name of a package", pattern(r"[A-Za-z0-9][A-Za-z0-9@/.+_:-]*")),
+    "unix user": Form(
+        "the name of an account other than root", pattern(r"(?!root$)[A-Za-z_][A-Za-z0-9@._-]*")
+    ),
     "unix group": Form("the name of a group", pattern(r"[A-Za-z_][A-Za-z0-9@._-]*")),
     "url path": Form("a path such as `/flower`", pattern(r"(?:/[A-Za-z0-9._~-]+)+/?")),
     "page": Form("a path such as `/healthz`", pattern(r"/[^\s#]*")),

@@ -75,6 +75,7 @@ class AppSettings(AppExtras, total=False):
     module: str
     install: str
     requirements: str
+    constraints: list[str]
     groups: list[str]
     extras: list[str]
     venv: str
@@ -84,6 +85,7 @@ class AppSettings(AppExtras, total=False):
     environment: Environment
     database_url: str
     packages: list[str]
+    run_as: str
     user_groups: list[str]
     directories: list[str | Directory]
     writable: list[str]
@@ -181,6 +183,7 @@ class StackVariables(TypedDict):
     stack_app_module: str | None
     stack_app_install: str | None
     stack_app_requirements: str | None
+    stack_app_constraints: list[str] | None
     stack_app_groups: list[str] | None
     stack_app_extras: list[str] | None
     stack_app_venv: str | None
@@ -193,6 +196,7 @@ class StackVariables(TypedDict):
     stack_app_redis_url: str | None
     stack_app_database_url: str | None
     stack_app_packages: list[str] | None
+    stack_app_run_as: str | None
     stack_app_user_groups: list[str] | None
     stack_app_directories: list[str | Directory] | None
     stack_app_writable: list[str] | None

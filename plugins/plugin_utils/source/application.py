@@ -24,6 +24,7 @@ from ..stack.apps import variable_of
 from . import (
     celery_series,
     checksums,
+    constraints,
     folder,
     git_origin,
     groups,
@@ -44,6 +45,7 @@ ROLE = {
     "source": "celery_app_source",
     "module": "celery_app_module",
     "requirements": "celery_app_requirements_file",
+    "constraints": "celery_app_constraints",
     "install": "celery_app_install",
     "venv": "celery_app_venv",
     "django": "celery_app_django_settings",
@@ -74,6 +76,7 @@ class Decisions:
     venv: str = ""
     django: str = ""
     exclude: Sequence[str] = ()
+    constraints: Sequence[str] = ()
     chosen: groups.Chosen = lock.NOTHING
     sample: Path
     poetry: str = ""
@@ -173,6 +176,11 @@ class _Resolved(Application):
             self._refuse("source", self.shown, reason, f"ls -la {self.shown}")
         if decisions.requirements:
             self._read_requirements()
+        if decisions.constraints and not self.faults:
+            try:
+                self.packages = constraints.added(self.packages, decisions.constraints, self.tree, self.tools)
+            except ProjectError as error:
+                self._refuse("constraints", f"[{', '.join(decisions.constraints)}]", error, error.hint)
         into = self.shown if self.package else decisions.requirements
         if decisions.venv and into:
             what = f"`{names['venv']}` is `{decisions.venv}`"
@@ -338,11 +346,15 @@ class _Resolved(Application):
         """Add a fault for each configured module that is missing; with `below` it may lie in any folder."""
         for decision, module in (("module", self.decisions.module), ("django", self.decisions.django)):
             is_there = project.has_module(files, module) or (below and project.has_below(files, module))
+            # The import on the host shows whether a package has the module.
+            listed = self.packages.lock or self.packages.wanted
+            is_there = is_there or bool(self.decisions.venv) or project.is_of_package(files, module, listed)
             if module and not is_there:
                 modules = ", ".join(project.modules(files)) or "none"
                 what = f"`{self.decisions.names[decision]}` is `{module}`"
                 message = f"{what}, which is not in {shown}; its modules: {modules}"
-                self.faults.append(Fault(message, f"ls {shown}" if "://" not in shown else "git ls-files"))
+                hint = f"ls {shown}" if "://" not in shown else "git ls-files"
+                self.faults.append(Fault(message, f"{hint}   # for a package: docs/reference/packages.md"))
 
 
 def _readable(name: str) -> str:
@@ -372,6 +384,7 @@ def sources(
         poetry=(collection / POETRY).read_text(encoding="utf-8"),
         django=app.get("django_settings") or "",
         exclude=app.get("exclude") or [],
+        constraints=app.get("constraints") or [],
         chosen=groups.Chosen(app.get("groups") or (), app.get("extras") or ()),
         names={name: variable_of(app, key) for name, key in KEYS.items()},
         locate=locate,

@@ -33,10 +33,15 @@ def without_effect(sources: Iterable[tuple[str, Sequence[str]]]) -> list[str]:
     """
     present, sent = set[str](), set[str]()
     for root, exclude in sources:
-        own = {f"{root}/{one.name}{'/' * (one.kind == 'directory')}" for one in read(Path(root), exclude)}
+        own = {
+            f"{root}/{one.name}{'/' if one.kind == 'directory' else ''}" for one in read(Path(root), exclude)
+        }
         sent |= own
         for folder in (f"{root}/", *(path for path in own if path.endswith("/"))):
-            present |= {one.path + "/" * one.is_dir(follow_symlinks=False) for one in os.scandir(folder)}
+            present |= {
+                f"{one.path}/" if one.is_dir(follow_symlinks=False) else one.path
+                for one in os.scandir(folder)
+            }
     return sorted(path for path in present - sent if not DECIDING.match(Path(path).name, False))
 
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from pathlib import PurePosixPath
 from typing import Any
 
+from ...module_utils.virtualenv.requirements import lines, normalised
 from .error import ProjectError
 from .text import tables
 
@@ -126,6 +127,12 @@ def has_module(files: Iterable[str], module: str) -> bool:
     """Whether the dotted module lies at the top of these files; what follows a `:` is ignored."""
     path = module.partition(":")[0].replace(".", "/")
     return not {f"{path}.py", f"{path}/__init__.py"}.isdisjoint(files)
+
+
+def is_of_package(files: Iterable[str], module: str, requirements: str) -> bool:
+    """Whether the dotted module is named after one of the `requirements`, and after none of these files."""
+    top = module.partition(":")[0].partition(".")[0]
+    return not has_module(files, top) and normalised(top) in {line.name for line in lines(requirements)}
 
 
 def modules(files: Iterable[str]) -> list[str]:

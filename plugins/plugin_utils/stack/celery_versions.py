@@ -20,6 +20,8 @@ SETS: dict[str, dict[str, str]] = {
 NEWEST, OLDER = SETS
 LOCKS = COLLECTION / "roles/celery_app/files/locks"
 
+# Older releases do not run on the oldest Python that a host may have.
+OLDEST = (5, 2)
 # Since this release Celery, with kombu of the same series, consumes quorum queues.
 WITH_QUORUM = (5, 5)
 # The oldest redis-py in which Celery 5.7 can store a result.
@@ -27,7 +29,7 @@ OLDEST_REDIS = (5,)
 # The first Python that cannot import Celery 5.2.
 TOO_NEW = (3, 12)
 # {package of a set: the last series before each of its changes that matter here, with that change}
-LAST_BEFORE = {"5.4": WITH_QUORUM, "5.5": (5, 6), "5.6": (5, 7)}
+LAST_BEFORE = {"5.1": OLDEST, "5.4": WITH_QUORUM, "5.5": (5, 6), "5.6": (5, 7)}
 LEADING: dict[str, Mapping[str, tuple[int, ...]]] = {
     "celery": LAST_BEFORE,
     "kombu": LAST_BEFORE,
@@ -96,10 +98,20 @@ def fitting_set(pins: Mapping[str, str], asked: str = "") -> str:
 def python_fault(pins: Mapping[str, str], python: str, origin: str) -> Fault | None:
     """Why this Python cannot import the Celery that the file `origin` pins; None when it can."""
     celery = pins.get("celery", "")
-    if not () < numbers(celery) < (5, 3) or numbers(python) < TOO_NEW:
+    if not OLDEST <= numbers(celery) < (5, 3) or numbers(python) < TOO_NEW:
         return None
     message = f"`{origin}` pins celery {celery}, which does not run on Python {python}: 3.11 is its newest"
     return Fault(message, 'pin celery==5.3.6 there, or write `stack_app_python: "3.11"`')
+
+
+def age_fault(pins: Mapping[str, str], origin: str) -> Fault | None:
+    """The fault of a Celery that is too old for a server, if the file `origin` pins one."""
+    if not () < numbers(pins.get("celery", "")) < OLDEST:
+        return None
+    return Fault(
+        f"`{origin}` pins celery {pins['celery']}, and a server needs Celery 5.2 or newer",
+        f"pin celery=={SETS[OLDER]['celery']} there, and remove the pins of kombu, amqp, billiard and vine",
+    )
 
 
 def judge(pins: Mapping[str, str], origin: str, queue_type: str, variable: str) -> Fault | None:
@@ -107,6 +119,8 @@ def judge(pins: Mapping[str, str], origin: str, queue_type: str, variable: str) 
 
     `queue_type` is the type that the stack gives to RabbitMQ's queues, and `variable` names that setting.
     """
+    if fault := age_fault(pins, origin):
+        return fault
     message = f"`{origin}` pins " + ", ".join(f"{name} {pins[name]}" for name in LEADING if name in pins)
     if () < numbers(pins.get("redis", "")) < OLDEST_REDIS and numbers(pins.get("celery", "")) >= (5, 7):
         hint = f"pin redis=={SETS[NEWEST]['redis']} in `{origin}`"

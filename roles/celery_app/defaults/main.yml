@@ -1,6 +1,8 @@
 # A stack overrides this with the application's `name`, from plugins/plugin_utils/stack/apps.py and fitting.py.
 celery_app_name: ""
+# A stack overrides this with `user` of celery_app in plugins/plugin_utils/plan/application_roles.py.
 celery_app_user: "{{ __celery_app_layout.user or 'celery' ~ __celery_app_suffix }}"
+# A stack overrides this with `group` of celery_app in plugins/plugin_utils/plan/application_roles.py.
 celery_app_group: "{{ __celery_app_layout.group or 'celery' ~ __celery_app_suffix }}"
 # A stack overrides this with the application's `home`, from plugins/plugin_utils/stack/apps.py and fitting.py.
 celery_app_home: "{{ __celery_app_layout.home ~ ('/apps/' ~ celery_app_name if celery_app_name else '') }}"
@@ -84,6 +86,8 @@ celery_app_ca_file: ""
 # `./inv render` writes the rest of this file from plugins/plugin_utils/schema/.
 # A stack overrides this with the setting `stack_app_install`.
 celery_app_install: auto
+# A stack overrides this with the setting `stack_app_constraints`.
+celery_app_constraints: []
 # A stack overrides this with the setting `stack_app_groups`.
 celery_app_groups: []
 # A stack overrides this with the setting `stack_app_extras`.

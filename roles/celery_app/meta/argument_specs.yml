@@ -210,6 +210,11 @@ argument_specs:
         type: str
         choices: [auto, copy, wheel]
         default: auto
+      celery_app_constraints:
+        description: Constraints files for the requirements, like those of `pip install -c`. Paths begin at the application's folder.
+        type: list
+        elements: str
+        default: []
       celery_app_groups:
         description: 'Additional dependency groups to install. Example: `[server]`.'
         type: list

@@ -8,6 +8,7 @@
     install: "{{ celery_app_install }}"
     venv: "{{ celery_app_venv }}"
     exclude: "{{ celery_app_exclude }}"
+    constraints: "{{ celery_app_constraints }}"
     groups: "{{ celery_app_groups }}"
     extras: "{{ celery_app_extras }}"
     fetch: "{{ not __celery_app_kept | default(false) }}"

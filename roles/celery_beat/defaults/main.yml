@@ -4,7 +4,9 @@ celery_beat_enabled: true  # `./inv render` copies from plugins/plugin_utils/sch
 celery_beat_app: ""
 # A stack overrides this with the application's `home`, from plugins/plugin_utils/stack/apps.py and fitting.py.
 celery_beat_home: "{{ __celery_beat_layout.home ~ ('/apps/' ~ celery_beat_app if celery_beat_app else '') }}"
+# A stack overrides this with `user` of celery_app in plugins/plugin_utils/plan/application_roles.py.
 celery_beat_user: "{{ __celery_beat_layout.user or 'celery' ~ __celery_beat_suffix }}"
+# A stack overrides this with `group` of celery_app in plugins/plugin_utils/plan/application_roles.py.
 celery_beat_group: "{{ __celery_beat_layout.group or 'celery' ~ __celery_beat_suffix }}"
 # A stack overrides this with the setting `stack_app_module`.
 celery_beat_module: "{{ __celery_beat_installed.applications[celery_beat_app].module | default('sample') }}"

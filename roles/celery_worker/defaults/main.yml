@@ -2,7 +2,9 @@
 celery_worker_app: ""
 # A stack overrides this with the application's `home`, from plugins/plugin_utils/stack/apps.py and fitting.py.
 celery_worker_home: "{{ __celery_worker_layout.home ~ ('/apps/' ~ celery_worker_app if celery_worker_app else '') }}"
+# A stack overrides this with `user` of celery_app in plugins/plugin_utils/plan/application_roles.py.
 celery_worker_user: "{{ __celery_worker_layout.user or 'celery' ~ __celery_worker_suffix }}"
+# A stack overrides this with `group` of celery_app in plugins/plugin_utils/plan/application_roles.py.
 celery_worker_group: "{{ __celery_worker_layout.group or 'celery' ~ __celery_worker_suffix }}"
 # A stack overrides this with the setting `stack_app_module`.
 celery_worker_module: "{{ __celery_worker_installed.applications[celery_worker_app].module | default('sample') }}"

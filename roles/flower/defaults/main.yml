@@ -4,7 +4,9 @@ flower_enabled: true  # `./inv render` copies from plugins/plugin_utils/schema/:
 flower_app: ""
 # A stack overrides this with the application's `home`, from plugins/plugin_utils/stack/apps.py and fitting.py.
 flower_home: "{{ __flower_layout.home ~ ('/apps/' ~ flower_app if flower_app else '') }}"
+# A stack overrides this with `user` of celery_app in plugins/plugin_utils/plan/application_roles.py.
 flower_user: "{{ __flower_layout.user or 'celery' ~ __flower_suffix }}"
+# A stack overrides this with `group` of celery_app in plugins/plugin_utils/plan/application_roles.py.
 flower_group: "{{ __flower_layout.group or 'celery' ~ __flower_suffix }}"
 # A stack overrides this with the setting `stack_app_module`.
 flower_module: "{{ __flower_installed.applications[flower_app].module | default('sample') }}"

@@ -6,16 +6,14 @@ import math
 from collections.abc import Sequence
 
 from ...in_application.fact_types import Project, UnknownTask
-from ...model import BROKER, Stack, Worker
+from ...model import BACKEND, BROKER, Stack, Worker
 from ...model_settings import POOLS_WITH
 from ...phrases import shortened
 from ...redis.databases import own_database
-from ...releases.refusals import address_fault
+from ...releases.refusals import address_fault, left_behind_fault
 from ..evidence import Evidence
 from ..finding import Finding
 
-# The name of a stack's only application.
-ONLY = "app"
 # {defect of a task: (what is wrong, the remedy)}
 DEFECTS = {
     "coroutine": (
@@ -285,6 +283,14 @@ def address_unusable(stack: Stack, evidence: Evidence) -> Finding | None:
     return _first([fault.message for fault in faults], faults[0].hint) if faults else None
 
 
+def left_behind(stack: Stack, evidence: Evidence) -> Finding | None:
+    """Tasks wait at the project's own address of its broker, and the workers have another one."""
+    project = _project(evidence)
+    if not project or not project.left_behind:
+        return None
+    return Finding(left_behind_fault(stack.app.module, project.old_broker, project.left_behind).message)
+
+
 def variable_replaced(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application's import replaces variables that the stack sets."""
     names: dict[str, list[str]] = {}
@@ -306,15 +312,16 @@ def foreign_database(stack: Stack, evidence: Evidence) -> Finding | None:
             f"`{app.module}` uses the database `{project.other_database}`, and not that of DATABASE_URL",
             command="let `DATABASES` read DATABASE_URL, or give its variables the pieces: docs/database.md",
         )
-    # The only application of a stack has all databases of Redis, and default logins share the first one.
-    own = {"", str(app.db), str(app.broker_db), str(own_database(app.db))}
-    if stack.default_logins:
-        own.add("0")
+    theirs = {other.db for other in evidence.other_apps}
+    theirs |= {other.broker_db for other in evidence.other_apps if not stack.has_amqp}
+    theirs |= {own_database(other.db) for other in evidence.other_apps if BACKEND not in stack.managed}
+    # Default logins share the first database.
+    theirs -= {app.db, app.broker_db, own_database(app.db), *([0] if stack.default_logins else [])}
     sentences = [
         f"`{address['name']}` of `{app.module}` uses database {address['database']} of the stack's Redis, "
         f"which is for another application: its own is {app.db}"
-        for address in (project.addresses if project and app.name != ONLY else ())
-        if address["is_of_stack"] and address["kind"] == "Redis" and address["database"] not in own
+        for address in (project.addresses if project else ())
+        if address["is_of_stack"] and address["kind"] == "Redis" and address["database"] in map(str, theirs)
     ]
     remedy = "give it `{{ stack_app_redis_url }}` in `stack_app_environment`, which has its own database"
     return _first(sentences, remedy) if sentences else None

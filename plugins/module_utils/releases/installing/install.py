@@ -120,6 +120,7 @@ def trial_run(
     public = facts.get("public", [privacy.WHOLE])
     if note is None or privacy.WHOLE not in public:
         public = privacy.public_paths(releases, digest, params["public"], static)
+    build.notes += _broker_notes(imported, note or releases.note(old or digest) or {})
     releases.complete(
         digest,
         used=facts.get("used", True),
@@ -146,6 +147,16 @@ def trial_run(
         )
         build.notes.append({"message": message, "hint": ""})
     return replace(imported, notes=[*imported.notes, *build.notes]), is_built
+
+
+def _broker_notes(imported: Imported, earlier: Note) -> list[dict[str, str]]:
+    """A note if the workers get another broker than the project's, unless an `earlier` import had it."""
+    before, now = (
+        (report or {}).get("project", {}).get("old_broker")
+        for report in (earlier.get("report"), imported.report)
+    )
+    message = f"the workers' broker is not {now}: senders outside the stack need `./inv env`"
+    return [{"message": message, "hint": ""}] if now and now != before else []
 
 
 def _import_application(params: ReleaseArguments, release: Path, environment_file: str) -> Imported:

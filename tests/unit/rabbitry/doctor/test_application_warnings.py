@@ -83,7 +83,7 @@ def imported(folder: Path, files: dict[str, str]) -> dict[str, Any]:
 
 
 def said(report: dict[str, Any], stack: Stack = STACK) -> list[str]:
-    found = of_project(stack, stack, report["project"])
+    found = of_project(stack, stack.per_app()[0], report["project"])
     return [" | ".join([one.message, *one.log, one.hint]) for one in found]
 
 
@@ -130,7 +130,7 @@ def empty(): pass
     }
 
     (tmp_path / "applications.json").write_text(json.dumps({"app": {"report": report}}))
-    environment: Any = SimpleNamespace(state=tmp_path)
+    environment: Any = SimpleNamespace(state=tmp_path, project=None)
     assert len(warnings(environment, STACK)) == 4 and warnings(environment, STACK, "other") == []
 
 
@@ -250,6 +250,28 @@ def test_addresses_that_fail_or_are_another_application_s_are_named() -> None:
     assert "shares Redis database 2 with results" in warned(shared, database="2", name="CACHES['default']")
     on_redis = replace(shared, endpoints=replace(shared.endpoints, amqp=None))
     assert "database 13 with waiting tasks" in warned(on_redis, database="13", name="$CACHE_URL")
-    assert "uses database 1 of the stack's Redis" in warned(shared, database="1")
+    beside = replace(shared, apps=(shared.app, replace(STACK.app, name="blog", db=1)))
+    assert "uses database 1 of the stack's Redis" in warned(beside, database="1")
+    assert warned(shared, database="1") == warned(beside, database="3") == ""
     assert "the stack's Redis at 127.0.0.1:6379, by `LOCKS`: no" in warned(shared, database="2", error="no")
     assert "`db.sqlite3`, and not that of DATABASE_URL" in warned(STACK, "db.sqlite3", database="0")
+
+
+@pytest.mark.parametrize(
+    ("own", "old"),
+    [
+        ('"redis://:hush@old.invalid"', "redis://old.invalid:6379/0"),
+        ('os.getenv("CELERY_BROKER_URL", "amqp://old.invalid/shop")', "amqp://old.invalid:5672/shop"),
+        ('"redis://new.invalid:6379/3"', ""),
+        ('os.getenv("CELERY_BROKER_URL")', ""),
+    ],
+)
+def test_the_import_tells_a_broker_that_the_stack_has_replaced(tmp_path: Path, own: str, old: str) -> None:
+    (tmp_path / "shop.py").write_text(f"import os\n{HEAD}{MAIL}app.conf.broker_url = {own}\n")
+    (variables := tmp_path / "variables").write_text('CELERY_BROKER_URL="redis://new.invalid/3"\n')
+    report = import_check("shop", tmp_path, Path(sys.executable), "", str(variables)).report
+    assert report["project"]["old_broker"] == old and said(report) == []
+    assert (
+        f"2 tasks of `{STACK.app.module}` wait at {old}"
+        in said({"project": report["project"] | {"left_behind": 2}})[0]
+    )

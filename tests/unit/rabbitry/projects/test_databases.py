@@ -71,3 +71,10 @@ def test_a_number_is_preferred_whose_database_for_own_keys_is_free_too(shared: S
     shared.up(shared.init("shop"))
     shared.with_keys = {10}
     assert shared.init("blog").project.db == 3
+
+
+def test_only_one_project_gets_the_database_that_is_kept_as_the_broker(shared: Shared, monkeypatch) -> None:
+    shop, blog = shared.init("shop"), shared.init("blog")
+    monkeypatch.setattr(databases, "_of_inventory", lambda _: databases.Redis({0}, True, named=0))
+    databases.choose_again(blog, None)
+    assert {one.name: one.db for one in recorded(shop.state)} == {"shop": 1, "blog": 0}

@@ -8,7 +8,6 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import files, ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import SUDO
 
 from tests.unit.places import GROUP, USER, Place, directory, file
 
@@ -175,7 +174,10 @@ def test_a_directory_of_somebody_else_is_not_taken(place: Place, tmp_path: Path)
     other = {**asked[0], "user": "nobody"}
     with pytest.raises(Refused, match=rf"`{theirs}` exists and belongs to others") as refused:
         place(directories=[other])
-    assert refused.value.hint == f"{SUDO}chown -R nobody:{GROUP} {theirs}"
+    owner = theirs.owner()
+    assert (
+        "-user root -exec chown" if owner == "root" else f"celery_app_user: {owner}"
+    ) in refused.value.hint
     # One's own stays as it is; what was made here follows the inventory.
     assert place(directories=asked).changes.names == [str(new)]
     assert files.mode_of(theirs.lstat()) == "0700"

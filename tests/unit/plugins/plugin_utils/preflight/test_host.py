@@ -108,12 +108,12 @@ def test_debian_testing_has_a_name_and_no_number() -> None:
         (
             {"listeners": [listener(5672, unit="nginx.service")]},
             "is held by nginx (pid 4242, unit nginx.service)",
-            "sudo systemctl stop nginx.service",
+            "give `stack_amqp_port` another number; or, if nothing uses that: sudo systemctl stop nginx",
         ),
         (
             {"listeners": [listener(5672, "docker-proxy")]},
             "is held by docker-proxy (pid 4242)",
-            "docker stop $(docker ps -q --filter publish=5672)",
+            "give `stack_amqp_port` another number; or, if nothing uses that: docker stop $(docker ps",
         ),
         (
             {"listeners": [listener(5672, "", pid=None, user="www-data")]},

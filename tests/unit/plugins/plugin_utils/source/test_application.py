@@ -249,3 +249,18 @@ def test_only_the_newest_wheels_are_kept(
         (app / "shop/__init__.py").write_text(f"app = {number}\n")
         assert Path(resolve(app, str(app), install="wheel").package).exists()
     assert len(list((app.parent / "cache/wheels").iterdir())) == 2
+
+
+def test_a_module_may_be_in_the_virtualenv_or_in_a_required_package(app: Path) -> None:
+    (app / "requirements.txt").write_text("Wiki==1\nshop\n")
+    assert not resolve(app, str(app), module="forum.jobs", venv="/srv/venv").faults
+    assert not resolve(app, str(app), module="wiki.jobs").faults
+    assert all(resolve(app, str(app), module=name).faults for name in ("forum.jobs", "shop.jobs"))
+
+
+def test_constraints_go_to_the_host_and_decide_the_celery(app: Path) -> None:
+    (app / "requirements.txt").write_text("celery\n")
+    assert "`stack_app_constraints`" in resolve(app, str(app), constraints=["pins.txt"]).faults[0].message
+    (app / "pins.txt").write_text("celery==5.4.0\n")
+    found = resolve(app, str(app), constraints=["pins.txt"])
+    assert found.celery == {"celery": "5.4.0"} and next(iter(found.packages.files)) in found.packages.wanted
