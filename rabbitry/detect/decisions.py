@@ -30,6 +30,7 @@ def decisions(project: Project, source: str, requirements: str) -> dict[str, str
         if stated:
             decide(name, scalar(stated.text), stated.where)
     for name, listed in (
+        ("stack_app_constraints", installed.constraints),
         ("stack_app_groups", installed.groups),
         ("stack_app_extras", installed.extras),
         ("stack_app_packages", dict(sorted(installed.system.items()))),

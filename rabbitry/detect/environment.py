@@ -17,7 +17,7 @@ from rabbitry.detect.parsing.source_files import SourceFiles, at_import, dotted,
 READING = re.compile(
     rb"environ|getenv|\bEnv\b|\benv\b|env\w*\(|onfig[(.]|decouple|dj_database_url|Settings\)"
 )
-DOTENV = re.compile(rb"load_dotenv|read_env|env_file|decouple")
+DOTENV = re.compile(rb"""load_dotenv|dotenv_values|read_env|env_file|decouple|["'/]\.env["']""")
 # Functions that fail when they are given None.
 STRICT = {"int", "float", "len", "Path", "strtobool", "json.loads", "os.path.join", "create_engine"}
 STRICT |= {"create_async_engine", "dj_database_url.parse"}
@@ -73,6 +73,13 @@ def in_dotenv(files: SourceFiles, names: Iterable[PurePosixPath]) -> dict[str, s
     paths = {folder / ".env" for name in names if DOTENV.search(files.text(name)) for folder in name.parents}
     pairs = (pair for path in sorted(paths) for pair in dotenv.read(files, path).items())
     return {name: stated.text for name, stated in pairs if stated.text}
+
+
+def quoted(files: SourceFiles, names: Set[str]) -> frozenset[str]:
+    """Those of the variables' `names` that any Python file of the project has in quotes."""
+    texts = (text for text in map(files.text, files.python() if names else ()) if READING.search(text))
+    words = {word.decode() for text in texts for word in re.findall(rb"""["']([A-Z]\w+)["']""", text)}
+    return frozenset(words & names)
 
 
 def _reads(file: PurePosixPath, tree: ast.Module, readers: Readers, called: Set[str]) -> Iterator[Variable]:

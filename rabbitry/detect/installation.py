@@ -26,11 +26,12 @@ PORTABLE |= {"pandoc", "poppler-utils", "tesseract-ocr"}
 
 @dataclass
 class Installation:
-    """A project's requirements file, groups, extras and system packages, each with the file naming it."""
+    """A project's requirements, constraints, groups, extras and system packages, and what names each."""
 
     requirements: Stated | None = None
     groups: dict[str, PurePosixPath] = field(default_factory=dict)
     extras: dict[str, PurePosixPath] = field(default_factory=dict)
+    constraints: dict[str, str] = field(default_factory=dict)
     system: dict[str, str] = field(default_factory=dict)
 
     def required_names(self, files: SourceFiles, home: PurePosixPath) -> set[str]:
@@ -61,6 +62,8 @@ def of(files: SourceFiles, home: PurePosixPath, build: Sequence[Command]) -> Ins
                 found.groups |= {name: command.file} if normalised(name) in groups else {}
             for name in _extras(command, extras):
                 found.extras |= {name: command.file} if normalised(name) in extras else {}
+            limits = (command.place.file(files, one) for one in command.options("-c", "--constraint"))
+            found.constraints |= dict.fromkeys(map(str, filter(None, limits)), command.where)
             for path in command.options("-r", "--requirement"):
                 file = command.place.file(files, path)
                 is_better = not found.requirements or stage_of(file) < stage_of(found.requirements.text)

@@ -20,6 +20,7 @@ BUILTINS = {":", "echo", "env", "exec", "false", "printf", "read", "set", "sleep
 INSTALL = re.compile(r"(apt|apt-get|apk|dnf|yum|pip|uv pip) (-\S+ )*(install|add) |uv sync|poetry install")
 # The options of an installation that are taken, or only spare a question.
 INSTALL_OPTIONS = ("-r", "--requirement", "-y", "--group", "--with", "--only", "--extra", "--extras", "-E")
+CONSTRAINING = ("-c", "--constraint")
 
 
 class Kind(enum.Enum):
@@ -86,7 +87,7 @@ def _of_build(commands: Iterable[Command], installed: Collection[str]) -> Iterat
         if not command.is_certain or not INSTALL.match(" ".join([command.program, *command.words[1:], ""])):
             yield from _commands(Kind.BUILD, [command])
             continue
-        yield from _options(command, INSTALL_OPTIONS, with_values=False)
+        yield from _options(command, (*INSTALL_OPTIONS, *CONSTRAINING), with_values=False)
         for word in command.words[1:]:
             name = re.split(r"[=<>~\[]", word)[0].rpartition("/")[2].lower()
             if name not in ("", ".", "pip", "install", "add", "sync", *installed) and word[0] != "-":

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import re
 import textwrap
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from itertools import takewhile
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
 import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils import projects
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import editing
 
 from rabbitry.detect.decisions import decisions
+from rabbitry.detect.deployment.process import Stated
 from rabbitry.detect.project import Project, read_project
 from rabbitry.detect.yaml_text import JINJA, Template
 from rabbitry.errors import StackError
@@ -28,6 +29,7 @@ HEAD = (
 OF_DEV = f"{HEAD}# `./inv dev` runs the project as it is; a variable here overrules what `dev` finds.\n"
 RELEASES = f"{projects.FOR_RELEASES}: where `./inv dev` runs the project as it is, it reads no further.\n"
 ACKNOWLEDGE = "stack_acknowledge: early  # an interrupted task is lost; with `late` it may run twice"
+FOUND_TOO = "# Found too, and not in effect, since you have set these variables above:"
 # Files with which a folder is the top of a project in Python.
 LISTS = ("pyproject.toml", "requirements*.txt", "setup.py", "setup.cfg", "Pipfile")
 SIGNS = (*LISTS, "*.py", ".git", "Dockerfile", "Procfile", "*compose.y*ml")
@@ -50,7 +52,11 @@ def project_in(folder: Path) -> Project:
     """Read the project in `folder`, with the help of the module that its settings name."""
     value = stack_variables(user_files.text_of(folder / SETTINGS)).get("stack_app_module", "")
     named = re.match(r"""["']?([\w.:]+)""", value)
-    return read_project(folder, named[1] if named else "")
+    project = read_project(folder, named[1] if named else "")
+    if named and not project.modules:
+        # An installed package has it.
+        project.modules = [Stated(named[1], PurePosixPath(SETTINGS))]
+    return project
 
 
 def around(start: Path) -> tuple[Path, Project | None] | None:
@@ -124,14 +130,31 @@ def decided(project: Project, folder: Path) -> dict[str, str]:
     )
 
 
+def _beside_own(own: Container[str], decided: Mapping[str, str]) -> list[str]:
+    """The user's `own` variables for which a list or a mapping was `decided` too."""
+    return [name for name, text in decided.items() if name in own and re.search(rf"{name}:(\n| \[)", text)]
+
+
+def overruled(settings: Path, decided: Mapping[str, str], shown: str) -> list[tuple[str, str]]:
+    """A row for the screen if entries that were `decided` stay out, since the user has set their variable."""
+    names = ", ".join(_beside_own(stated(settings), decided))
+    return (
+        [("edit", f"{shown}: you wrote {names}; add what you need of the comments at the end")]
+        if names
+        else []
+    )
+
+
 def completed(settings: Path, decided: Mapping[str, str]) -> str:
     """The text of a project's settings with the `decided` lines of the variables that it does not set yet.
     They leave `dev` as it is. StackError if the file is there and cannot be read or added to.
     """
     before, own = user_files.text_to_rewrite(settings, "the variables of a release"), stated(settings)
     is_untouched = before.strip() in ("", for_this_installation(OF_DEV).strip())
-    head = "" if is_untouched else before.replace("\r\n", "\n").rstrip() + "\n"
+    head = "" if is_untouched else re.sub(r"\r\n?", "\n", before).rstrip() + "\n"
     added = [text for name, text in {**decided, "stack_acknowledge": ACKNOWLEDGE}.items() if name not in own]
+    if lists := _beside_own(own, decided):
+        added += [FOUND_TOO, *(textwrap.indent(decided[name], "# ") for name in lists)]
     lines = textwrap.indent("".join(f"{text}\n" for text in added), top_indent(head))
     after = f"{head or for_this_installation(HEAD)}\n{for_this_installation(RELEASES)}{lines}"
     try:

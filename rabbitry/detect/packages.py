@@ -23,9 +23,11 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.requirement_
     INCLUDES,
     option_of,
 )
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import celery_versions
 
 from rabbitry.detect.deployment.process import inside
 from rabbitry.detect.parsing.source_files import SourceFiles, items, table
+from rabbitry.errors import Fault
 
 # `up` finds LOCKS itself; other requirements files have to be configured.
 # These are parts of their names, the best first.
@@ -178,6 +180,25 @@ def required_names(
         if not package.get("optional") and in_use & {*map(normalised, package.get("groups", ["main"]))}:
             wanted.update(_names([package.get("name", "")]))
     return wanted
+
+
+def unpinned(files: SourceFiles, listing: PurePosixPath) -> list[str]:
+    """The packages whose versions the file `listing` leaves open; none for a lock."""
+    texts = (
+        items(table(files.toml(listing), "project").get("dependencies")) if listing.suffix == ".toml" else []
+    )
+    texts = [*_lines(files, listing, set())] if listing.suffix == ".txt" else texts
+    found = lines("\n".join(map(str, texts)))
+    return list(dict.fromkeys(line.name for line in found if line.name and not line.version))
+
+
+def age_fault(files: SourceFiles, listing: PurePosixPath) -> Fault | None:
+    """The fault of a Celery in the requirements or the lock `listing` that is too old for a server."""
+    if listing.suffix == ".txt":
+        pins = celery_versions.required_versions("\n".join(_lines(files, listing, set())))
+    else:
+        pins = dict(re.findall(r'name = "(celery)"\s+version = "(.+)"', files.decoded(listing)))
+    return celery_versions.age_fault(pins, str(listing))
 
 
 def _pyproject(files: SourceFiles, folder: PurePosixPath) -> dict[str, Any]:

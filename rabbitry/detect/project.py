@@ -5,6 +5,7 @@ What its deployment files state goes first; its Python source is the second witn
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -13,6 +14,7 @@ from pathlib import Path, PurePosixPath
 from rabbitry.detect import (
     celery_app,
     database,
+    differences,
     django,
     environment,
     installation,
@@ -34,6 +36,7 @@ from rabbitry.detect.steps import Steps
 from rabbitry.detect.values import Entry, Witnesses
 from rabbitry.detect.web import Site, Web
 from rabbitry.detect.workers import Worker
+from rabbitry.errors import Fault
 
 # Code that reads a variable such as REDIS_BROKER_URL, or has a Redis client at the broker's address.
 REDIS_AT_BROKER = re.compile(
@@ -51,6 +54,7 @@ class Project:
     project's own for a web server. `web_settings` are Django's settings for the web server if they are not
     the workers'. `own_command` starts Celery through a program of the project's own. `others` are further
     variables of the inventory. `unclear_settings` is the file of Django's settings if it was not understood.
+    `differences` say how a server would run its tasks otherwise, and `obstacle` why it could not at all.
     """
 
     source: Path
@@ -72,6 +76,8 @@ class Project:
     others: dict[str, Stated | None] = field(default_factory=dict)
     directories: Mapping[str, PurePosixPath] = field(default_factory=dict)
     left_out: Sequence[LeftOut] = ()
+    differences: list[str] = field(default_factory=list)
+    obstacle: Fault | None = None
 
 
 @dataclass(frozen=True)
@@ -99,6 +105,9 @@ def read_project(root: Path, named: str = "") -> Project:
     layout, taken = layout_of(files, celery_app.stated(files, named, TOP)), Taken()
     home, image = layout.home, _image(layout)
     installed = installation.of(files, home, image.build if image else ())
+    installed.constraints = {
+        os.path.relpath(file, layout.source): where for file, where in installed.constraints.items()
+    }
     project, listing = Project(root / layout.source, installed, files.unreadable), _listing(layout, installed)
     # `up` finds a lock beside the source, and in a repository also above it.
     is_found = listing == packages.lock(files, home) and (
@@ -116,6 +125,7 @@ def read_project(root: Path, named: str = "") -> Project:
     for step in (step for step in project.steps.build if "compilemessages" in step.words):
         installed.system["gettext"] = step.where
     names = {*required, *installed.system, *installed.groups, *installed.extras, listing.name.lower()}
+    names |= {Path(file).name.lower() for file in installed.constraints}
     settings = [own.text for own in (project.django_settings, project.web_settings) if own]
     # Each release of a Django project runs these, wherever the project's files have them.
     runs = {"migrate"}.intersection(
@@ -127,6 +137,12 @@ def read_project(root: Path, named: str = "") -> Project:
         *((kind, stated) for kind, stated in omitted if stated.text.rpartition("manage.py ")[2] not in runs),
         *left_out.of_variables(taken, dotenv.examples(files, layout.source), project.environment, settings),
     ]
+    chosen = project.others["stack_app_python"]
+    project.differences += [
+        *differences.of_start(layout.worker, image, project.left_out),
+        *differences.of_versions(files, listing, installed, image, own_python, chosen),
+    ]
+    project.obstacle = packages.age_fault(files, listing)
     return project
 
 
@@ -261,12 +277,28 @@ def _add_environment(
     scheme = project.database.text if project.database else ""
     driver = database.driver(scheme, site.packages, files.decoded(listing.file))
     own = environment.in_dotenv(files, loaded)
-    project.environment = [
-        *values.entries(variables, Witnesses(deployed, stated, own, hosts, site.django, scheme, driver))
-    ]
+    before = _values_before(layout, starts, has_loaded_dotenv=bool(own))
+    quoted = environment.quoted(files, before.keys() - {variable.name for variable in variables})
+    witnesses = Witnesses(deployed, stated, own, hosts, site.django, scheme, driver, before, quoted)
+    project.environment = [*values.entries(variables, witnesses)]
+    project.differences += differences.of_variables(variables, project.environment, witnesses)
     project.directories = django.directories(files, loaded)
     if with_redis := [name for name in loaded if REDIS_AT_BROKER.search(files.text(name))]:
         project.others["stack_broker"] = Stated("redis", with_redis[0])
+
+
+def _values_before(layout: Layout, starts: Sequence[Start], *, has_loaded_dotenv: bool) -> dict[str, Stated]:
+    """The variables that the project's processes were given: by its deployment, or from `.env` as by `dev`.
+
+    Where the project has no such file of values, its examples stand for one.
+    """
+    files, folders = layout.files, (layout.source, *layout.source.parents)
+    found = {name: value for start in starts for name, value in start.command.environment.items()}
+    if has_loaded_dotenv:
+        return found
+    found = next(filter(None, (dotenv.read(files, folder / ".env") for folder in folders)), {}) | found
+    has_file = any(value.is_private for value in found.values())
+    return found if has_file else dotenv.examples(files, layout.source) | found
 
 
 def _listing(layout: Layout, installed: Installation) -> PurePosixPath:

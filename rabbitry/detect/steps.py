@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable, Sequence
+import shlex
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import PurePosixPath
 
@@ -91,9 +92,31 @@ def find(
             if not is_known and name != "collectstatic":
                 chosen.append(Step(words, command.where, name == BUILDS[0] and command.is_certain))
     programs = {command.program for command in steps.commands}
-    if site.source / "alembic.ini" in site.files.names and "alembic" not in programs and not declared:
-        steps.release.append(Step(("alembic", "upgrade", "head"), str(site.source / "alembic.ini")))
+    if (
+        "alembic" not in programs
+        and not any("upgrade" in step.words for step in steps.release)
+        and not declared
+    ):
+        steps.release += _migrations(site)
     return steps
+
+
+def _migrations(site: Site) -> Iterator[Step]:
+    """The command for each configuration of Alembic in the source, to be asked about."""
+    for file in sorted(name for name in site.files.names if name.name == "alembic.ini"):
+        if not file.is_relative_to(site.source):
+            continue
+        folder, upgrade = file.parent.relative_to(site.source), ("upgrade", "head")
+        named = re.search(r"(?m)^script_location *= *(\S+)", site.files.decoded(file))
+        if not folder.parts:
+            yield Step(("alembic", *upgrade), str(file))
+        elif not named and "flask-migrate" in site.packages:
+            yield Step(("flask", "db", "upgrade", "-d", str(folder)), str(file))
+        elif named and site.files.has(file.parent / named[1] / "env.py"):
+            # Alembic takes that path from the working directory.
+            yield Step(("sh", "-c", f"cd {shlex.quote(str(folder))} && alembic upgrade head"), str(file))
+        else:
+            yield Step(("alembic", "-c", str(folder / file.name), *upgrade), str(file))
 
 
 def _may_last(process: Process, command: Command) -> bool:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import os
-from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.open_variables import MOST
 
 from rabbitry.detect import database, left_out, stack_values
 from rabbitry.detect.decisions import LIKE, command_text
@@ -21,37 +21,32 @@ Row = tuple[str, str]
 
 # Below the folder `.state` of a project or a team.
 LEFT_OUT = "left-out.txt"
-HEAD = "What the project's files say, and Rabbitry's variables do not. Most of it is for containers only.\n\n"
-# The kinds of omissions that are counted on the screen, because a release may need them.
-COUNTED = {
-    left_out.Kind.PROCESS: ("process", "processes"),
-    left_out.Kind.PACKAGE: ("package", "packages"),
-    left_out.Kind.VOLUME: ("volume", "volumes"),
-}
+HEAD = "What the project's files say, and Rabbitry's variables do not. `init` has printed what matters.\n\n"
+ACCOUNT = "the services get an account of their own, unless stack_app_run_as names one"
 # {kind of variable: what the user has to do about the variables `{}`}
 ASKED = {
     Kind.NEEDED: "values for {}",
+    Kind.OPEN: "values for {}; a server does not get those that you had",
     Kind.DOMAIN: "your domain, if it has one, in {}",
 }
 
 
 def summary(project: Project, path: str, omissions: Path, *, asks_database: bool = True) -> Iterator[Row]:
     """The rows (label, text) about a project: one "found", a "note" for what may not work, and an "edit" for
-    what the user must add to the inventory file `path`. A row "left out" names the file `omissions`.
+    what the user must add to the inventory file `path`. A row "left out" names the file `omissions`, and
+    "differs" what a task may notice on a server.
     """
     if found := [*_found(project)]:
         yield "found", ", ".join(found)
     if project.left_out:
-        counts = Counter(kind for kind, _ in {(kind, stated.text) for kind, stated in project.left_out})
-        some = [
-            f"{counts[kind]} {several if counts[kind] > 1 else one}"
-            for kind, (one, several) in COUNTED.items()
-            if counts[kind]
-        ]
-        what = f"{', '.join(some)} and details" if some else "details"
+        processes = {stated.text for kind, stated in project.left_out if kind == left_out.Kind.PROCESS}
+        what = f"{counted(len(processes), 'process')} and details" if processes else "details"
         yield "left out", f"{what} of your deployment files, listed in {os.path.relpath(omissions)}"
+    yield from (("differs", text) for text in (*project.differences, ACCOUNT))
     yield from (("note", note) for note in _notes(project))
     yield from (("edit", f"{path}: {edit}") for edit in _edits(project, asks_database))
+    if project.obstacle:
+        yield "edit", f"{project.obstacle.message}: {project.obstacle.hint}"
 
 
 def write_left_out(project: Project, omissions: Path) -> None:
@@ -141,4 +136,4 @@ def _edits(project: Project, asks_database: bool) -> Iterator[str]:
 
 
 def _named(project: Project, kind: Kind) -> str:
-    return some(entry.name for entry in project.environment if entry.kind == kind)
+    return some((entry.name for entry in project.environment if entry.kind == kind), MOST)

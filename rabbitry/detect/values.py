@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.masking import is_secret, may_be_secret
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import open_variables
 
 from rabbitry.detect import database, stack_values
 from rabbitry.detect.deployment.dotenv import EXAMPLE
@@ -25,7 +26,8 @@ class Kind(enum.Enum):
 
     FOUND = "from"
     DOMAIN = "your domain,"
-    NEEDED = "needed,"
+    NEEDED = open_variables.NEEDED
+    OPEN = open_variables.OPEN
     ADDRESS = "if it is for this server,"
     DOTENV = "only in .env,"
     PERHAPS = "perhaps needed,"
@@ -51,7 +53,8 @@ class Witnesses:
 
     `deployed` are the values of a deployment that is not for development, `stated` these and all examples,
     `own` those of a `.env` that its code loads. `hosts` are the names of its containers,
-    `scheme` and `driver` are those of its database.
+    `scheme` and `driver` are those of its database. `before` are the values that its processes had without
+    loading them, and `quoted` those of their names that stand in quotes in its code.
     """
 
     deployed: Mapping[str, Stated]
@@ -61,6 +64,8 @@ class Witnesses:
     django: bool
     scheme: str
     driver: str
+    before: Mapping[str, Stated]
+    quoted: frozenset[str]
 
 
 def entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[Entry]:
@@ -71,10 +76,10 @@ def entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[Ent
     read = {variable.name: variable for variable in variables}
     examples = {name: stated.text for name, stated in witnesses.stated.items()}
     addresses = stack_values.addresses(variables, examples, witnesses.own)
-    for name in sorted({*read, *witnesses.stated} - given):
+    for name in sorted({*read, *witnesses.stated, *witnesses.before} - given):
         if not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", name):
             continue
-        variable, stated = read.get(name), witnesses.stated.get(name)
+        variable, stated = read.get(name), witnesses.stated.get(name) or witnesses.before.get(name)
         address, is_certain = addresses.get(name, (None, False))
         if variable and (entry := _live(variable, witnesses, address if is_certain else address and "")):
             yield entry
@@ -87,9 +92,21 @@ def entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[Ent
             yield Entry(name, Stated(address, variable.file, variable.line), Kind.ADDRESS)
         elif variable and address is None and _has_public_secret(variable, witnesses):
             yield Entry(name, Stated("", variable.file, variable.line), Kind.NEEDED)
+        elif address is None and (had := _lost_value(name, variable, witnesses)):
+            yield Entry(name, Stated(_sample(name, had), had.file, had.line), Kind.OPEN)
         # What a script sets and no code reads is mostly that script's own variable.
         elif stated and (variable or stated.file.suffix != ".sh"):
             yield Entry(name, Stated(_sample(name, stated), stated.file, stated.line), Kind.LEFT_OUT)
+
+
+def _lost_value(name: str, variable: Variable | None, witnesses: Witnesses) -> Stated | None:
+    """The value that the code got for the variable `name`, if a server would give it another one."""
+    had = witnesses.before.get(name)
+    if not had or not (variable or name in witnesses.quoted) or DEBUG.fullmatch(name):
+        return None
+    # An example leaves out the values that are somebody's own.
+    is_default = variable and had.text == variable.default and (had.text or not EXAMPLE.search(had.file.name))
+    return None if is_default or had.text == witnesses.own.get(name) else had
 
 
 def _has_public_secret(variable: Variable, witnesses: Witnesses) -> bool:

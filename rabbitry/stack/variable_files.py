@@ -27,8 +27,25 @@ def top_indent(text: str) -> str:
 
 def stack_variables(text: str) -> dict[str, str]:
     """{name: the rest of its line} of the top-level `stack_` variables in YAML, which need not be valid."""
-    text = text.removeprefix("\ufeff")
-    return dict(re.findall(rf"""(?m)^{top_indent(text)}["']?(stack_\w+)["']? *: *(.*)""", text))
+    import yaml
+
+    text = "\n".join(text.removeprefix("\ufeff").splitlines())
+    found = dict(re.findall(rf"""(?m)^{top_indent(text)}["']?(stack_\w+)["']? *: *(.*)""", text))
+    # YAML has further ways to write a key, such as a merge.
+    with suppress(yaml.YAMLError, RecursionError):
+        tops = [yaml.compose(text, yaml.SafeLoader)] if "stack_" in text else []
+        for top in tops:
+            for key, value in top.value if isinstance(top, yaml.MappingNode) else ():
+                if key.value == "<<":
+                    merged = value.value if isinstance(value, yaml.SequenceNode) else [value]
+                    tops += [node for node in merged if node not in tops]
+                elif (
+                    isinstance(key, yaml.ScalarNode)
+                    and key.value.startswith("stack_")
+                    and not found.get(key.value)
+                ):
+                    found[key.value] = value.value if isinstance(value, yaml.ScalarNode) else ""
+    return found
 
 
 def with_paths(text: str, env: str, inventory: Path, settings: Path | None) -> str:

@@ -55,6 +55,8 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
         "rabbitry",
         *SHARED,
         f"{COLLECTION}.plugins.plugin_utils.source",
+        f"{COLLECTION}.plugins.plugin_utils.stack.celery_versions",
+        f"{COLLECTION}.plugins.plugin_utils.inventory.open_variables",
         "dotenv",
         "packaging",
         "tree_sitter",

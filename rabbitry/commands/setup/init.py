@@ -159,12 +159,11 @@ def _add(folder: Path, project: Project | None, join: str) -> list[tuple[str, st
     if known and known.settings_file.exists() and (known.inventory or not project):
         return [("exists", os.path.relpath(known.settings_file)), *membership.summary(environment, known)]
     decided = own_settings.decided(project, folder) if project else {}
-    # Those that the user has written for `dev` stay.
-    decided = {name: lines for name, lines in decided.items() if name not in own}
     omissions = (folder / SETTINGS).with_name(".state") / LEFT_OUT
     rows = [("wrote", shown), *summary(project, shown, omissions)] if project else [("exists", shown)]
     text = own_settings.completed(folder / SETTINGS, decided) if project else text_of_file(folder / SETTINGS)
-    if "stack_broker" in decided:
+    rows += own_settings.overruled(folder / SETTINGS, decided, shown)
+    if "stack_broker" in decided.keys() - own:
         rows += _choose_broker(environment, decided["stack_broker"], shown)
     record = _record(environment, folder, text, writes=bool(project))
     if project:

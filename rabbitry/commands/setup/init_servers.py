@@ -116,10 +116,13 @@ def _write_settings(environment: Environment, project: Project, decided: dict[st
         write_left_out(project, omissions := environment.root / ".state" / LEFT_OUT)
         # The database's address belongs to the environment's file.
         rows = [("wrote", shown), *summary(project, shown, omissions, asks_database=False)]
-        if any(entry.kind == Kind.NEEDED and is_secret(entry.name) for entry in project.environment):
+        if any(
+            entry.kind in (Kind.NEEDED, Kind.OPEN) and is_secret(entry.name) for entry in project.environment
+        ):
             rows.append(("note", "passwords and keys go into a vault, not into these files (docs/tls.md)"))
         if own := sorted(own_settings.stated(settings)):
             rows.append(("note", f"what you wrote for `dev` counts on the servers too: {', '.join(own)}"))
+        rows += own_settings.overruled(settings, decided, shown)
         _reserve_ports(environment.root.parent, content.decode())
     content = content.replace(
         NOT_FOR_GIT.encode(), for_this_installation(own_settings.HEAD).rstrip().encode()

@@ -36,11 +36,13 @@ class Readers:
 
     `helpers` are its own functions that take a variable's name: {function: whether it fails without a value}.
     `settings` are its settings classes of pydantic: {class: prefix of its variables}.
+    `constants` are the texts of its constants that may name a variable; "" for one with several values.
     """
 
     objects: set[str] = field(default_factory=set)
     helpers: dict[str, bool] = field(default_factory=dict)
     defaults: dict[str, ast.expr] = field(default_factory=dict)
+    constants: dict[str, str] = field(default_factory=dict)
     settings: dict[str, str] = field(default_factory=lambda: {"BaseSettings": ""})
 
     @classmethod
@@ -50,6 +52,7 @@ class Readers:
         trees = list(trees)
         for node in (node for tree in trees for node in at_import(tree.body)):
             readers._learn(node)
+            readers._learn_constant(node)
         for function in (node for tree in trees for node in tree.body if isinstance(node, ast.FunctionDef)):
             readers._learn_helper(function)
         return readers
@@ -57,7 +60,7 @@ class Readers:
     def read_by(self, node: ast.AST) -> Read | None:
         """The Read if the syntax node is an expression that reads an environment variable; else None."""
         found = self._read(node)
-        if not found or not (name := text_of(found[0])):
+        if not found or not (name := text_of(found[0]) or self.constants.get(dotted(found[0]))):
             return None
         default = found[2] or self.defaults.get(name)
         return Read(name, found[1] and default is None, default)
@@ -143,6 +146,15 @@ class Readers:
             ]
             if bases:
                 self.settings[node.name] = _option(node, "env_prefix") or self.settings[bases[0]]
+
+    def _learn_constant(self, node: ast.AST) -> None:
+        """Note `KEY = "API_KEY"`, and the same in the body of a class, under the class's name."""
+        prefix, body = (f"{node.name}.", node.body) if isinstance(node, ast.ClassDef) else ("", [node])
+        for one in body:
+            match one:
+                case ast.Assign([ast.Name(name)], ast.Constant(str(text))) if prefix or name.isupper():
+                    key = prefix + name
+                    self.constants[key] = text if self.constants.get(key, text) == text else ""
 
     def _learn_scheme(self, pairs: Iterable[tuple[str, ast.expr]]) -> None:
         """Note the defaults in a scheme of django-environ, which has `(type, default)` for a variable."""

@@ -35,6 +35,7 @@ def test_only_what_is_needed_is_asked_for(tmp_path):
     assert environment == {"DEBUG": "False", "HOSTS": "localhost"}
     assert said(tmp_path, given, "edit") == [
         "x.yml: values for API_TOKEN, OWNER, TITLE",
+        "x.yml: values for SIZE; a server does not get those that you had",
         "x.yml: your domain, if it has one, in HOSTS",
     ]
 
@@ -114,7 +115,7 @@ def test_a_value_of_an_example_is_a_comment(tmp_path, file):
     assert written(tmp_path, given)["stack_app_environment"] == {"ALLOWED_HOSTS": "localhost"}
     text = text_of(tmp_path, given)
     assert '# STAGE: "test / live"  # needed, mill/settings.py:2' in text
-    assert f'# ARCHIVE_URL: "https://a.invalid\\n"  # left out, {file}:3' in text
+    assert f'# ARCHIVE_URL: "https://a.invalid\\n"  # had a value, {file}:3' in text
     assert f'# PIN: ""  # left out, {file}:5' in text
 
 

@@ -19,7 +19,7 @@ from tests.unit.rabbitry.detect.projects import laid
 
 __all__ = ["here"]
 
-MOST_LINES = 17
+MOST_LINES = 23
 SERVERS = {"env": "prod", "host": ["deploy@web1.example.org", "deploy@web2.example.org"]}
 # Those of a project; `faults_of` begins with those of the sample.
 DEFAULTS = {"stack_queues": [], "stack_bindings": [], "stack_workers": [{"name": "default"}]}
@@ -50,7 +50,8 @@ def test_the_file_that_the_screen_names_has_all_that_is_left_out(here, capsys, o
     folder = initialised(here, "compose", **options)
     said = capsys.readouterr().out
     listed = (folder / re.search(r"left out .*\s+listed in (\S+)", said)[1]).read_text()
-    assert all(thing in listed and thing not in said for thing in ("EXPOSE", "gnupg", "-O fair"))
+    assert all(thing in listed for thing in ("EXPOSE", "gnupg", "-O fair"))
+    assert "EXPOSE" not in said and "gnupg" in said and "-O fair" in said
     assert "left-out.txt" not in in_git(folder)
 
 
@@ -79,3 +80,20 @@ def test_a_module_that_only_the_settings_name_is_read(here, capsys, options):
     verb.init(root=here.home / "shop", **options)
     said = capsys.readouterr().out
     assert "TEA" in said and "no Celery application" not in said
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "# mine\rstack_acknowledge: late\rstack_app_environment:\r  A: b\r",
+        "stack_acknowledge: late\x85stack_app_environment: {A: b}\n",
+        "<<: {stack_acknowledge: late}\n? stack_app_environment\n: {A: b}\n",
+    ],
+)
+def test_what_the_user_wrote_stays_and_what_it_overrules_is_said(here, capsys, text):
+    laid(folder := here.home / "shop", {**PROJECTS["heroku"], str(SETTINGS): ""})
+    (folder / SETTINGS).write_bytes(text.encode())
+    verb.init(root=folder, **SERVERS)
+    written = (folder / SETTINGS).read_text(encoding="utf-8")
+    assert all(yaml.safe_load(written)[name] == value for name, value in yaml.safe_load(text).items())
+    assert "#   REDIS_HOST:" in written and "you wrote stack_app_environment" in capsys.readouterr().out

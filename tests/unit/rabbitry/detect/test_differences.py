@@ -1,0 +1,80 @@
+"""What would differ on a server is carried over, or it is on the screen."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import open_variables
+
+from tests.unit.rabbitry.detect.inventories import IMAGE, JOBS, said, text_of, written
+
+WORKER = "celery -A jobs.all worker"
+COMPOSE = f"services:\n  w:\n    build: .\n    env_file: [.env]\n    command: {WORKER}"
+READS = 'import os\nos.getenv("RELAY", "far"), os.getenv("SIZE", "9")\n'
+PINNED = {**JOBS, "requirements.txt": "celery==5.6.3\n", "Dockerfile": f"{IMAGE}CMD {WORKER} -l info"}
+
+
+@pytest.mark.parametrize("deployment", [{"compose.yml": COMPOSE}, {"Procfile": f"w: {WORKER}"}, {}])
+def test_a_value_of_an_unloaded_dotenv_is_asked_for_until_it_is_given(tmp_path, deployment):
+    given = {**JOBS, **deployment, ".env": "RELAY=hush\nSIZE=9\nLATE=1\nAWS_REGION=a\nCOMPOSE_FILE=b\n"}
+    given |= {"jobs/base.py": READS + JOBS["jobs/base.py"], "later.py": 'import os\nos.getenv("LATE")'}
+    assert "values for LATE, RELAY;" in said(tmp_path, given, "edit")[0]
+    assert said(tmp_path, given, "differs")[0].endswith(": AWS_REGION")
+    (path := tmp_path / "settings.yml").write_text(text_of(tmp_path, given))
+    assert "hush" not in path.read_text()
+    assert ": RELAY\nhint: " in "".join(open_variables.warnings(path, {"LATE"}))
+    assert not [*open_variables.warnings(path, {"LATE", "RELAY"})]
+
+
+def test_a_dotenv_that_the_code_loads_is_no_difference(tmp_path):
+    code = f"load_dotenv()\n{READS}{JOBS['jobs/base.py']}"
+    given = {**PINNED, "compose.yml": COMPOSE, ".env": "RELAY=a\nTZ=b", "jobs/base.py": code}
+    (account,) = said(tmp_path, given, "differs")
+    assert "stack_app_run_as" in account and not said(tmp_path, given, "edit")
+
+
+@pytest.mark.parametrize(
+    ("given", "text"),
+    [
+        ({"Dockerfile": IMAGE.replace("3.12", "3.9")}, "Python 3.11, where Dockerfile:1 has 3.9"),
+        ({".python-version": "3.8.2"}, "Python 3.11, where .python-version has 3.8"),
+        ({"Dockerfile": ""}, "the server's Python"),
+        ({"requirements.txt": "celery==5.6.3\nsix>1"}, "versions that requirements.txt leaves open: six"),
+        ({"Dockerfile": f"{IMAGE}RUN mkdir a && playwright install"}, "not run: `playwright install`"),
+        ({"Dockerfile": f"{IMAGE}RUN apt-get install gcc qpdf"}, "not installed: `qpdf`"),
+        ({"Procfile": f"w: make data && {WORKER}"}, "not run: `make data`"),
+        ({"compose.yml": COMPOSE}, "no variables from the file that compose.yml:4 names"),
+    ],
+)
+def test_a_difference_has_its_row(tmp_path, given, text):
+    assert said(tmp_path, PINNED | given, "differs")[:-1] == [text]
+
+
+def test_a_constraints_file_is_carried_over(tmp_path):
+    given = {**JOBS, "Dockerfile": IMAGE.replace(" -r", " -c pins.txt -r"), "pins.txt": "celery==5.6.3"}
+    assert written(tmp_path, given)["stack_app_constraints"] == ["pins.txt"]
+    assert not said(tmp_path, given, "differs")[:-1]
+
+
+@pytest.mark.parametrize(
+    ("pin", "is_old"), [("==4.4.7", True), ("<5", True), ("==5.2.7", False), (">4", False)]
+)
+def test_a_celery_that_no_server_runs_is_named(tmp_path, pin, is_old):
+    assert (
+        "5.2 or newer" in str(said(tmp_path, {**JOBS, "requirements.txt": f"celery{pin}"}, "edit"))
+    ) == is_old
+
+
+@pytest.mark.parametrize(
+    ("location", "command"), [("steps", "cd db && alembic"), ("db/steps", "alembic -c db/alembic.ini")]
+)
+def test_migrations_in_a_subfolder_are_offered(tmp_path, location, command):
+    given = {**JOBS, "db/alembic.ini": f"[alembic]\nscript_location = {location}", "db/steps/env.py": ""}
+    assert f"{command} upgrade head" in said(tmp_path, given, "edit")[0]
+
+
+def test_a_variable_whose_name_is_a_constant_is_asked_for(tmp_path):
+    code = 'import os\nKEY = "TEA"\nclass Names:\n    cup = "CUP"\nos.environ[KEY], os.environ[Names.cup]\n'
+    code += 'EITHER = "A"\nEITHER = "B"\nos.environ[EITHER]\n'
+    assert said(tmp_path, {**JOBS, "jobs/base.py": code + JOBS["jobs/base.py"]}, "edit") == [
+        "x.yml: values for CUP, TEA"
+    ]
