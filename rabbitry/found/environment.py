@@ -119,7 +119,7 @@ def for_command(command: str, options: Mapping[str, object]) -> FoundEnvironment
     found = of_folder(folder) if folder else None
     if found and command == "call" and os.path.isdir(found.state):  # noqa: PTH112 - never raises
         # The first `dev` has yet to decide whether the project stays on found servers.
-        DevWatch(found, found.app()).wait(warns=False)
+        DevWatch(found, found.app()).prepared()
     if not (found and os.path.isfile(found.stack)) or is_in_stack(found.folder):  # noqa: PTH113 - never raises
         return None
     if command in COMMANDS:

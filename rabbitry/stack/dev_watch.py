@@ -22,13 +22,18 @@ class DevWatch:
         self._environment, self._app = environment, app
         self._said: set[str] = set()
 
-    def wait(self, *, warns: bool = True) -> None:
-        """Return when `dev` has started the workers that it is going to have; StackError if these failed."""
+    def prepared(self) -> DevState | None:
+        """Wait while `dev` prepares its processes, and return its state then; None if it does not run."""
         began = time.monotonic()
         while (state := dev_state.read(self._environment, self._app)) and state.phase == "preparing":
             if time.monotonic() > began + SILENT:
                 self._say("waiting for `dev`, which prepares the processes for the latest code")
             time.sleep(PAUSE)
+        return state
+
+    def wait(self, *, warns: bool = True) -> None:
+        """Return when `dev` has started the workers that it is going to have; StackError if these failed."""
+        state = self.prepared()
         if state and state.phase == "outdated" and warns:
             self._say(f"warning: `dev` still runs the code from before your last save: {state.reason}")
         if faults := dev_state.faults(self._environment, self._app):
