@@ -19,7 +19,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin imp
     version,
 )
 
-from rabbitry import report, terminal_text
+from rabbitry import events, report, terminal_text
 from rabbitry.ansible import playbooks
 from rabbitry.ansible.current_model import current
 from rabbitry.connections import connect
@@ -219,9 +219,17 @@ def roll_back(
     name. `run` is the name under which the hosts record this rollback. Prints the hosts' warnings.
     """
     extra = {"rabbitry_app": stack.app.name, "rabbitry_pairs": pairs, "rabbitry_run": run}
-    notes = playbooks.run("rollback", environment, extra=extra, listen=progress.hear).notes
-    progress.end()
-    report.warnings(notes)
+    heard: list[events.Event] = []
+
+    def hear(event: events.Event) -> None:
+        heard.append(event)
+        progress.hear(event)
+
+    try:
+        playbooks.run("rollback", environment, extra=extra, listen=hear)
+    finally:
+        progress.end()
+        report.warnings(events.notes(event for event in heard if isinstance(event, events.Result)))
 
 
 def print_change(before: Mapping[str, ReleaseHistory], after: Mapping[str, ReleaseHistory]) -> None:

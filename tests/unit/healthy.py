@@ -127,6 +127,7 @@ WANTED = Wanted(
 SEEN: dict[str, Any] = {
     "ahead": [0.0, 0.1],
     "permits_deprecated": False,
+    "applications": {},
     "ports": {"open": [], "has_address": False},
     "os": system_with(
         {"system": "Linux", "id": "debian", "version": "13", "name": "Debian GNU/Linux 13 (trixie)"}

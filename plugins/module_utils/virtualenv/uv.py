@@ -49,6 +49,11 @@ HINTS = (
         r"Failed to fetch",
         "stack_app_index: https://index.example.org/simple   # an index that has the packages",
     ),
+    (
+        r"Failed to build `[\w.-]+==",
+        "pin a version of that package that has a wheel for the application's Python, or remove the package "
+        "if only an older Python needed it",
+    ),
 )
 
 

@@ -87,9 +87,7 @@ def host_facts(seen: HostFacts, verdict: Work | None, engine: Engine | None = No
     own: dict[str, object] = {**{name: seen[name] for name in KEPT}, "sealed": seen["seal"] or {}}
     own["broker_release"] = system_release(seen)
     own["primary_groups"] = {
-        label: app["account"]["group"]
-        for label, app in seen.get("applications", {}).items()
-        if "account" in app
+        label: app["account"]["group"] for label, app in seen["applications"].items() if "account" in app
     }
     if engine:
         facts |= {"os_family": CONTAINER, "system": "Linux"}

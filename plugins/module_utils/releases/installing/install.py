@@ -83,7 +83,10 @@ def trial_run(
     if not digest:
         imported = try_import()
         refuse_addresses(params["module"], imported.addresses)
-        return imported, False
+        is_new = target(releases.home, "current") != params["existing"]
+        return replace(
+            imported, notes=imported.notes + (_broker_notes(imported, {}) if is_new else [])
+        ), False
     recorded = Manifest.read(releases.records(digest)) or Manifest.of(path)
     old = repair.in_use(releases)
     before = Manifest.read(releases.records(old)) if old not in ("", digest) else None

@@ -104,14 +104,14 @@ def test_a_missing_module_is_refused_with_those_that_are_there(app: Path, applic
     assert (
         fault.message == f"`stack_app_module` is `shop.task`, which is not in {app}; its modules: shop, tool"
     )
-    assert fault.hint == f"ls {app}"
+    assert fault.hint.startswith(f"ls {app} ")
 
 
 def test_missing_settings_of_django_are_refused(app: Path, application: Judged) -> None:
     known = {"source": str(app), "module": "tool"}
     (fault,) = application(**known, django_settings="shop.settings")[1]
     assert fault.message.startswith(f"`stack_app_django_settings` is `shop.settings`, which is not in {app}")
-    assert fault.hint == f"ls {app}"
+    assert fault.hint.startswith(f"ls {app} ")
     assert application(**known, django_settings="tool")[1] == []
 
 

@@ -158,7 +158,8 @@ def decided(root: Path, given: dict[str, str], capsys: pytest.CaptureFixture[str
     assert values.pop("stack_acknowledge") == "early"
     assert values.pop("stack_app_source") == str(root / "project")
     said = capsys.readouterr().out.splitlines()
-    assert said[-1] == "next   ./inv up --env shop"
+    said = [line for line in said if not line.startswith("differs")]
+    assert said[-1] == "next     ./inv up --env shop"
     return values, [line for line in said[2:-1] if not line.startswith("note")]
 
 
@@ -178,9 +179,9 @@ def test_a_source_decides_what_its_files_tell(tmp_path: Path, capsys: pytest.Cap
         },
     }
     assert said == [
-        "found  the Celery application `config.celery_app`, Django's migrations, PostgreSQL",
-        f"edit   {WRITTEN[1]}: your database's address in stack_app_database_url (docs/database.md)",
-        f"edit   {WRITTEN[1]}: values for DJANGO_ADMIN_URL",
+        "found    the Celery application `config.celery_app`, Django's migrations, PostgreSQL",
+        f"edit     {WRITTEN[1]}: your database's address in stack_app_database_url (docs/database.md)",
+        f"edit     {WRITTEN[1]}: values for DJANGO_ADMIN_URL",
     ]
     text = (tmp_path / WRITTEN[1]).read_text()
     assert '  # DJANGO_ADMIN_URL: ""  # needed, config/settings/production.py:5\n' in text
@@ -209,7 +210,7 @@ def test_flask_gets_a_secret(tmp_path: Path, capsys: pytest.CaptureFixture[str])
     environment = values.pop("stack_app_environment")
     assert values == {"stack_app_module": "make_celery:celery_app"}
     assert list(environment) == ["NOTES_KEY"] and "/secrets/secret_key" in environment["NOTES_KEY"]
-    assert said[-1] == f"edit   {WRITTEN[1]}: values for MAIL_SERVER"
+    assert said[-1] == f"edit     {WRITTEN[1]}: values for MAIL_SERVER"
 
 
 def test_values_that_only_the_user_knows_are_comments(
@@ -236,7 +237,7 @@ def test_a_source_without_an_application_says_what_one_looks_like(
     values, said = decided(tmp_path, {"shop.py": "from celery import shared_task\n"}, capsys)
     assert values == {}
     line = 'no Celery application was found, a line such as `app = Celery("shop")`; name its module'
-    assert said == [f"edit   {WRITTEN[1]}: {line}"]
+    assert said == [f"edit     {WRITTEN[1]}: {line}"]
 
 
 def test_a_source_from_elsewhere_is_named_and_the_rest_left_as_it_is(
