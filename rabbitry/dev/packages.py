@@ -256,7 +256,8 @@ class Packages:
         """Return uv with the settings that it has on a host, after copying the project's package files into
         the folder `sent`.
         """
-        variables = uv.environment("", self.description.index) | {requirements.SENT: sent}
+        wanted = f"{needed.wanted}\n{needed.lock}" if needed else ""
+        variables = uv.environment("", self.description.index, wanted) | {requirements.SENT: sent}
         for name, path in needed.files.items() if needed else ():
             Path(sent, name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(path, Path(sent, name))

@@ -6,6 +6,7 @@ thing cannot be somebody else's.
 
 from __future__ import annotations
 
+import functools
 import re
 from pathlib import Path
 
@@ -167,6 +168,7 @@ def excepted() -> set[str]:
     return {f"{path} {name}".strip() for path, *names in lines for name in names or [""]}
 
 
+@functools.cache
 def deleting() -> set[str]:
     places = set()
     for path in files():
