@@ -95,6 +95,7 @@ class EachPatch:
         assert (told["only_settings"]["seen"], told["only_settings"]["applied"]) == ([], [])
 
 
+@pytest.mark.ci
 class TestThisCelery(EachPatch):
     pass
 

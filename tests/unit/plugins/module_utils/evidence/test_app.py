@@ -18,6 +18,8 @@ from celery import Celery
 from rabbitry.stack.model import Stack
 from tests.unit.stack_document import SECRETS, document
 
+pytestmark = pytest.mark.ci
+
 # Nobody listens on port 1.
 BROKER, BACKEND = "amqp://app:pa%23ss@127.0.0.1:1/app", "redis://:pa%23ss@127.0.0.1:1/0"
 SOURCE = f"""

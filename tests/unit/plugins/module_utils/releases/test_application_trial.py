@@ -17,6 +17,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing
 
 from tests.support.celery_faults.library import LIB
 
+pytestmark = pytest.mark.ci
+
 VARIABLES = f"""\
 PYTHONPATH="{LIB}"
 CELERY_LOADER="rabbitry_loader:Loader"
