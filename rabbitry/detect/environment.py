@@ -17,7 +17,11 @@ from rabbitry.detect.parsing.source_files import SourceFiles, at_import, dotted,
 READING = re.compile(
     rb"environ|getenv|\bEnv\b|\benv\b|env\w*\(|onfig[(.]|decouple|dj_database_url|Settings\)"
 )
-DOTENV = re.compile(rb"""load_dotenv|dotenv_values|read_env|env_file|decouple|["'/]\.env["']""")
+DOTENV = re.compile(rb"load_dotenv|dotenv_values|read_env|env_file|decouple")
+# A reader of the project's own names the file, and then sets variables whose names are not in the code.
+OWN_READER = re.compile(
+    rb"""(?s)["'/]\.env["'].{,600}environ(\.(setdefault|update)\([^"'\s]|\[\w[^]]*\] *= )"""
+)
 # Functions that fail when they are given None.
 STRICT = {"int", "float", "len", "Path", "strtobool", "json.loads", "os.path.join", "create_engine"}
 STRICT |= {"create_async_engine", "dj_database_url.parse"}
@@ -70,7 +74,8 @@ def variables(files: SourceFiles, names: Sequence[PurePosixPath]) -> list[Variab
 
 def in_dotenv(files: SourceFiles, names: Iterable[PurePosixPath]) -> dict[str, str]:
     """{variable: value} from the `.env` files that any of the Python files at the paths `names` loads."""
-    paths = {folder / ".env" for name in names if DOTENV.search(files.text(name)) for folder in name.parents}
+    loaders = (name for name in names if DOTENV.search(text := files.text(name)) or OWN_READER.search(text))
+    paths = {folder / ".env" for name in loaders for folder in name.parents}
     pairs = (pair for path in sorted(paths) for pair in dotenv.read(files, path).items())
     return {name: stated.text for name, stated in pairs if stated.text}
 
