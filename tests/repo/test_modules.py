@@ -9,6 +9,7 @@ from unittest.mock import patch
 import pytest
 import yaml
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.rabbitry.stack.plugins.module_utils.programs import DOWNLOAD_ARGUMENT
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import request, supervisor
 
 from tests.support.repository import ROOT
@@ -42,6 +43,8 @@ def test_options_are_those_of_the_documentation(name: str) -> None:
         module.main()
     told = {key: plain(one, "suboptions") for key, one in documented.get("options", {}).items()}
     taken = {key: plain(one, "options") for key, one in asked.call_args.kwargs["argument_spec"].items()}
+    # The action adds this one, and no task names it.
+    assert taken.pop(DOWNLOAD_ARGUMENT) == {"no_log": True}
     # The parts of a dictionary may be explained in words.
     for key in told.keys() & taken.keys():
         if "options" not in told[key]:

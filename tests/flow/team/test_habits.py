@@ -83,4 +83,4 @@ def test_inv_tests_a_copy_with_another_history_and_molecule_names_docker(shell: 
 
 def test_all_tests_pass_in_the_archive_with_the_tools_from_pip(shell: Shell) -> None:
     shell.type("cd ~/archive && . .venv/bin/activate && pip install -q -e '.[dev]'", seconds=SECONDS)
-    assert re.search(r"\d{4,} passed", passes(shell, "pytest -n 2"))
+    assert re.search(r"\d{4,} passed", passes(shell, "pytest -n 2 --tb=short"))
