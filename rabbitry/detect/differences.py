@@ -37,6 +37,7 @@ HARMLESS = {
     ),
     Kind.OPTION: re.compile(r"(-[lnEf]|--(log\w+|hostname|pidfile|(task-)?events|detach|without-\w+))( .*)?"),
 }
+BACKEND = "CELERY_RESULT_BACKEND"
 UNREAD_VARIABLES = re.compile(r"env_file: .*|environmentfile|extends")
 
 
@@ -50,6 +51,8 @@ def of_variables(
     replaced = [entry.name for entry in found if had.get(entry.name, entry.value.text) != entry.value.text]
     if replaced := [*(["SECRET_KEY"] if witnesses.django and "SECRET_KEY" in read else []), *replaced]:
         yield f"new values for {some(replaced, MOST)}"
+    if (backend := witnesses.before.get(BACKEND)) and not re.match(r"redis|\$|$", backend.text):
+        yield f"results go where stack_app_results says, and not to {BACKEND} of {backend.where}"
     known = witnesses.own.keys() | {entry.name for entry in entries if entry.is_live}
     if names := [name for name, text in witnesses.own.items() if {*re.findall(r"\$\{(\w+)", text)} - known]:
         yield f"no variables of your shell inside of {some(names, MOST)}"

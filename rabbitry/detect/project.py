@@ -282,6 +282,9 @@ def _add_environment(
     witnesses = Witnesses(deployed, stated, own, hosts, site.django, scheme, driver, before, quoted)
     project.environment = [*values.entries(variables, witnesses)]
     project.differences += differences.of_variables(variables, project.environment, witnesses)
+    # Celery prefers this variable, so the backend in the code was never in use.
+    if (backend := deployed.get(differences.BACKEND)) and "://" in backend.text:
+        project.others["stack_app_results"] = Stated("redis", backend.file, backend.line)
     project.directories = django.directories(files, loaded)
     if with_redis := [name for name in loaded if REDIS_AT_BROKER.search(files.text(name))]:
         project.others["stack_broker"] = Stated("redis", with_redis[0])

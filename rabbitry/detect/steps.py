@@ -108,6 +108,8 @@ def _migrations(site: Site) -> Iterator[Step]:
             continue
         folder, upgrade = file.parent.relative_to(site.source), ("upgrade", "head")
         named = re.search(r"(?m)^script_location *= *(\S+)", site.files.decoded(file))
+        if named and not any(name.name == "env.py" for name in site.files.names):
+            continue
         if not folder.parts:
             yield Step(("alembic", *upgrade), str(file))
         elif not named and "flask-migrate" in site.packages:

@@ -81,3 +81,14 @@ def test_a_variable_whose_name_is_a_constant_is_asked_for(tmp_path):
     assert said(tmp_path, {**JOBS, "jobs/base.py": code + JOBS["jobs/base.py"]}, "edit") == [
         "x.yml: values for CUP, TEA"
     ]
+
+
+def test_migrations_without_their_scripts_are_not_offered(tmp_path):
+    assert not said(tmp_path, {**JOBS, "alembic.ini": "[alembic]\nscript_location = steps"}, "edit")
+
+
+@pytest.mark.parametrize(("url", "rows"), [("redis://cache", 0), ("db+postgresql://db/shop", 1)])
+def test_a_backend_that_the_deployment_has_replaced_stays_replaced(tmp_path, url, rows):
+    given = {**PINNED, "Procfile": f"w: CELERY_RESULT_BACKEND={url} {WORKER}"}
+    assert written(tmp_path, given)["stack_app_results"] == "redis"
+    assert len(said(tmp_path, given, "differs")[:-1]) == rows

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
@@ -40,7 +41,11 @@ def test_the_lock_names_its_process_for_as_long_as_it_is_held(environment: Envir
         dev_lock.refuse(environment, "deploy", "blog")
         with pytest.raises(StackError, match=r"`up` cannot run while `dev` .* `my-shop`"):
             dev_lock.refuse(environment, "up")
-        with pytest.raises(StackError, match="already"), dev_lock.held(environment, "my-shop"):
+        with (
+            patch("os.getpid", return_value=1),
+            pytest.raises(StackError, match="already"),
+            dev_lock.held(environment, "my-shop"),
+        ):
             pass
     assert dev_lock.holder(environment, "my-shop") == 0
     dev_lock.refuse(environment, "up")
