@@ -1,6 +1,7 @@
 """Runs one project of the catalogue in a test host, typed and by `dev`, and prints what happened as JSON.
 
-Arguments: the project's folder, the command `rabbitry`, and the ways to end the processes.
+Arguments: the project's folder, the command `rabbitry`, and the ways to end the processes. With `report` in
+their place it prints what a task of the typed worker reports, and leaves the project ready for `init`.
 """
 
 import json
@@ -112,14 +113,19 @@ def survivors(terminal, how):
     return sorted({*found, *(["prefetched"] if is_back else [])})
 
 
+def in_shell(line, variables):
+    # The developer's shell outlives the command; else the kernel would hang up on what is left of it.
+    terminal = Terminal(f"trap : INT; bash --norc -c {shlex.quote(line)}; cd /; read", variables)
+    terminal.until(views, f"`{line}` has started")
+    return terminal
+
+
 def typed(lines, variables):
     """Type each line by itself, as on a machine of its own, and end it by Ctrl-C."""
     seen, survived = {}, []
     for line in lines:
         forget()
-        # The developer's shell outlives the command; else the kernel would hang up on what is left of it.
-        terminal = Terminal(f"trap : INT; bash --norc -c {shlex.quote(line)}; cd /; read", variables)
-        terminal.until(views, f"`{line}` has started")
+        terminal = in_shell(line, variables)
         seen |= views()
         if "process-celery" in views():
             survived = survivors(terminal, "ctrl-c")
@@ -155,6 +161,29 @@ def refused(command, variables):
     return {"screens": [screen], "views": views()}
 
 
+def reported(project, line, case):
+    """Type the worker's line, and return the report of a task."""
+
+    def lay_out_with_requirements():
+        lay_out(project)
+        # If probe.py named `.env`, each project would seem to load it.
+        with suppress(FileNotFoundError):
+            shutil.copy(SHOP / ".env", SHOP / "variables.txt")
+        if not (listing := SHOP / "requirements.txt").exists():
+            listing.write_text("\n".join(["celery[redis]", *case.get("packages", [])]))
+
+    lay_out_with_requirements()
+    terminal = in_shell(line, case.get("shell", {}) | case.get("exported", {}))
+    with Celery(broker=views()["process-celery"]["broker"]) as app:
+        app.send_task("report")
+    terminal.until((SEEN / "report").exists, "a task has reported")
+    found = json.loads((SEEN / "report").read_text())
+    terminal.end("ctrl-c")
+    lay_out_with_requirements()
+    SEEN.rmdir()
+    return found
+
+
 def main(project, rabbitry, *endings):
     lay_out(Path(project))
     case = tomllib.loads((SHOP / "case.toml").read_text())
@@ -162,6 +191,8 @@ def main(project, rabbitry, *endings):
     if "refused" in case:
         return {"dev": refused(command, variables)}
     lines = case.get("typed") or re.findall(r"(?m)^\w+: (.*)", (SHOP / "Procfile").read_text())
+    if endings == ("report",):
+        return reported(Path(project), lines[0], case)
     alone = typed(lines, variables)
     dev = under_dev(command, variables, alone["views"].keys(), endings, case.get("says", []))
     return {"typed": alone, "dev": dev}

@@ -6,6 +6,7 @@ queue `celery`, and a `case.toml` whose keys are all optional:
     quick     true: it runs by default, with one start of `dev`
     packages  what it needs beside Celery
     shell     the variables of the developer's shell
+    exported  those that a tool such as compose takes from `.env`; only for test_on_a_server.py
     typed     the commands that the developer types, if not the lines of the Procfile
     says      patterns that the screen of `dev` has at its first start; the driver waits for each
     refused   the address for which `dev` stops the worker

@@ -1,0 +1,5 @@
+"""The step before the worker."""
+
+from pathlib import Path
+
+Path("prepared").touch()
