@@ -12,7 +12,7 @@ import shutil
 import sys
 import sysconfig
 from collections import Counter
-from collections.abc import Generator
+from collections.abc import Generator, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -147,6 +147,17 @@ def no_inherited_options() -> None:
     """A pytest that a test starts does not know the options of this run."""
     os.environ.pop("PYTEST_ADDOPTS", None)
     os.environ["EDITOR"] = "vi"  # without it, hints name an editor of the machine
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _without_flushes() -> Iterator[None]:
+    """Tests write many thousands of files that need not survive a power cut. Test hosts flush as usual."""
+    with pytest.MonkeyPatch.context() as patch:
+        for name in ("flush_descriptor", "flush_filesystems"):
+            patch.setattr(
+                f"ansible_collections.rabbitry.stack.plugins.module_utils.files.{name}", lambda *_: None
+            )
+        yield
 
 
 @pytest.fixture

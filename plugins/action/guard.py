@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -10,7 +11,7 @@ from ansible import context
 
 from ..module_utils.arguments.guard import ARGUMENTS
 from ..module_utils.layout import LINUX
-from ..plugin_utils import guard, passwords, tags
+from ..plugin_utils import dry_state, guard, passwords, tags
 from ..plugin_utils.fault import Fault, refusal
 from ..plugin_utils.stack import application_facts
 from ..plugin_utils.stack.apps import ONLY
@@ -46,6 +47,8 @@ class ActionModule(ModuleRunner):
                 faults = self.judge_host(arguments["env"], str(given["inventory_hostname"]), given)
             if not faults:
                 guard.prepare_state(state)
+                with suppress(OSError):  # the first task that needs the folder reports it
+                    passwords.drop_emptied(dry_state.state_for_run(state))
                 if arguments["labels"] is not None:
                     result["knows_more"] = self.knows_more(state, arguments["labels"] or [ONLY])
         return {**result, **refusal(faults)} if faults else {**result, "changed": False}

@@ -27,6 +27,8 @@ class ActionModule(ModuleRunner):
         given = task_vars or {}
         # A command has locked this folder, whatever the inventory says.
         folder = os.environ.get("RABBITRY_STATE") or self._templar.template(given.get("stack_state_dir", "."))
+        # A run locks a host before it gives that host a password.
+        passwords.flush(Path(folder))
         who = run_owner.of_this_run(Path(folder))
         # A command renews the records of its playbook.
         lease = {"lease": LEASE} if os.environ.get("RABBITRY_PID") else {}

@@ -1,7 +1,12 @@
-"""Read and replace files on a host atomically, never following a link in the last part of a path."""
+"""Read and replace files on a host atomically, never following a link in the last part of a path.
+
+What these functions have written survives a power cut.
+"""
 
 from __future__ import annotations
 
+import errno
+import fcntl
 import hashlib
 import os
 import stat
@@ -10,6 +15,9 @@ from contextlib import suppress
 from pathlib import Path
 
 from .errors import HintedError
+
+# SYNC_VOLUME_FULLSYNC and SYNC_VOLUME_WAIT of macOS.
+FULL_AND_WAIT = 3
 
 
 class Refused(HintedError):
@@ -70,6 +78,50 @@ def statuses(folder: Path) -> dict[str, os.stat_result]:
     return found
 
 
+def flush(*paths: Path) -> None:
+    """Wait until these files, or the names in these directories, are on the disk. Raises OSError."""
+    for path in paths:
+        descriptor = os.open(path, os.O_RDONLY | os.O_CLOEXEC)
+        try:
+            flush_descriptor(descriptor)
+        finally:
+            os.close(descriptor)
+
+
+def flush_descriptor(descriptor: int) -> None:
+    """Wait until an open file or directory is on the disk, if its filesystem can tell. Raises OSError."""
+    # On a Mac, fsync leaves the data in the drive's cache. Not each filesystem there knows the full one.
+    if full := getattr(fcntl, "F_FULLFSYNC", None):
+        with suppress(OSError):
+            fcntl.fcntl(descriptor, full)
+            return
+    try:
+        os.fsync(descriptor)
+    except OSError as error:
+        if error.errno not in (errno.EINVAL, errno.ENOTSUP):
+            raise
+
+
+def flush_filesystems(*paths: Path) -> None:
+    """Wait until all data is on the disk in the filesystems of those `paths` that exist. Raises OSError.
+
+    For a whole tree this is much faster than a flush of each file. Other filesystems are not waited for.
+    """
+    try:
+        import ctypes
+    except ImportError:  # a Python that was built without libffi
+        return os.sync()
+    library = ctypes.CDLL(None, use_errno=True)
+    for path in {path.stat().st_dev: path for path in paths if path.exists()}.values():
+        descriptor = os.open(path, os.O_RDONLY | os.O_CLOEXEC)
+        try:
+            is_linux = hasattr(library, "syncfs")
+            if library.syncfs(descriptor) if is_linux else library.fsync_volume_np(descriptor, FULL_AND_WAIT):
+                raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), str(path))
+        finally:
+            os.close(descriptor)
+
+
 def write(
     path: Path,
     content: bytes,
@@ -77,15 +129,19 @@ def write(
     uid: int = -1,
     gid: int = -1,
     attributes: Mapping[str, bytes] = {},
+    *,
+    flushes: bool = True,
 ) -> None:
     """Write `content` to the file at `path` atomically; a `uid` or `gid` of -1 keeps that of this process.
 
     `attributes` are extended ones, such as an ACL. The directory is held open, so swapping it for a link
-    meanwhile gains nothing. Raises OSError.
+    meanwhile gains nothing. Without `flushes` a power cut may leave the file empty. Raises OSError.
     """
     directory = os.open(path.parent, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
     temporary = f".{path.name}.{os.getpid()}.rabbitry"
     try:
+        with suppress(FileNotFoundError):  # a process before a power cut may have had this ID
+            os.unlink(temporary, dir_fd=directory)
         flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW | os.O_CLOEXEC
         descriptor = os.open(temporary, flags, 0o600, dir_fd=directory)
         try:
@@ -96,11 +152,15 @@ def write(
                 os.fchmod(descriptor, mode)
                 for name, value in attributes.items():
                     os.setxattr(descriptor, name, value)
+                if flushes:
+                    flush_descriptor(descriptor)
             os.rename(temporary, path.name, src_dir_fd=directory, dst_dir_fd=directory)
         except BaseException:
             with suppress(FileNotFoundError):  # Ctrl-C may come just after the rename
                 os.unlink(temporary, dir_fd=directory)
             raise
+        if flushes:
+            flush_descriptor(directory)
     finally:
         os.close(directory)
 
@@ -111,12 +171,14 @@ def link(path: Path, target: str) -> None:
     if found is not None and not stat.S_ISLNK(found.st_mode):
         raise Refused(f"`{path}` is {type_in_words(found)} and not a link", f"ls -ld {path}")
     temporary = path.with_name(f".{path.name}.{os.getpid()}.rabbitry")
+    temporary.unlink(missing_ok=True)
     temporary.symlink_to(target)
     try:
         temporary.replace(path)
     except BaseException:
         temporary.unlink(missing_ok=True)
         raise
+    flush(path.parent)
 
 
 def make_directories(path: Path) -> list[Path]:
@@ -127,6 +189,7 @@ def make_directories(path: Path) -> list[Path]:
             folder.mkdir(mode=0o755)
             folder.chmod(0o755)  # whatever the umask
             created.append(folder)
+    flush(*(folder.parent for folder in created))
     return created
 
 

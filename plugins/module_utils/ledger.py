@@ -121,7 +121,9 @@ class Ledger:
             entries = {(entry["kind"], entry["name"]): entry for entry in document["entries"]}
             schema, order = document["schema"], document["order"]
         except (ValueError, KeyError, TypeError):
-            raise LedgerError(f"`{self.path}` is damaged: it is not a ledger of schema {SCHEMA}") from None
+            message = f"`{self.path}` is damaged: it is not a ledger of schema {SCHEMA}"
+            hint = f"sudo mv {self.path} {self.path}.damaged   # `destroy` then leaves what it listed"
+            raise LedgerError(message, hint) from None
         if schema != SCHEMA:
             raise LedgerError(f"`{self.path}` has schema {schema}, this version of Rabbitry knows {SCHEMA}")
         return order, entries
@@ -176,8 +178,9 @@ def load_all(root: Path = ROOT) -> list[Ledger]:
 
 
 def original(name: str, root: Path = ROOT) -> bytes | None:
-    """A file's content from before Rabbitry, which `Ledger.keep` stored under `name`; None if missing."""
-    return files.read(root / "originals" / name)
+    """A file's content from before Rabbitry, which `Ledger.keep` stored under `name`; None if lost."""
+    content = files.read(root / "originals" / name)
+    return content if content is not None and files.digest(content) == name else None
 
 
 def restore(path: Path, before: str | Original, root: Path = ROOT) -> None:

@@ -81,6 +81,12 @@ def claim(env: str, root: Path = ledger.ROOT, state: str = "", project: str = ""
         files.write(name_file(root), (json.dumps(document) + "\n").encode())
 
 
+def flush_host(root: Path = ledger.ROOT) -> None:
+    """Wait until the disk has all that is in the ledgers' directories, such as the servers' first data."""
+    entries = (entry for one in ledger.load_all(root) for entry in one.entries)
+    files.flush_filesystems(root, *(Path(entry["name"]) for entry in entries if entry["kind"] == "directory"))
+
+
 def seal(env: str, digest: str, root: Path = ledger.ROOT) -> None:
     """Record that `up` has finished on this host, with the environment and the digest of its inputs."""
     sealed, broken = _paths(root)

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import grp
-import os
 import pwd
 from collections.abc import Callable
 from dataclasses import replace
@@ -14,6 +13,7 @@ from typing import Any
 from ..module_utils.arguments.redis_member import ARGUMENTS
 from ..module_utils.arguments.spec import defaults
 from ..module_utils.errors import HintedError
+from ..module_utils.files import write as write_file
 from ..module_utils.module import ansible_module
 from ..module_utils.redis import failover
 from ..module_utils.redis.client import NotReady, Refused
@@ -236,12 +236,8 @@ def move(files: Params, group: Group, here: str, *, check: bool) -> list[str]:
 
 def write(path: Path, text: str, owner: Params) -> None:
     """Write a file in one step, which only the user and group of `owner` can read."""
-    temporary = path.with_name(f".{path.name}.part")
-    temporary.unlink(missing_ok=True)
-    with os.fdopen(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o640), "w") as file:
-        os.fchown(file.fileno(), pwd.getpwnam(owner["user"]).pw_uid, grp.getgrnam(owner["group"]).gr_gid)
-        file.write(text)
-    temporary.replace(path)
+    uid, gid = pwd.getpwnam(owner["user"]).pw_uid, grp.getgrnam(owner["group"]).gr_gid
+    write_file(path, text.encode(), 0o640, uid, gid)
 
 
 def main() -> None:

@@ -121,6 +121,7 @@ def record(params: dict[str, Any]) -> None:
     elif params["state"] == "free":
         current_run.leave(who)
     else:
+        seal.flush_host()
         seal.seal(params["env"], params["digest"])
         current_run.done(who)
         if params["frees"]:

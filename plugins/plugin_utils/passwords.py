@@ -42,6 +42,22 @@ def read_generated(state: Path) -> dict[str, str]:
     }
 
 
+def flush(state: Path) -> None:
+    """Wait until the generated passwords are on the disk; Ansible's lookup does not. Raises OSError."""
+    paths = [state / SECRETS / name for name in read_generated(state)]
+    files.flush(*paths, *{folder for path in paths for folder in (path.parent, path.parent.parent)})
+
+
+def drop_emptied(state: Path) -> None:
+    """Remove the passwords that a power cut has emptied, and Ansible's locks of them. Raises OSError.
+
+    The run then takes them from the hosts, or makes new ones.
+    """
+    for path in (state / SECRETS).rglob("*"):
+        if not path.is_symlink() and path.is_file() and not path.stat().st_size:
+            path.unlink(missing_ok=True)
+
+
 def digest(found: Mapping[str, str]) -> str:
     """Return one SHA-256 over all password files; "" for none. It reveals no password, because most of them
     are random.

@@ -10,6 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import files
 
 from rabbitry.detect import own_settings
 from rabbitry.projects import membership
+from rabbitry.stack import user_files
 from rabbitry.stack.environment import Environment
 
 LINE = "stack_broker: redis  # until `up`, or a project that needs RabbitMQ, removes this line\n"
@@ -38,10 +39,10 @@ def ended(environment: Environment, *, when: bool) -> Iterator[None]:
         yield
         return
     before = path(environment).read_bytes()
-    path(environment).write_bytes(before.replace(LINE.encode(), b""))
+    user_files.write(path(environment), before.replace(LINE.encode(), b""))
     try:
         yield
     except BaseException:
         if not ((stack := membership.model(environment)) and stack.has_amqp):
-            path(environment).write_bytes(before)
+            user_files.write(path(environment), before)
         raise

@@ -160,7 +160,7 @@ def begin(folder: Path, settings: str, *, is_agreed: bool) -> FoundEnvironment:
             files.write(folder / SETTINGS, for_this_installation(settings).encode(), 0o600)
         if not found.project.record(found.state).exists():
             found.inventory.parent.mkdir(parents=True, exist_ok=True)
-            found.inventory.write_text(INVENTORY, encoding="utf-8")
+            files.write(found.inventory, INVENTORY.encode())
             found.prepare()
             found.project.save(found.state)
     except OSError as error:

@@ -23,7 +23,7 @@ from rabbitry.connections.connection import WHOSE_STACK, Connection
 from rabbitry.controller import programs
 from rabbitry.errors import StackError
 from rabbitry.projects import membership, sharing
-from rabbitry.stack import absent
+from rabbitry.stack import absent, user_files
 from rabbitry.stack.at_work import SHOWING
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.variable_files import from_here
@@ -136,7 +136,7 @@ def _record_host_keys(environment: Environment) -> None:
     lines = [line for line in before if line.partition(" ")[0] not in keys]
     lines += [f"{name} {key}" for name, found in keys.items() for key in found]
     if set(lines) != set(before):
-        path.write_text("".join(f"{line}\n" for line in lines), encoding="utf-8")
+        user_files.write(path, "".join(f"{line}\n" for line in lines).encode())
         report.line(f"\nwrote {from_here(path)}: commit it, and other clones know the hosts' ssh keys")
 
 

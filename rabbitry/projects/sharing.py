@@ -176,7 +176,7 @@ def _write_ignore(root: Path, closed: list[str]) -> None:
     patterns = [re.sub(r"([\\*?[ ])", r"\\\1", name).replace("\n", "?") for name in closed]
     lines += [f"{CLOSED}\n/{pattern}" for pattern in sorted({*others, *patterns})]
     if (wanted := "\n".join([*lines, ""])) != before:
-        ignore.write_text(wanted, encoding="utf-8", errors="surrogateescape")
+        user_files.write(ignore, wanted.encode(errors="surrogateescape"))
 
 
 def _taken_by_git(root: Path) -> dict[Path, bool]:

@@ -97,7 +97,7 @@ def written(environment: Environment, is_on: bool | None) -> Iterator[None]:
     before = path.read_bytes() if path.exists() else None
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(_with_line(text, line).encode())
+        user_files.write(path, _with_line(text, line).encode())
     except OSError as error:
         hint = f"{editing(path, VARIABLE)}   # {line}"
         raise StackError(f"`{path}` cannot be written: {error.strerror}", hint) from error
@@ -105,7 +105,7 @@ def written(environment: Environment, is_on: bool | None) -> Iterator[None]:
         yield
     except BaseException:
         if not environment.stack.exists() or Stack.load(environment.stack).default_logins != is_on:
-            path.unlink() if before is None else path.write_bytes(before)
+            path.unlink() if before is None else user_files.write(path, before)
         raise
 
 

@@ -11,7 +11,7 @@ import shlex
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import hints, projects
+from ansible_collections.rabbitry.stack.plugins.module_utils import files, hints, projects
 
 from rabbitry import report
 from rabbitry.errors import NoStack, StackError, UnknownEnvironment, listed
@@ -173,7 +173,7 @@ class Environment:
             for path in (self.root, top, self.state, self.log):
                 path.mkdir(mode=0o700, exist_ok=True)
             if not (top / ".gitignore").exists():
-                (top / ".gitignore").write_text("*\n", encoding="utf-8")
+                files.write(top / ".gitignore", b"*\n")
         except OSError as error:
             raise StackError(
                 f"`{top}` cannot be written: {error.strerror}",

@@ -53,7 +53,7 @@ def make_own_folder(folder: Path) -> None:
     own = folder / OWN
     own.mkdir(mode=0o700, exist_ok=True)
     if not (own / ".gitignore").exists():
-        (own / ".gitignore").write_text("*\n", encoding="utf-8")
+        files.write(own / ".gitignore", b"*\n")
 
 
 def write_link(link: Link) -> None:

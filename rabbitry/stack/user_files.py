@@ -1,13 +1,16 @@
-"""Reads a user's file that a command is going to write again: one that cannot be read is not empty."""
+"""Reads and writes the user's own files: one that cannot be read is not empty."""
 
 from __future__ import annotations
 
 import codecs
+import os
 import shlex
+import stat
 import sys
 from contextlib import suppress
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import ProjectError
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.text import decoded
 
@@ -38,6 +41,26 @@ def text_to_rewrite(path: Path, addition: str) -> str:
         if text.count("\ufffd") == content.count("\ufffd".encode()):
             return text
     raise StackError(f"{refusal}: its encoding is not known", f"$EDITOR {quoted}   # save it as UTF-8")
+
+
+def write(path: Path, content: bytes) -> None:
+    """Write a user's file so that a power cut leaves the old or the new content. Raises OSError.
+
+    A link is followed, and a file keeps its mode and owner.
+    """
+    path = path.resolve()
+    if (status := files.status(path)) is None:
+        os.umask(umask := os.umask(0o077))
+        files.write(path, content, 0o666 & ~umask)
+        return
+    with path.open("r+b") as stream:  # a read-only file is refused
+        try:
+            files.write(path, content, stat.S_IMODE(status.st_mode), status.st_uid, status.st_gid)
+        except PermissionError:
+            # A colleague's file, or one in a colleague's folder, can only be written in place.
+            stream.write(content)
+            stream.truncate()
+            files.flush_descriptor(stream.fileno())
 
 
 def text_of(path: Path) -> str:

@@ -41,7 +41,7 @@ def kill_beat(cluster: Cluster) -> None:
 
 
 def stop_and_start(cluster: Cluster) -> None:
-    """A whole host loses its power, the one that leads, and comes back."""
+    """The container of the host that leads is killed, and comes back."""
     host = cluster.host(cluster.leader())
     docker("kill", host.name)
     pause(AWAY, "the host was away")
@@ -83,7 +83,7 @@ def rotate(cluster: Cluster) -> None:
 
 
 def reboot_all(cluster: Cluster) -> None:
-    """All hosts lose their power at once, and come back."""
+    """The containers of all hosts are killed at once, and come back."""
     names = [cluster.host(name).name for name in cluster.nodes]
     docker("kill", *names)
     docker("start", *names)
@@ -99,7 +99,7 @@ CASES: dict[str, Case] = {
     "kill -9 of the Redis master": Case(lambda cluster: cluster.kill(cluster.redis_master(), "redis-server")),
     "kill -9 of a worker": Case(kill_worker),
     "kill -9 of the active beat": Case(kill_beat),
-    "the leader's host loses its power": Case(stop_and_start),
+    "the leader's container is killed": Case(stop_and_start),
     "the leader's host is cut off from the network": Case(cut_off),
     "memory alarm": Case(
         alarm("set_vm_memory_high_watermark absolute 1MB", "set_vm_memory_high_watermark 0.4")
@@ -109,7 +109,7 @@ CASES: dict[str, Case] = {
     "rotated passwords of broker and Redis": Case(rotate),
     # What this one needs is gone when the hosts start again.
     "a host's clock jumps an hour ahead and back": Case(machine.jump, machine.movable_clock),
-    "all hosts lose their power at once": Case(reboot_all),
+    "all containers are killed at once": Case(reboot_all),
     # The last one: nothing puts the broker's data back.
     "a broker's disk is full": Case(machine.fill_disk, machine.small_disk),
 }

@@ -119,7 +119,7 @@ def kill_receiving_worker(alone: Alone) -> None:
     signal("KILL", WORKER)(alone)
 
 
-def lose_power(alone: Alone) -> None:
+def kill_container(alone: Alone) -> None:
     host = alone.host(NODE)
     docker("kill", host.name)
     docker("start", host.name)
@@ -137,7 +137,7 @@ CASES = {
     "kill -9 of a worker that receives a task": Case(kill_receiving_worker, may_drop=1),
     "a worker is restarted": Case(restart(WORKER), may_drop=0),
     "Redis is restarted": Case(restart(REDIS), may_drop=1),
-    "the host loses its power": Case(lose_power, may_drop=1),
+    "the container is killed": Case(kill_container, may_drop=1),
 }
 
 

@@ -95,16 +95,15 @@ EXCEPTIONS = {
         services/out_of_service.py write
         services/started_with.py forget
         services/supervisord.py finish start
-        plugins/modules/redis_member.py write
     """,
     "it is in the state directory, in a cache, or was written by the same command": """
         in_application/dev_guard.py refusal_of_queues
         plugins/action/containment.py run
         plugins/action/managed_objects.py run
-        plugins/plugin_utils/passwords.py take_over
+        plugins/plugin_utils/passwords.py drop_emptied take_over
         plugins/plugin_utils/source/celery_series.py _resolve_versions
         plugins/plugin_utils/source/git.py _fetch checkout
-        plugins/plugin_utils/source/lock.py _cached_export _poetry
+        plugins/plugin_utils/source/lock.py _poetry
         plugins/plugin_utils/source/wheel.py _cached_or_built_wheel _remove_old
         plugins/plugin_utils/stack/compose_files.py unpack
         rabbitry/ansible/logins.py _ask

@@ -13,6 +13,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import IO
 
+from ..files import flush_descriptor
 from ..host import trees
 from . import age
 from .shapes import Manifest
@@ -73,7 +74,7 @@ class Archive:
             else:
                 target.writelines(chunks)
             target.flush()
-            os.fsync(descriptor)
+            flush_descriptor(descriptor)
 
 
 @contextlib.contextmanager

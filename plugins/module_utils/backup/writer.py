@@ -9,6 +9,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ..files import flush
 from ..rabbitmq import queue_totals
 from ..rabbitmq.management_api import ApiError, Management
 from ..redis.client import NotReady, Refused
@@ -114,7 +115,9 @@ def write(
             files.write(f"data-{number}.tar", data.chunks)
             facts["data"].append({"file": f"data-{number}.tar", "host": data.host, "app": data.app})
         manifest = files.end({**facts, "remarks": sources.remarks})
+        flush(folder)
         folder.rename(place)
+        flush(place.parent)
     return manifest
 
 

@@ -139,7 +139,7 @@ class QueueHistory:
         found: QueueChanges = {"waits": waits, "new_dead_letters": new, "idle": idle}
         with suppress(OSError):  # a full disk has a check of its own
             if any(found.values()):
-                files.write(self._file, json.dumps({"time": now, **found}).encode(), 0o600)
+                files.write(self._file, json.dumps({"time": now, **found}).encode(), 0o600, flushes=False)
             else:
                 self._file.unlink(missing_ok=True)
         return found

@@ -29,11 +29,11 @@ OPTIONS = (
     f"-oDPkg::Lock::Timeout={LOCK_SECONDS}",
     "-oDpkg::Options::=--force-confdef",
     "-oDpkg::Options::=--force-confold",  # keep configuration files that were written before
-    "-oDpkg::Options::=--force-unsafe-io",  # a quarter faster; transaction.py calls sync once at the end
     "-oDpkg::Use-Pty=0",
     "-oAcquire::Retries=2",
     "-oAcquire::http::Timeout=30",
 )
+HALF_INSTALLED_TOO = "-oDpkg::Options::=--force-remove-reinstreq"
 ENVIRONMENT = {
     "DEBIAN_FRONTEND": "noninteractive",
     "LC_ALL": "C.UTF-8",
@@ -183,7 +183,7 @@ class Apt(Dpkg):
     def needed_by_others(self, names: Sequence[str]) -> dict[str, str]:
         needed: dict[str, str] = {}
         while rest := [name for name in names if name not in needed]:
-            done, said = self._run("dpkg", "--simulate", "--purge", *rest)
+            done, said = self._run("dpkg", "--simulate", "--force-remove-reinstreq", "--purge", *rest)
             if done:
                 break
             # dpkg writes a library's name with its architecture, as `libproc2-0:amd64`.
@@ -206,7 +206,7 @@ class Apt(Dpkg):
             if not chosen:
                 continue
             leftovers = [path for name in chosen for path in self.traces(name)]
-            done, said = self._change(action, "--no-auto-remove", *chosen)
+            done, said = self._change(action, "--no-auto-remove", HALF_INSTALLED_TOO, *chosen)
             if not done:
                 raise failure(f"{quoted(chosen)} cannot be removed", said)
             for path in leftovers:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import subprocess
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -56,7 +57,8 @@ def failure(message: str, said: str, cause: Callable[[str], str], hints: Hints) 
 
 def run(command: Sequence[str], environment: Mapping[str, str], log: Path) -> tuple[bool, str]:
     """Run a command; returns (whether it succeeded, its output), and appends the output to `log`."""
-    with log.open("ab") as stream:
+    # After a power cut, only the log says which packages are Rabbitry's.
+    with os.fdopen(os.open(log, os.O_WRONLY | os.O_CREAT | os.O_APPEND | os.O_DSYNC, 0o600), "ab") as stream:
         start = stream.tell()
         done = programs.run(command, stdout=stream, stderr=subprocess.STDOUT, env=environment)
     with log.open("rb") as stream:

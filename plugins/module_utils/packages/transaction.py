@@ -83,6 +83,7 @@ class Transactions:
                 inherited["held"] += document["held"]
                 with path.with_suffix(".log").open("ab") as log:
                     log.write(_log(killed))
+                files.flush(path.with_suffix(".log"))
                 _remove(killed)
         return inherited
 
@@ -99,9 +100,10 @@ class Transactions:
             if missing := pins.missing(document["names"], self.host.installed()):
                 self.host.manager.log = path.with_suffix(".log")
                 self.host.manager.install(missing, [Path(source) for source in document["sources"]])
+            # The packages' scripts flush nothing that they write.
+            files.flush_filesystems(*(self.host.root / parent for parent in side_effects.PARENTS))
             self._settle(path, document)
             _remove(path)
-            os.sync()  # dpkg ran with force-unsafe-io
         except PackageError as error:
             self._settle(path, document)
             failed = {"message": error.message, "hint": error.hint, "log": error.log}

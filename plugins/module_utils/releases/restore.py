@@ -116,6 +116,7 @@ def put_back(
         for name in changed:
             Path(original, name).parent.mkdir(parents=True, exist_ok=True)
         write(Path(original), names, recorded, Store(releases.home), group)
+        files.flush_filesystems(Path(original))
         for name, how in differences:
             _replace(releases.path(digest) / name, None if how == manifest.ADDED else Path(original, name))
 

@@ -55,9 +55,9 @@ class VersionedDirectory:
         return note if isinstance(note, dict) else None
 
     def complete(self, digest: str, /, **facts: Unpack[Note]) -> None:
-        """Mark a release or an environment as complete by writing its `.rabbitry.json`, with
-        `facts` added.
-        """
+        """Flush a release or an environment, then mark it as complete by its note, with `facts` added."""
+        if facts.keys() != {"used"}:
+            files.flush_filesystems(self.path(digest), self.records(digest))
         note = {**(self.note(digest) or {}), **facts, "digest": digest}
         files.write(self.path(digest) / NOTE, (json.dumps(note) + "\n").encode())
 

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from .. import programs
+from ..host import trees
 from ..ledger import Ledger
 from ..releases import archive, repair
 from ..releases.error import DeploymentError
@@ -144,15 +145,32 @@ def _with_versions_of(environments: VersionedDirectory, old: str, recipe: Recipe
 
 
 def fill(path: Path, recipe: Recipe, program: uv.Uv) -> None:
-    """Create an environment at `path`, and install the recipe's packages."""
-    program.run("venv", "--quiet", "--no-project", "--python", recipe.python, str(path))
-    path.chmod(0o755)
-    installer = PackageInstaller(path, program)
-    installer.install(recipe.lock, recipe.own, recipe.requirements, recipe.leading, recipe.install)
+    """Create an environment at `path`, and install the recipe's packages, also if uv's cache is damaged."""
+    try:
+        _install(path, recipe, program)
+        is_whole = not contents.truncated(path)
+    except DeploymentError as error:
+        # Only a failure of uv without a known cause may come from its cache.
+        if error.hint or not error.log:
+            raise
+        is_whole = False
+    if not is_whole:
+        trees.delete(path)
+        _install(path, recipe, replace(program, environment={**program.environment, "UV_NO_CACHE": "1"}))
+        if packages := requirements.installed(path):
+            with suppress(DeploymentError):  # another uv may use the cache
+                program.run("cache", "clean", "--quiet", *packages)
     compile_bytecode(path)
     # uv leaves a lock file that every account can write to.
     (path / ".lock").unlink(missing_ok=True)
     pythons.make_readable(path)
+
+
+def _install(path: Path, recipe: Recipe, program: uv.Uv) -> None:
+    program.run("venv", "--quiet", "--no-project", "--python", recipe.python, str(path))
+    path.chmod(0o755)
+    installer = PackageInstaller(path, program)
+    installer.install(recipe.lock, recipe.own, recipe.requirements, recipe.leading, recipe.install)
 
 
 def compile_bytecode(path: Path) -> None:

@@ -8,10 +8,12 @@ from collections.abc import Iterator
 from os.path import normpath
 from pathlib import Path
 
+from .. import files
 from ..releases import manifest
 from ..releases.manifest import Difference, Manifest
 from . import requirements
 
+BLOCK = 4096
 SITE = "lib/python3*/site-packages"
 # What stands for a package, or for code that Python runs, at the top of site-packages.
 PACKAGES = (".dist-info", ".egg-info", ".egg-link", ".pth", ".py")
@@ -53,16 +55,40 @@ def by_own_records(environment: Path) -> list[Difference]:
     return sorted(found)
 
 
+def truncated(environment: Path) -> list[str]:
+    """The packages of which a file has lost its last blocks, as a power cut leaves them in uv's cache."""
+
+    def is_truncated(site: Path, row: list[str]) -> bool:
+        status = files.status(site / row[0]) if len(row) == 3 and row[2].isdigit() else None
+        # A wheel whose RECORD is merely wrong has files of any size.
+        return status is not None and status.st_size < int(row[2]) and not status.st_size % BLOCK
+
+    return sorted(
+        package
+        for site, package, rows in _rows(environment)
+        # uv adds its own files to an emptied RECORD.
+        if any(is_truncated(site, row) for row in rows)
+        or not any(row[0].endswith("/METADATA") for row in rows)
+    )
+
+
 def owners(environment: Path, names: set[str]) -> list[str]:
     """The packages that have brought these files."""
     return sorted({package for package, name, _ in _records(environment) if name in names})
 
 
+def _rows(environment: Path) -> Iterator[tuple[Path, str, list[list[str]]]]:
+    """(site-packages, package, the rows of its RECORD) for each installed package."""
+    for record in environment.glob(f"{SITE}/*.dist-info/RECORD"):
+        rows = csv.reader(record.read_text(encoding="utf-8", errors="replace").splitlines())
+        yield record.parents[1], record.parent.name.partition("-")[0], list(filter(None, rows))
+
+
 def _records(environment: Path) -> Iterator[tuple[str, str, str]]:
     """(package, path in the environment, SHA-256) of each installed file that has a checksum."""
-    for record in environment.glob(f"{SITE}/*.dist-info/RECORD"):
-        site, package = record.parents[1].relative_to(environment), record.parent.name.partition("-")[0]
-        for row in csv.reader(record.read_text(encoding="utf-8", errors="replace").splitlines()):
+    for folder, package, rows in _rows(environment):
+        site = folder.relative_to(environment)
+        for row in rows:
             if len(row) == 3 and row[1].startswith("sha256=") and "__pycache__" not in row[0]:
                 text = row[1].removeprefix("sha256=").rstrip("=")
                 # Some build tools write the checksum in hexadecimal digits.

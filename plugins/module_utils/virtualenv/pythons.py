@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from .. import programs
+from .. import files, programs
 from ..layout import stable_path
 from ..masking import masked
 from ..releases.error import DeploymentError
@@ -153,13 +153,14 @@ def is_list(mirror: str) -> bool:
 def download(home: Path, python: Python, program: uv.Uv, mirror: str) -> None:
     """Let uv download the Python into the home, for every account to run; raises DeploymentError."""
     folder = home / FOLDER
-    new = folder / ".new"
-    new.unlink(missing_ok=True)
     # uv would also put it on root's PATH.
     variables = {"UV_PYTHON_DOWNLOADS": "manual", "UV_PYTHON_INSTALL_BIN": "0", **mirror_variables(mirror)}
     tool = uv.Uv(program.path, {**program.environment, **variables, "UV_PYTHON_INSTALL_DIR": str(folder)})
+    # A download without its link is unfinished, and a power cut may have emptied its files.
+    is_unfinished = not (folder / python.version).exists() and any(folder.glob(f"cpython-{python.version}.*"))
+    again = ["--reinstall"] if is_unfinished else []
     try:
-        tool.run("python", "install", "--no-config", python.download)
+        tool.run("python", "install", "--no-config", *again, python.download)
     except DeploymentError as error:
         causes = [line.partition(": ")[2] for line in error.log if "cause" in line.lower().partition(":")[0]]
         reason = ": ".join([error.message, *causes[-1:]])
@@ -179,8 +180,8 @@ def download(home: Path, python: Python, program: uv.Uv, mirror: str) -> None:
     library = newest / "lib" / f"python{python.version}"
     programs.run([interpreter, "-Im", "compileall", "-qq", "-x", UNUSED, str(library)], umask=0o022)
     make_readable(folder)
-    new.symlink_to(newest.name)
-    new.replace(folder / python.version)
+    files.flush_filesystems(folder)
+    files.link(folder / python.version, newest.name)
 
 
 def make_readable(folder: Path) -> None:

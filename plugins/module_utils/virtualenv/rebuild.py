@@ -91,6 +91,7 @@ def _rebuild(
         note = repair.set_aside(environments, digest, sorted({*differences, *additions}), ledger)
         # With its time, by which old environments are removed.
         shutil.copy2(path / NOTE, new / NOTE)
+        files.flush_filesystems(new)
         repair.outdate_services(environments, digest, ledger)
         old = environments.move_away(digest)
         new.rename(path)

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from .. import programs
+from .. import files, programs
 from ..host import downloads, trees
 from ..layout import HERE, is_darwin, stable_path
 from ..masking import masked
@@ -201,6 +201,7 @@ def make_uv(home: Path, python: str, lock: str, environment: Mapping[str, str]) 
         ]
         options = ["--require-hashes", "--no-deps", "--requirement", str(requirements)]
         run([*pip, *options], environment, "pip install uv")
+        files.flush_filesystems(unfinished)
         trees.delete(target)
         unfinished.rename(target)
     finally:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 
+from ...module_utils import files
 from ...module_utils.virtualenv import requirements
 from ..stack.celery_versions import LEADING, required_versions
 from .commands import Tools
@@ -32,7 +33,7 @@ def _resolve_versions(requirement: str, tools: Tools) -> dict[str, str]:
             input_file = cached.with_suffix(".in")
             input_file.write_text(requirement, encoding="utf-8")
             try:
-                cached.write_text(tools.uv(*COMPILE, str(input_file)), encoding="utf-8")
+                files.write(cached, tools.uv(*COMPILE, str(input_file)).encode(), 0o600)
             except CommandError:
                 return {}
             finally:

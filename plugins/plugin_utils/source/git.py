@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from ...module_utils import files
 from ...module_utils.host import trees
 from .commands import Tools, program, run
 from .error import CommandError
@@ -44,6 +45,7 @@ class Repository:
             if not commit or commit != checked_out:
                 record.unlink(missing_ok=True)
                 commit = self._fetch(tree, commit)
+                files.flush_filesystems(tree)
             record.write_text(f"{commit}\n{self.tools.run}\n", encoding="utf-8")
             return tree, commit
 

@@ -14,6 +14,7 @@ from typing import Any
 from packaging.requirements import InvalidRequirement, Requirement
 from packaging.specifiers import SpecifierSet
 
+from ...module_utils import files
 from ...module_utils.host import trees
 from ...module_utils.virtualenv import requirements
 from ...module_utils.virtualenv.requirements import Line, normalised
@@ -231,18 +232,16 @@ def _cached_export(project: ProjectFolder, lock: Path, tools: Tools, export: Exp
     with tools.locked("exports") as folder:
         exported = folder / f"{digest.hexdigest()[:32]}.txt"
         if not exported.exists():
-            unfinished = exported.with_suffix(".new")
             outdated, command = STALE[lock.name]
             hint = f"cd {lock.parent} && {command}"
             try:
-                unfinished.write_text(export(project, lock, tools, chosen), encoding="utf-8")
+                files.write(exported, export(project, lock, tools, chosen).encode(), 0o600)
             except CommandError as error:
                 if outdated in " ".join([str(error), *error.log]):
                     raise ProjectError(
                         f"its `{lock.name}` is out of date: its pyproject.toml was changed later", hint
                     ) from error
                 raise ProjectError(f"its `{lock.name}` cannot be used: {error}", hint) from error
-            unfinished.replace(exported)
         return exported.read_text(encoding="utf-8")
 
 
@@ -334,6 +333,7 @@ def _poetry(text: str) -> Export:
                 tools.uv("venv", "--quiet", "--no-project", str(environment))
                 own_lock.write_text(text, encoding="utf-8")
                 tools.uv("pip", "sync", "--quiet", python, "--require-hashes", str(own_lock))
+                files.flush_filesystems(environment)
                 (environment / "ready").touch()
             variables = {
                 f"POETRY_{name}_DIR": f"{folder}/{name.lower()}" for name in ("CACHE", "DATA", "CONFIG")

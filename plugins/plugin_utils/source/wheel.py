@@ -14,6 +14,7 @@ from email.message import Message
 from functools import partial
 from pathlib import Path
 
+from ...module_utils import files
 from ...module_utils.host import trees
 from ...module_utils.releases import archive
 from ...module_utils.virtualenv.requirements import normalised
@@ -139,6 +140,7 @@ def _cached_or_built_wheel(key: str, source: Callable[[], Path], tools: Tools, s
                     raise CommandError(message, f"uv build --wheel --out-dir=/tmp {shown}", log) from error
                 (wheel,) = Path(build_folder).glob("*.whl")
                 folder.mkdir(exist_ok=True)
+                files.flush(wheel)
                 wheel.rename(folder / wheel.name)
         os.utime(folder)
         _remove_old(cache)

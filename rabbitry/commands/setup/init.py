@@ -142,7 +142,7 @@ def _write(root: Path, written: Mapping[Path, str]) -> list[tuple[str, str]]:
         if not exists:
             try:
                 target.parent.mkdir(parents=True, exist_ok=True)
-                target.write_text(text, encoding="utf-8")
+                user_files.write(target, text.encode())
             except OSError as error:
                 raise unwritable(target, error) from error
         rows.append(("exists" if exists else "wrote", str(path)))
@@ -195,7 +195,7 @@ def _record(environment: Environment, folder: Path, text: str, *, writes: bool) 
     project_folder.write_link(Link(folder, environment.root, environment.name, record.name))
     if writes:
         (folder / SETTINGS).touch(mode=0o600)
-        (folder / SETTINGS).write_text(text, encoding="utf-8")
+        user_files.write(folder / SETTINGS, text.encode())
     environment.prepare()
     record.save(environment.state)
     return record

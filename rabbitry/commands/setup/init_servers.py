@@ -53,13 +53,13 @@ def add_environment(folder: Path, name: str, hosts: Sequence[str], versions: str
     environment.root.mkdir(mode=0o700, exist_ok=True)
     rows = _write_settings(environment, project, decided)
     if not (defaults := environment.root / projects.DEFAULTS).exists():
-        defaults.write_text(DEFAULTS.format(versions), encoding="utf-8")
+        user_files.write(defaults, DEFAULTS.format(versions).encode())
     shown = from_here(environment.inventory)
     if environment.inventory.exists():
         rows.append(("exists", shown))
     else:
         text = servers.inventory(folder, name, named, [database] if database else [])
-        environment.inventory.write_text(text, encoding="utf-8")
+        user_files.write(environment.inventory, text.encode())
         rows += [("wrote", shown), *servers.summary(named)]
         if database:
             rows.append(("edit", f"{shown}: the address of its database in {DATABASE} (docs/database.md)"))
@@ -129,7 +129,7 @@ def _write_settings(environment: Environment, project: Project, decided: dict[st
     )
     if content != before:
         settings.touch(mode=0o600)
-        settings.write_bytes(content)
+        user_files.write(settings, content)
     return rows
 
 

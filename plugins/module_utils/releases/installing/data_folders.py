@@ -188,6 +188,7 @@ def _copy(source: Path, target: Path) -> None:
         # Whole or not at all: the next run takes what is there for the application's own.
         unfinished = target.with_name(f".{os.getpid()}.rabbitry")
         shutil.copy(source, unfinished)
+        files.flush(unfinished)
         unfinished.replace(target)
 
 

@@ -115,7 +115,7 @@ def test_what_others_need_is_found(fake: FakeApt, apt: Apt) -> None:
     )
     kept = apt.needed_by_others(["erlang-base", "libx", "socat"])
     assert kept == {"erlang-base": "`elixir` needs it", "libx": "`erlang-base` needs it"}
-    assert fake.calls[-1] == "dpkg --simulate --purge socat"
+    assert fake.calls[-1] == "dpkg --simulate --force-remove-reinstreq --purge socat"
 
 
 def test_a_library_that_others_need_is_found_under_its_name_with_the_architecture(fake, apt) -> None:

@@ -226,13 +226,11 @@ def test_an_archive_for_another_release_in_use_is_refused(host: Host) -> None:
         transfer.receive(host.home, host.root / "archive")
 
 
-def test_damaged_contents_are_sent_again_by_the_next_run(host: Host) -> None:
+def test_emptied_contents_are_sent_again_in_the_same_run(host: Host) -> None:
     host.up()
     for path in Store(host.home).folder.iterdir():
         path.write_bytes(b"")
     (host.current / "rates/euro.py").unlink()
-    with pytest.raises(DeploymentError, match="is damaged"):
-        host.up()
     assert host.up()["changed"] and (host.current / "rates/euro.py").read_text() == "RATE = 1"
 
 
