@@ -275,7 +275,7 @@ class Progress:
     ) -> None:
         self.verbose = verbose
         self._draw = draw or (lambda text: None)
-        self._clock, self._began = clock, clock()
+        self._clock, self._began = clock, time.monotonic()
         self._phase: Phase | None = None
         self._remarks: list[str] = []
         self._printed = 0
@@ -285,7 +285,7 @@ class Progress:
     @property
     def seconds(self) -> float:
         """For how long the run has lasted."""
-        return self._clock() - self._began
+        return time.monotonic() - self._began
 
     def hear(self, event: Event) -> None:
         unprinted.hear(event)

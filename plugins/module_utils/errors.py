@@ -11,7 +11,9 @@ from pathlib import Path
 from typing import Any, Literal
 
 # The faults that some code treats differently from others.
-Kind = Literal["", "unreachable", "other_commit", "needs_deploy", "needs_plan", "no_export"]
+Kind = Literal[
+    "", "unreachable", "other_commit", "needs_deploy", "needs_plan", "no_export", "smoke_task_waits"
+]
 
 
 @dataclass(frozen=True)

@@ -9,6 +9,7 @@ from dataclasses import asdict, dataclass
 from functools import partial
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.groups import APPLICATION_GROUPS
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.proof import REFUTED
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import Deployment as Recorded
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import HistoryAnswer
@@ -26,6 +27,7 @@ from rabbitry.connections import connect
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.ask import host_states
 from rabbitry.report import Progress
+from rabbitry.stack import proofs
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
@@ -177,7 +179,16 @@ def show(environment: Environment, stack: Stack, as_json: bool = False) -> None:
         for use in reversed(history.uses)
     ]
     if as_json:
-        found = [{"host": host, "current": is_current, **asdict(use)} for host, use, is_current in uses]
+        known = proofs.read(environment)
+        found = [
+            {
+                "host": host,
+                "current": is_current,
+                **asdict(use),
+                "proof": REFUTED if use.failed else known.get(use.run),
+            }
+            for host, use, is_current in uses
+        ]
         report.document(app=stack.app.name, uses=found)
     else:
         report.table([_row(*use) for use in uses], HEAD)

@@ -10,9 +10,8 @@ from ..durations import rough
 from ..outcomes.counts import Counts
 from ..outcomes.record_format import PROCESS_KILLED
 from ..phrases import counted, some
-from .checks import celery_dead_letters
 from .flow import Flow
-from .work import Work
+from .work import Work, dead_letters
 
 STATES = FINDINGS, BAD_ENDS, NOT_CHECKED, NOTHING_WRONG = (
     "findings",
@@ -60,7 +59,7 @@ class Tally:
             only_retried=sum(task.hour.retried for task in unended),
             earlier=sum(period.failed + period.expired for period in last),
             kept=sum(work.kept for work in works),
-            dead_letters=sum(celery_dead_letters.number(flow.stack, flow.evidence) for flow in judged),
+            dead_letters=sum(dead_letters(flow.stack.app, flow.evidence) for flow in judged),
         )
 
     @property

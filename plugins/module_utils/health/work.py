@@ -62,6 +62,12 @@ class Work:
         return {outcome.name: outcome for outcome in typing.cast(tuple[EntryOutcome, ...], found)}
 
 
+def dead_letters(app: App, evidence: Evidence) -> int:
+    """How many dead letters the application has; while `dead-letters` reads them, they are unacknowledged."""
+    queue = evidence.broker.queues_of(app.vhost).get(app.dead_letters)
+    return queue.ready + queue.unacknowledged if queue else 0
+
+
 def new_dead_letters(app: App, evidence: Evidence) -> int:
     """How many dead letters the watcher has seen come in the last minutes."""
     return (NO_QUEUE_CHANGES | evidence.status["queue_history"])["new_dead_letters"].get(app.vhost, 0)

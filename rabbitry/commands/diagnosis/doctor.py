@@ -9,7 +9,7 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health import judge
+from ansible_collections.rabbitry.stack.plugins.module_utils.health import judge, work
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import celery_dead_letters
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks, judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import (
@@ -183,8 +183,6 @@ def _show(collected: StackEvidence, findings: Sequence[Finding], count: int, sec
 def _mention_dead_letters(collected: StackEvidence) -> None:
     """Print the number of an application's dead letters, if there are some but too few for a finding."""
     for stack in collected.stack.per_app():
-        count = max(
-            (celery_dead_letters.number(stack, evidence) for evidence in collected.evidence), default=0
-        )
+        count = max((work.dead_letters(stack.app, evidence) for evidence in collected.evidence), default=0)
         if 0 < count < stack.alerts.dead_letters:
             report.line(f"{celery_dead_letters.sentence(stack, count)}: ./inv dead-letters")

@@ -12,12 +12,6 @@ from ..limits import KEPT_DEAD_LETTERS, NEARLY_FULL, NEW_DEAD_LETTER, dead_lette
 SLUG = "celery/dead_letters"
 
 
-def number(stack: Stack, evidence: Evidence) -> int:
-    """How many dead letters the application has; while `dead-letters` reads them, they are unacknowledged."""
-    queue = evidence.broker.queues_of(stack.app.vhost).get(stack.app.dead_letters)
-    return queue.ready + queue.unacknowledged if queue else 0
-
-
 def sentence(stack: Stack, count: int) -> str:
     """The message that says that `count` tasks did not run, and in which dead-letter queue they are."""
     tasks = (
@@ -30,7 +24,7 @@ def sentence(stack: Stack, count: int) -> str:
 
 def dead_letters(stack: Stack, evidence: Evidence) -> Finding | None:
     """The queue of dead letters has many messages."""
-    count = number(stack, evidence)
+    count = work.dead_letters(stack.app, evidence)
     if count < stack.alerts.dead_letters or not _is_judged(stack, evidence):
         return None
     return Finding(sentence(stack, count), subject=_subject(stack))
@@ -38,7 +32,7 @@ def dead_letters(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def new_dead_letters(stack: Stack, evidence: Evidence) -> Finding | None:
     """New dead letters have arrived within the last minutes, according to the watcher's samples."""
-    count = min(work.new_dead_letters(stack.app, evidence), number(stack, evidence))
+    count = min(work.new_dead_letters(stack.app, evidence), work.dead_letters(stack.app, evidence))
     if count < stack.alerts.new_dead_letters or not _is_judged(stack, evidence):
         return None
     tasks = "1 new dead letter" if count == 1 else f"{count:,} new dead letters"
@@ -49,7 +43,7 @@ def dead_letters_full(stack: Stack, evidence: Evidence) -> Finding | None:
     """The dead-letter queue is at or near its limit, or has no limit and has reached the default limit's
     size.
     """
-    limit, count = stack.app.dead_letter_limit, number(stack, evidence)
+    limit, count = stack.app.dead_letter_limit, work.dead_letters(stack.app, evidence)
     queue = evidence.broker.queues_of(stack.app.vhost).get(stack.app.dead_letters)
     if queue is None or not _is_judged(stack, evidence):
         return None

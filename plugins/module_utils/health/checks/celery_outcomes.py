@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from ...model import Stack
 from ...outcomes.compare import CHANCE
-from ...outcomes.record_format import EXPIRED, NO_TASK
+from ...outcomes.record_format import EXPIRED, HOUR, NO_TASK
 from ...outcomes.rise import mostly_failing, rise
 from ...outcomes.sequential import Share, chance
 from ...outcomes.summary import OnWorker, TaskSummary
@@ -25,9 +25,7 @@ def task_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
     in_use, least = set(work.releases(stack.app, evidence).values()), stack.alerts.failure_rise_percent / 100
     found = []
     for task in work.Work.of(stack.app, evidence).tasks:
-        # No success will ever end the finding about a misspelt name, so it lasts only an hour.
-        is_no_task = task.task == NO_TASK or (task.failure and task.failure.exception == "NotRegistered")
-        if stack.alerts.ignores(task.task) or (is_no_task and not task.hour.bad):
+        if stack.alerts.ignores(task.task) or _is_past_mistake(task):
             continue
         risen = rise(task.periods, in_use, least, task.in_a_row) if task.hour.bad else None
         if risen := risen or mostly_failing(task.periods, in_use, task.in_a_row):
@@ -42,6 +40,13 @@ def task_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
                 (own.bad, _failing(stack, task, f"{runs} ({100 * others.part:.0f} % on other workers)"))
             )
     return [finding for _, finding in sorted(found, key=lambda pair: -pair[0])[:MOST_FINDINGS]]
+
+
+def _is_past_mistake(task: TaskSummary) -> bool:
+    """Whether an unknown name was sent only once, over an hour ago: no success would end its finding."""
+    is_unknown = task.task == NO_TASK or bool(task.failure and task.failure.exception == "NotRegistered")
+    starts = [period.start for period in task.periods]
+    return is_unknown and not task.hour.bad and max(starts, default=0) - min(starts, default=0) <= HOUR
 
 
 def _broken_workers(workers: Sequence[OnWorker], least: float) -> list[OnWorker]:

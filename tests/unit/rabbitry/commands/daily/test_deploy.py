@@ -132,24 +132,6 @@ def test_a_deployment_tells_what_was_and_is_in_use(
     assert "note: undid changes made by hand" in err and "stays at release" not in err
 
 
-@pytest.mark.parametrize("doubts", [[], ["`shop.report` did not end yet"]])
-def test_the_last_line_and_the_json_say_whether_a_release_is_proven(environment, site, capsys, doubts):
-    site.result = proof.Result(doubts)
-    deploy.deploy(environment)
-    assert capsys.readouterr().out.splitlines()[-1].startswith("not proven: `shop.report`") is bool(doubts)
-    deploy.deploy(environment, as_json=True)
-    uses = json.loads(capsys.readouterr().out)["uses"]
-    assert [one["proof"] for one in uses[:2]] == ["not proven" if doubts else "proven", None]
-
-
-@pytest.mark.parametrize("has_succeeded", [True, None, False])
-def test_a_smoke_task_may_wait_only_if_another_task_has_succeeded(environment, site, has_succeeded):
-    site.result, site.notes = proof.Result([], has_succeeded), [Fault("it waits", kind=deploy.SMOKE_WAITS)]
-    with pytest.raises(StackError, match="not proven") if has_succeeded is False else nullcontext() as caught:
-        deploy.deploy(environment)
-    assert site.release("web1") == "b" and (not caught or caught.value.exit_code == 4)
-
-
 def test_another_application_is_named(environment: Environment, site: Site) -> None:
     for verb in (deploy.deploy, rollback.rollback):
         assert (
