@@ -12,7 +12,14 @@ from typing import Any, Literal
 
 # The faults that some code treats differently from others.
 Kind = Literal[
-    "", "unreachable", "other_commit", "needs_deploy", "needs_plan", "no_export", "smoke_task_waits"
+    "",
+    "unreachable",
+    "other_commit",
+    "needs_deploy",
+    "needs_plan",
+    "no_export",
+    "smoke_task_waits",
+    "in_doubt",
 ]
 
 

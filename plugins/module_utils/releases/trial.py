@@ -29,8 +29,8 @@ POLL = 0.5
 # Seconds for which a smoke task may wait for its start, and after another one has waited in vain.
 PATIENCE, SHORT_PATIENCE = 30.0, 3.0
 LINES = 15
-# The kind of the warning about a smoke task that has not run.
-SMOKE_WAITS = "smoke_task_waits"
+# The kinds of the warnings about a smoke task that has not run, and about a task that looks worse.
+SMOKE_WAITS, IN_DOUBT = "smoke_task_waits", "in_doubt"
 HINT = "./inv tasks --failed   # `./inv deploy --despite-failures` keeps such a release"
 HINT_OVERDUE = (
     "./inv deploy --despite-failures   # keeps such a release, if the task is meant to take so long"
@@ -228,7 +228,8 @@ class Trial:
             self.notes.append({"message": message, "hint": "./inv tasks --failed", "subject": subject})
         for doubt in verdict.doubts[:1]:
             message = f"{_sentence(doubt, service, verdict, look)}: too few for a verdict"
-            self.notes.append({"message": message, "hint": "./inv tasks --failed   # or: ./inv rollback"})
+            hint = "./inv tasks --failed   # or: ./inv rollback"
+            self.notes.append({"message": message, "hint": hint, "kind": IN_DOUBT})
 
     def run_smoke_tasks(self, service: Service) -> None:
         """Send the inventory's smoke tasks one after another; raises TasksFail for the first that fails.

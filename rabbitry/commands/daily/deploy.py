@@ -7,7 +7,11 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import SMOKE_WAITS, Judged
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import (
+    IN_DOUBT,
+    SMOKE_WAITS,
+    Judged,
+)
 
 from rabbitry import report, terminal_text
 from rabbitry.ansible import playbooks
@@ -100,6 +104,7 @@ def deploy(
     # Warnings that ask for a deployment were about the time before this one.
     report.warnings(trial.once_for_each_task(note for note in notes if note.kind != "needs_deploy"))
     report.warnings(application_warnings.warnings(environment, Stack.load(environment.stack), stack.app.name))
+    result.doubts += ["a task looks worse than before" for note in notes if note.kind == IN_DOUBT]
     lacks_success = result.has_succeeded is False and any(note.kind == SMOKE_WAITS for note in notes)
     proofs.remember(environment, run, is_proven=not (result.doubts or lacks_success))
     if lacks_success:

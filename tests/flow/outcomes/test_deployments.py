@@ -11,7 +11,7 @@ from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
 # (whether the release stays, the exit code)
-KEPT, BACK, NOT_PROVEN = (True, 0), (False, 1), (True, 4)
+KEPT, BACK = (True, 0), (False, 1)
 TABLE = {
     # Only the smoke task comes, and its serializer is still accepted.
     "idle": {"good": KEPT, "failing": BACK, "discarding": KEPT, "hanging": BACK},

@@ -30,3 +30,9 @@ def test_a_smoke_task_may_wait_only_if_another_task_has_succeeded(environment, s
     with pytest.raises(StackError, match="not proven") if has_succeeded is False else nullcontext() as caught:
         deploy.deploy(environment)
     assert site.release("web1") == "b" and (not caught or caught.value.exit_code == 4)
+
+
+def test_a_task_in_doubt_leaves_a_release_unproven_though_another_has_succeeded(environment, site, capsys):
+    site.result, site.notes = proof.Result([], True), [Fault("4 of 4 failed", kind=deploy.IN_DOUBT)]
+    deploy.deploy(environment)
+    assert capsys.readouterr().out.splitlines()[-1].startswith("not proven: a task looks worse")
