@@ -68,7 +68,10 @@ def test_each_message_has_one_fate(broker):
             return True
 
         wait_until(is_equal, 90, every=5)
-        print(checkout.inv("status", check=False).text)
+        # `doctor` reads only the last lines of a log, which tracebacks have filled since.
+        checkout.inv("run", "--", "python", "-c", "import fates; fates.send('pickled', 'last')")
+        ledger["pickled"]["discarded:ContentDisallowed"] += 1
+        wait_until(is_equal, 60)
         causes = {
             one["slug"] for one in json.loads(checkout.inv("doctor", "--json", check=False).out)["findings"]
         }
