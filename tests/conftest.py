@@ -13,6 +13,7 @@ import sys
 import sysconfig
 from collections import Counter
 from collections.abc import Generator, Iterator
+from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
@@ -48,6 +49,7 @@ HEEDS_WARNINGS = pytest.StashKey[bool]()
 WITHOUT_HOSTS = tuple(f"tests/{suite}/" for suite in PLAIN)
 OF_APPLICATIONS = ("amqp", "billiard", "celery", "click", "dateutil", "kombu", "redis", "vine")
 NUMBERS = itertools.count()
+ISOLATION = ExitStack()
 # The threads are those of pytest-xdist and of other tests. On a test host this warning counts.
 FORK_BESIDE_THREADS = pytest.mark.filterwarnings("ignore:This process .* multi-threaded:DeprecationWarning")
 
@@ -178,8 +180,17 @@ def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object
     """A test without hosts, with its fixtures, neither sees nor touches what is on this machine."""
     if item.get_closest_marker("hosts") or not item.nodeid.startswith(WITHOUT_HOSTS):
         return (yield)
-    with isolated(*_programs(item)):
+    with ISOLATION:
+        ISOLATION.enter_context(isolated(*_programs(item)))
         return (yield)
+
+
+@pytest.fixture(autouse=True)
+def _hosts_end_outside_isolation(request: pytest.FixtureRequest) -> Iterator[None]:
+    """The session's fixtures end with its last test, which may be isolated, and need Docker for that."""
+    yield
+    if request.node.get_closest_marker("hosts"):
+        request.session.addfinalizer(ISOLATION.close)
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
