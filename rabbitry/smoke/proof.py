@@ -34,6 +34,7 @@ DEADLINE = 60.0
 SLOW = 5.0
 # Test tasks for a queue from which other workers take them too.
 MOST_TRIES = 100
+HANGS = "./inv tasks   # if the task may take so long, list it under `ignore` in `stack_alerts`"
 
 
 @dataclass
@@ -135,7 +136,7 @@ def _judge_own_tasks(
         result.doubts.append(f"the outcomes of the tasks were not read: {error}")
         return
     for refuted in (one for one in proofs if one.result == REFUTED):
-        raise Broken(refuted.reason, hint="./inv tasks")
+        raise Broken(refuted.reason, hint=HANGS)
     result.doubts += [one.reason for one in proofs if one.result == NOT_PROVEN]
     result.has_succeeded = tasks.has_succeeded
 
