@@ -31,7 +31,7 @@ case "$*" in
   "-m compileall"* | "-c import "*) ;;
   "carried/pip"*) echo "pip $*" >>"$NOTES"; exit "${{PIP_FAILS:-0}}" ;;
   "-q pip install"*)
-    echo "uv $*" >>"$NOTES"
+    echo "uv $*${{UV_NO_CACHE:+ without the cache}}" >>"$NOTES"
     exit "${{UV_FAILS:-0}}" ;;
   *) echo "verb ${{*##*/}}${{PYTHONHOME-}}${{PYTHONPATH-}}" ;;
 esac
@@ -308,3 +308,15 @@ def test_a_checkout_of_somebody_else_is_refused(checkout: Checkout) -> None:
     code, _, err = checkout.run()
     checkout.root.chmod(0o755)
     assert code == 1 and err.startswith(f"error: `{checkout.root}` cannot be written by ")
+
+
+def test_only_a_preparation_that_did_not_end_is_repeated_without_the_cache(checkout: Checkout) -> None:
+    def uses_cache() -> bool:
+        assert checkout.run("up")[0] == 0
+        return not checkout.noted()[-1].endswith("without the cache")
+
+    assert uses_cache()
+    (checkout.root / ".venv/run.stamp").write_text("")  # as a power cut leaves it
+    assert not uses_cache()
+    (checkout.root / ".venv/run.stamp").write_text("of an earlier version")
+    assert uses_cache()
