@@ -76,6 +76,8 @@ class Facts(TreeOptions, total=False):
     unit_path: list[str]
     watch: list[str]
     definition: dict[str, Any]
+    # The data directory of a service that began without data, until the service is ready.
+    first_start: str
     # A packaged unit of systemd, as it was before Rabbitry.
     enabled: bool
     # The settings of Redis. `declared` are {setting: values} here, and a list of names for plugins.

@@ -105,6 +105,18 @@ options:
         type: list
         elements: path
         default: []
+      appended:
+        description: Patterns of files in which zero bytes at the end are never data. A power cut can leave
+          such bytes, and they are cut off before the service starts.
+        type: list
+        elements: str
+        default: []
+      first_start:
+        description: Names that the service makes at its first start. If the service has never been ready and
+          does not start with them, they are moved into a folder C(unfinished-TIME).
+        type: list
+        elements: str
+        default: []
   place:
     description: Accounts, directories and files that the O(services) need, as options of
       M(rabbitry.stack.place) without its O(ignore:owner); created before a service starts.

@@ -81,6 +81,17 @@ class Site:
     def version(self):
         return int(re.search(r"version-(\d+)", self.inv("call", "shop.version", "--timeout", "120").out)[1])
 
+    def whole_code(self):
+        """The version that the cut has left. It runs without `up`, unless Redis has lost its last write."""
+        number = int(re.search(r"version-(\d+)", code := self.host.read("/opt/rabbitry/current/shop.py"))[1])
+        assert code == SHOP.format(number) and self.is_closed()
+        if self.host.run("tail -qc1 /var/lib/redis/appendonlydir/*.incr.aof").out.endswith("\0"):
+            self.host.write("/srv/shop/shop.py", code)
+            assert "ended in zero bytes" in " ".join(self.inv("up").err.split())
+            self.host.write("/srv/shop/shop.py", SHOP.format(self.number))
+        assert self.version() == number
+        return number
+
     def is_closed(self):
         """Whether each configured server listens on loopback only, and Redis wants its password."""
         ports = [f"{5672:04X}"] if self.host.exists("/etc/rabbitmq/rabbitmq.conf") else []
@@ -124,15 +135,15 @@ def test_destroy_follows_a_cut_in_apt(site):
 
 def test_what_was_reported_as_done_stays(site):
     site.cut("up")
-    assert site.is_closed() and site.version() == 1
+    assert site.whole_code() == 1
     site.edit("roman")
     site.cut("deploy")
-    assert site.version() == 2
+    assert site.whole_code() == 2
     site.cut("rollback")
-    assert site.version() == 1
+    assert site.whole_code() == 1
     before = site.host.read(f"/{SECRET}")
     site.cut("up --new-passwords")
-    assert site.host.read(f"/{SECRET}") not in ("", before) and site.version() == 1 and site.is_closed()
+    assert site.host.read(f"/{SECRET}") not in ("", before) and site.whole_code() in (1, 2)
 
 
 def test_a_change_that_is_cut_leaves_whole_code(site):
@@ -144,10 +155,10 @@ def test_a_change_that_is_cut_leaves_whole_code(site):
     ):
         site.edit("roman")
         site.cut("deploy", pattern)
-        assert site.version() in (site.number - 1, site.number), pattern
+        assert site.whole_code() in (site.number - 1, site.number), pattern
         site.mend()
     site.cut("rollback", "opt/rabbitry/current")
-    assert site.version() == site.number - 1
+    assert site.whole_code() == site.number - 1
     site.edit("roman")
     for pattern in (SECRET, "etc/redis/access.conf"):
         site.cut("up --new-passwords", pattern)

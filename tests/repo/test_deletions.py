@@ -40,6 +40,7 @@ EXCEPTIONS = {
         rabbitmq/broker.py delete send
         rabbitmq/prune.py carry_out
         redis/settings.py _set_users
+        services/power_cut.py _finish_first_start
         services/supervisor.py remove
         shell_path/directories.py _undo_file undo
         shell_path/user_files.py remove

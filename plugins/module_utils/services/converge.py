@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypedDict
 
-from .. import ledger
+from .. import files, ledger
 from ..host import processes
 from ..layout import HERE
 from ..ledger import Ledger
@@ -91,6 +91,8 @@ class DataOptions(TypedDict):
     others: list[str]
     keep: str
     brought: list[str]
+    appended: list[str]
+    first_start: list[str]
 
 
 @dataclass
@@ -140,6 +142,8 @@ class Converge:
         self.shared_files = Placement(self.shared, check)
         self.outcome = Outcome()
         self.before_start: dict[str, readiness.BeforeStart] = {}
+        # {service that starts without data: its data directory}
+        self.first_starts: dict[str, str] = {}
 
     def install(self, packages: Mapping[str, Any]) -> None:
         """Install packages, or wait for them; `packages` are arguments of the module `packages`."""
@@ -199,14 +203,20 @@ class Converge:
         self.outcome.started += [s.name for s in due if not before[s.name].pid]
         self.outcome.restarted += [s.name for s in due if before[s.name].pid]
         if due and not self.check:
-            for service in (
-                due_service
-                for due_service in due
-                if due_service.name == order.EPMD and not before[due_service.name].pid
-            ):
+            self.launch(due, before)
+
+    def launch(self, services: Sequence[Service], before: Mapping[str, State]) -> None:
+        """Start or restart described services, whose states are `before`."""
+        for service in services:
+            if service.name == order.EPMD and not before[service.name].pid:
                 epmd.end_unused(service.ready.tcp)
-            self.before_start.update(readiness.before_start(self.control, due, before))
-            self.control.start(due)
+        self.before_start.update(readiness.before_start(self.control, services, before))
+        self.control.start(services)
+
+    def first_start(self, name: str) -> str:
+        """The data directory of a service that began without data and has not been ready since; else ""."""
+        entry = self.ledger.find("service", name)
+        return self.first_starts.get(name) or (entry.get("first_start", "") if entry else "")
 
     def describe(
         self, services: Sequence[Service], shared: Mapping[str, str], prune: bool
@@ -261,6 +271,11 @@ class Converge:
             if service.name in states:
                 started_with.record(service, self.control.files(service), states[service.name], self.records)
                 self.outcome.notes += filter(None, [readiness.redirect_warning(service)])
+                if directory := self.first_start(service.name):
+                    files.flush_filesystems(Path(directory))
+                    self.first_starts.pop(service.name, None)
+                    self._record(service, self.control.files(service))
+                    self._save()
 
     def stop(self, services: Sequence[Service]) -> None:
         """Stop the services and disable their start at boot; no files are deleted."""
@@ -349,6 +364,10 @@ class Converge:
 
     def _describe(self, service: Service, texts: Mapping[str, str]) -> list[str]:
         written = [path for path, text in texts.items() if self._write(self.files, path, text)]
+        self._record(service, texts, self.first_start(service.name))
+        return written
+
+    def _record(self, service: Service, texts: Mapping[str, str], first_start: str = "") -> None:
         self.ledger.record(
             "service",
             service.name,
@@ -358,12 +377,13 @@ class Converge:
             definition=service.definition(),
             created=True,
         )
-        return written
+        if first_start:
+            self.ledger.amend("service", service.name, first_start=first_start)
 
-    def _write(self, files: Placement, path: str, text: str, mode: str = "0644") -> bool:
-        before = len(files.changes.names)
-        files.file({"path": path, "content": text, "mode": mode, **ROOT})
-        differs = len(files.changes.names) > before
+    def _write(self, placed: Placement, path: str, text: str, mode: str = "0644") -> bool:
+        before = len(placed.changes.names)
+        placed.file({"path": path, "content": text, "mode": mode, **ROOT})
+        differs = len(placed.changes.names) > before
         self.outcome.paths += [path] if differs else []
         return differs
 

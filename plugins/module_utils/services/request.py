@@ -15,7 +15,7 @@ from ..changes import removal
 from ..errors import HintedError
 from ..ledger import load_all
 from ..packages.errors import PackageError
-from . import order, sandbox, supervisor
+from . import order, power_cut, sandbox, supervisor
 from .control import Control
 from .converge import Converge
 from .description import InvalidService, Service
@@ -94,7 +94,8 @@ def _apply_description(arguments: Mapping[str, Any], control: Control, check: bo
     if state in ("started", "restarted"):
         if not check:
             _refuse_unknown_accounts(services)
-        run.start(services, arguments["programs"], state == "restarted", arguments["prune"])
+        with power_cut.mended(run, services, arguments["data"]):
+            run.start(services, arguments["programs"], state == "restarted", arguments["prune"])
         if arguments["wait"] and not check:
             run.wait(services)
     elif state == "present":

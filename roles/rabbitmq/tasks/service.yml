@@ -19,6 +19,7 @@
       others: ["*@*/"]
       keep: "rabbitmq_node_name: %s"
       brought: "{{ __rabbitmq_brought | map(attribute='path') }}"
+      first_start: ["{{ rabbitmq_node_name }}", "{{ rabbitmq_node_name }}-feature_flags"]
     service_place:
       directories: "{{ __rabbitmq_brought }}"
       files: "{{ __rabbitmq_files + (__rabbitmq_node_tls_files if __rabbitmq_between_nodes else []) }}"
