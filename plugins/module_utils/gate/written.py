@@ -27,6 +27,7 @@ RABBITMQ = (
     *("rabbitmq-server.log*", "rabbitmq-server.error.log*", "std_out.log*", "std_error.log*"),
     *("startup_log*", "startup_err*", "shutdown_log*", "shutdown_err*"),
     f"mnesia.{STAMP}",  # by `rebuild`
+    f"unfinished-{STAMP}",  # by services/power_cut.py
 )
 REDIS = ("temp-[0-9]*.rdb", "temp-rewriteaof-*.aof", "node.conf", "state.conf", "redis-server.log*")
 
