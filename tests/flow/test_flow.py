@@ -32,7 +32,7 @@ BUSY = {
         {"name": "default", "queues": ["default"], "concurrency": 2},
         {"name": "long", "queues": ["math"], "concurrency": 1},
     ],
-    # Its recorded time is that of an earlier command, so each slower command would take it for a hanging task.
+    # Its recorded time is that of an earlier command, so a slower command would take it for a hanging task.
     "stack_alerts": {"ignore": ["sample.tasks.hold"]},
 }
 TASKS = f"{CLONE}/roles/celery_app/files/sample/sample/tasks.py"
