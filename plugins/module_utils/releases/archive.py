@@ -111,13 +111,18 @@ def _walk(root: Path, above: str, is_left_out: Callable[[str, bool], bool]) -> I
             )
 
 
-def digest(entries: list[Entry]) -> str:
-    """A checksum for which all files are read, in 16 hexadecimal digits; it named releases up to 1.3.0.
+def permissions_count(is_closed: Iterable[bool]) -> bool:
+    """Whether a source's permissions belong in its checksum; `is_closed` has a value for each of its files.
 
     If every file is closed to other accounts, that comes from the umask of a checkout and does not count.
     """
+    return not all(is_closed)
+
+
+def digest(entries: list[Entry]) -> str:
+    """A checksum for which all files are read, in 16 hexadecimal digits; it named releases up to 1.3.0."""
     checksum = hashlib.sha256()
-    has_permissions = not all(entry.closed for entry in entries if entry.kind == "file")
+    has_permissions = permissions_count(entry.closed for entry in entries if entry.kind == "file")
     for entry in entries:
         header = f"{entry.kind}\0{entry.name}\0{entry.executable}\0{entry.size}\0"
         header += "closed\0" if entry.closed and has_permissions else ""

@@ -10,7 +10,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ...module_utils import files
-from ...module_utils.releases.archive import Entry
+from ...module_utils.releases.archive import Entry, permissions_count
 from ...module_utils.releases.manifest import LAG, Manifest
 from ...module_utils.releases.transfer import item_of
 
@@ -51,10 +51,7 @@ def manifest_of(entries: Sequence[Entry], root: Path, cache: Path | None) -> Man
 
 
 def digest(source: Manifest) -> str:
-    """A checksum of a source in 16 hexadecimal digits: of names, contents, links and permissions.
-
-    If every file is closed to other accounts, that comes from the umask of a checkout and does not count.
-    """
-    has_permissions = not all(name in source.closed for name, item in source.items.items() if item.is_file)
-    closed = sorted(source.closed) if has_permissions else []
+    """A checksum of a source in 16 hexadecimal digits: of names, contents, links and permissions."""
+    is_closed = (name in source.closed for name, item in source.items.items() if item.is_file)
+    closed = sorted(source.closed) if permissions_count(is_closed) else []
     return files.digest(json.dumps([source.items, closed], sort_keys=True).encode())[:16]
