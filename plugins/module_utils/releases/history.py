@@ -19,6 +19,7 @@ from . import repair, sharing, transfer
 from .error import DeploymentError
 from .origin import Origin, git_state, origin_of, store, stored
 from .side_by_side import VersionedDirectory, switch, target
+from .store import Store
 
 KIND = "history"
 FILE = "history.json"
@@ -346,6 +347,9 @@ def prune(home: Path, keep: int, ledger: Ledger) -> list[str]:
             intact = [current] if is_shared and not repair.damage(directory, current) else []
             with sharing.relinking(directory, intact) if is_shared else nullcontext():
                 removed += directory.prune(keep, used, ledger)
+            if kind == "release":
+                with suppress(OSError):
+                    Store(home).prune()
     return removed
 
 

@@ -91,8 +91,12 @@ def relinking(releases: VersionedDirectory, intact: Sequence[str]) -> Iterator[N
     """A block that adds or removes releases, after which the `intact` ones need not be read again."""
     try:
         yield
-    finally:
+    except BaseException:
+        # The run does not get to `history.prune`, and failed attempts must not fill the disk.
         with suppress(OSError):
             Store(releases.home).prune()
+        raise
+    finally:
+        with suppress(OSError):
             for folder in filter(Path.is_dir, map(releases.records, intact)):
                 (folder / manifest.RELINKED).touch(0o600)

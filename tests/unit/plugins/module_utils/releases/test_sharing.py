@@ -85,6 +85,19 @@ def test_one_changed_line_reads_sends_and_writes_one_file(host: Host, monkeypatc
 
 
 @as_root
+def test_each_deployment_prunes_the_stored_contents_once(host: Host, monkeypatch) -> None:
+    calls, prune = [], Store.prune
+    monkeypatch.setattr(Store, "prune", lambda store: calls.append(prune(store)))
+    # The third and the fourth also remove a release.
+    for number in range(1, 5):
+        deploy(host, f"# {number}")
+        assert len(calls) == number
+    with pytest.raises(DeploymentError):
+        deploy(host, "1 / 0")
+    assert len(calls) == 5
+
+
+@as_root
 def test_only_a_changed_module_is_compiled(host: Host, monkeypatch) -> None:
     monkeypatch.setattr(install, "compile_bytecode", compile_bytecode)
     deploy(host, "N = 1")
