@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from .schema.app_keys import DECISIONS
+from .schema.app_keys import DECISIONS, variable_for
 
 # The variables of the roles, and the expressions that plugins/plugin_utils/plan/table.yml sets them to.
 ROLE_VARIABLE = re.compile(r"\b(?:celery_(?:app|beat|worker)|flower|rabbitmq|redis|watch)_[a-z_]+\b")
@@ -30,8 +30,8 @@ def inventory_names(text: str, variables: Mapping[str, Any], application: str) -
     def inventory_name(match: re.Match[str]) -> str:
         wired = WIRED.match(str(variables.get(match[0], "")))
         key = wired and (wired["key"] or PLANNED.get(match[0]))
-        if key in DECISIONS:
-            return f"stack_apps ({application}).{key}" if application else DECISIONS[key]
+        if key and key in DECISIONS:
+            return variable_for(key, application)
         return wired["variable"] if wired and wired["variable"] else match[0]
 
     return ROLE_VARIABLE.sub(inventory_name, text)

@@ -99,17 +99,21 @@ def finish(application: Application, sent: Sent, wish: Wish) -> int:
         is_logged = not (application.is_in_development or application.clients.stack.app.servers_only)
         hint = f"./inv logs --task {sent.id}" if is_logged else "./inv tasks --failed"
         hint = f"./inv tasks {sent.id}" if application.clients.stack.has_records_in_files else hint
-        is_entry = application.name != DEFAULT_APP and not application.environment.project
-        hint = (is_logged and _writable(outcome.error, application.name if is_entry else "")) or hint
+        hint = (is_logged and _writable(outcome.error, application)) or hint
         raise StackError(f"`{sent.task}` {what}{where}{why}", hint)
     return 0
 
 
-def _writable(error: str, entry: str = "") -> str:
-    """The hint for a task that has written to its release, else ""; `entry` is its name in `stack_apps`."""
-    variable = f"stack_apps ({entry}).writable" if entry else "stack_app_writable"
-    denied = DENIED_IN_RELEASE.search(error)
-    return f"write `{variable}: [{denied[1]}]` in your group_vars, then: ./inv up" if denied else ""
+def _writable(error: str, application: Application) -> str:
+    """The hint for a task that has written to its release, else ""."""
+    if not (denied := DENIED_IN_RELEASE.search(error)):
+        return ""
+    # Imported here, because few calls need the schema.
+    from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import variable_for
+
+    name = "" if application.name == DEFAULT_APP else application.name
+    variable = variable_for("writable", name, is_project=bool(application.environment.project))
+    return f"write `{variable}: [{denied[1]}]` in your group_vars, then: ./inv up"
 
 
 def wait(

@@ -85,6 +85,8 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/projects/leftovers.py": ("rabbitry", *PURE),
     # It asks the schema which variables are an application's, and reads the user's lists.
     "rabbitry/stack/variable_files.py": ("rabbitry", *PURE, "yaml"),
+    # It asks the schema for the variable that its hint names.
+    "rabbitry/call/ending.py": ("rabbitry", *SHARED, f"{COLLECTION}.plugins.plugin_utils.schema.app_keys"),
     "rabbitry/stack/pins.py": ("rabbitry", *PURE),
     # It decodes a user's file as `up` decodes those of a project.
     "rabbitry/stack/user_files.py": ("rabbitry", *PURE),

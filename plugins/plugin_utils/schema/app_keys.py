@@ -41,3 +41,8 @@ def _default(setting: Setting) -> object:
         return [] if setting.type == "list" else None
     # A missing number or text of the stack's stays missing, and leaves the matter to the application.
     return None if setting.scope == "shared" and setting.type != "bool" else deepcopy(setting.default)
+
+
+def variable_for(key: str, application: str, *, is_project: bool = False) -> str:
+    """The variable in which the user sets an application's `key`; `application` is "" if it has no name."""
+    return f"stack_apps ({application}).{key}" if application and not is_project else DECISIONS[key]

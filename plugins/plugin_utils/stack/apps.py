@@ -9,7 +9,7 @@ from typing import Literal, TypeVar, cast
 
 from ...module_utils.health.limits import KEPT_DEAD_LETTERS
 from ...module_utils.probe.request import BrokerLogin
-from ..schema.app_keys import DECISIONS, entry_defaults
+from ..schema.app_keys import entry_defaults, variable_for
 from ..schema.app_types import App, DeclaredApp
 from ..schema.stack_types import AppEntry, AppSettings
 from ..schema.value_types import Definition, Environment
@@ -170,7 +170,7 @@ def servers_only(app: App) -> App:
 
 def variable_of(app: AppEntry, key: str) -> str:
     """The inventory's variable for this key of an application, for messages."""
-    return f"stack_apps ({app['name']}).{key}" if app["name"] and not app.get("project") else DECISIONS[key]
+    return variable_for(key, app["name"], is_project=bool(app.get("project")))
 
 
 def of_project(variable: str, app: App) -> str:

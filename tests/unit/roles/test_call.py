@@ -310,6 +310,11 @@ class TestSchedule:
         assert record.parse_schedule(text) is None
 
 
+def hint_for_a_write(path, name="app", project=None):
+    asked = SimpleNamespace(name=name, environment=SimpleNamespace(project=project))
+    return ending._writable(f"PermissionError: [Errno 13] Permission denied: '{path}'", asked)
+
+
 @pytest.mark.parametrize(
     ("path", "folder"),
     [
@@ -322,10 +327,17 @@ class TestSchedule:
     ],
 )
 def test_a_write_to_the_release_gets_its_line(path, folder):
-    hint = ending._writable(f"PermissionError: [Errno 13] Permission denied: '{path}'")
+    hint = hint_for_a_write(path)
     assert f"`stack_app_writable: [{folder}]`" in hint if folder else not hint
 
 
-def test_a_write_to_the_release_of_one_of_several_applications_names_its_entry():
-    hint = ending._writable("PermissionError: [Errno 13] Permission denied: 'media/a.png'", "shop")
-    assert "`stack_apps (shop).writable: [media]`" in hint
+@pytest.mark.parametrize(
+    ("name", "project", "variable"),
+    [
+        ("app", None, "stack_app_writable"),
+        ("shop", None, "stack_apps (shop).writable"),
+        ("shop", "a project", "stack_app_writable"),
+    ],
+)
+def test_the_line_has_the_variable_in_which_this_application_is_set(name, project, variable):
+    assert f"`{variable}: [media]`" in hint_for_a_write("media/a.png", name, project)

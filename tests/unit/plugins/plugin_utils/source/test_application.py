@@ -11,11 +11,11 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.action import release
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import DECISIONS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import application, checksums, wheel
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.commands import Tools
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import CommandError
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.git import Repository
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import DECISIONS
 
 # As the model calls the decisions of the only application.
 NAMES = {name: DECISIONS[key] for name, key in application.KEYS.items()}
