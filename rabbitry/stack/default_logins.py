@@ -121,7 +121,7 @@ def _with_line(text: str, line: str) -> str:
             if top.flow_style:
                 at = text.index("{", top.start_mark.index) + 1
                 return f"{text[:at]}{line}, {text[at:]}"
-            at, indent = top.end_mark.index, "".ljust(top.start_mark.column)
+            at, indent = top.end_mark.index, " " * top.start_mark.column
             return f"{text[:at].rstrip()}\n{indent}{line}\n{text[at:]}"
     return f"{text.rstrip()}\n{line}\n".lstrip()
 

@@ -33,7 +33,7 @@ THIS = Path("tests/repo/test_text.py")
 NOT_PROSE = (".txt", ".lock", ".md")
 CONDITION = re.compile(r"(.*\.)?(_?(is|has|with|uses|needs)_\w+|bool|any|all|startswith|endswith)")
 # What a text or a list may be repeated by, besides numbers, constants and sums.
-COUNT = re.compile(r"(len|min|max)\(.*|[A-Z_]+|count|times|timed|node\.level")
+COUNT = re.compile(r"(len|min|max)\(.*|[A-Z_]+|count|times|timed|node\.level|.*_mark\.column")
 OWN_TEXT = re.compile(r"(.*\.)?(message|hint|sentence)|.*\['(message|hint|msg|fault|why)'\]")
 SEARCHES = {"search", "match", "fullmatch", "findall", "finditer"}
 TAKES_APART = {"startswith", "endswith", "split", "rsplit", "partition", "rpartition", "find", "index"}
