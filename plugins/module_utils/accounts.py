@@ -1,11 +1,13 @@
-"""Look up, create and remove the system accounts of a host."""
+"""Look up, create and remove the system accounts of a host, and act with their rights."""
 
 from __future__ import annotations
 
 import grp
+import os
 import pwd
 import shlex
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from typing import Any
 
 from . import programs
@@ -31,6 +33,26 @@ def run(command: Sequence[str]) -> None:
     if done.returncode != 0:
         said = (done.stderr.strip() or done.stdout.strip() or f"exit code {done.returncode}").splitlines()[-1]
         raise AccountError(f"`{' '.join(command)}` failed: {said}")
+
+
+@contextmanager
+def acting_as(user: int | None = None, group: int = -1, extra_groups: Sequence[int] = ()) -> Iterator[None]:
+    """Run the block with only the rights of these ids, so that links in an account's files cannot misuse
+    root's. Without a `user` the rights stay as they are.
+    """
+    if user is None or user == os.geteuid():
+        yield
+        return
+    own_user, own_group, own_groups = os.geteuid(), os.getegid(), os.getgroups()
+    try:
+        os.setgroups(extra_groups)
+        os.setegid(group)
+        os.seteuid(user)
+        yield
+    finally:
+        os.seteuid(own_user)
+        os.setegid(own_group)
+        os.setgroups(own_groups)
 
 
 def uid(name: str) -> int | None:

@@ -84,23 +84,3 @@ def _seal(path: Path, group: int, shared: set[int]) -> None:
     for inner in list(os.scandir(path)) if is_folder else ():
         if inner.stat(follow_symlinks=False).st_ino not in shared:
             _seal(Path(inner), group, shared)
-
-
-@contextmanager
-def acting_as(account: Account) -> Iterator[None]:
-    """Run the block with only the rights of the application's account, since that account's data may have
-    links that lead anywhere.
-    """
-    if not account or account["user"] == os.geteuid():
-        yield
-        return
-    user, group, groups = os.geteuid(), os.getegid(), os.getgroups()
-    try:
-        os.setgroups(account.get("extra_groups", []))
-        os.setegid(account["group"])
-        os.seteuid(account["user"])
-        yield
-    finally:
-        os.seteuid(user)
-        os.setegid(group)
-        os.setgroups(groups)

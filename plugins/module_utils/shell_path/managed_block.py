@@ -74,7 +74,7 @@ def put(path: Path, user: User, text: bytes, entry: Entry | None, changes: Chang
 
     The diff shows only the block, because the rest of the file may have secrets. Raises Refused.
     """
-    with user_files.acting_as(user):
+    with user_files.rights_of(user):
         content = user_files.read(path, user)
         _, old_block, _ = split(content or b"", path)
         new_content, newline = with_block(content or b"", text, path)
@@ -98,7 +98,7 @@ def take(entry: Entry, changes: Changes) -> bool:
     path, user = Path(entry["name"]), User.of(entry["user"])
     if user is None or files.status(user.home) is None:
         return False
-    with user_files.acting_as(user):
+    with user_files.rights_of(user):
         content = user_files.read(path, user)
         _, old_block, _ = split(content or b"", path)
         if content is None or old_block is None:
@@ -130,7 +130,7 @@ def drift(entry: Entry) -> str | None:
     if user is None:
         return f"the user `{entry['user']}`, whose `{path}` has a block, is gone"
     try:
-        with user_files.acting_as(user):
+        with user_files.rights_of(user):
             _, present, _ = split(user_files.read(path, user) or b"", path)
     except Refused as refused:
         return refused.message

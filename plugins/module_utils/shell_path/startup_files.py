@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from .. import files, programs
-from .user_files import User, acting_as
+from .user_files import User, rights_of
 
 KNOWN = {"bash", "zsh", "sh", "dash", "ksh"}
 BASH_LOGIN = (".bash_profile", ".bash_login", ".profile")  # bash reads only the first that exists
@@ -38,7 +38,7 @@ def startup_files(user: User, bash_login: str) -> list[Startup]:
     """
     shell = shell_name(user)
     zsh = zsh_directory(user)
-    with acting_as(user):
+    with rights_of(user):
         logins = [name for name in BASH_LOGIN if files.status(user.home / name) is not None]
         of_zsh = [Startup(zsh / ".zprofile", True), Startup(zsh / ".zshrc", False)]
         of_bash = [
@@ -56,7 +56,7 @@ def startup_files(user: User, bash_login: str) -> list[Startup]:
 
 def zsh_directory(user: User) -> Path:
     """The directory of zsh's startup files: ZDOTDIR if a zshenv file sets it, else the user's home."""
-    with acting_as(user):
+    with rights_of(user):
         texts = [_text(Path(file)) for file in (*ZSHENVS, user.home / ".zshenv")]
     if b"ZDOTDIR" not in b"".join(texts):
         return user.home

@@ -6,12 +6,11 @@ import os
 import pwd
 import shlex
 import stat
-from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from pathlib import Path
 
-from .. import files
+from .. import accounts, files
 from ..files import Refused
 
 FLAGS = os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC  # opening a FIFO must not block
@@ -38,24 +37,13 @@ class User:
         return cls(name=name, uid=entry.pw_uid, gid=entry.pw_gid, home=home, shell=shell)
 
 
-@contextmanager
-def acting_as(user: User) -> Iterator[None]:
-    """Run the block with the rights of `user`; Refused when this process is neither root nor that user."""
-    if os.geteuid() == user.uid:
-        yield
-        return
-    if os.geteuid() != 0:
+def rights_of(user: User) -> AbstractContextManager[None]:
+    """A block with the rights of `user`; Refused when this process is neither root nor that user."""
+    if os.geteuid() not in (0, user.uid):
         raise Refused(f"only root and `{user.name}` may write the files of `{user.name}`", "./inv up")
-    gid, groups = os.getegid(), os.getgroups()
-    os.initgroups(user.name, user.gid)
-    os.setegid(user.gid)
-    os.seteuid(user.uid)
-    try:
-        yield
-    finally:
-        os.seteuid(0)
-        os.setegid(gid)
-        os.setgroups(groups)
+    # On a Mac, an account can be in more groups than a process.
+    groups = os.getgrouplist(user.name, user.gid)[: os.sysconf("SC_NGROUPS_MAX")]
+    return accounts.acting_as(user.uid, user.gid, groups)
 
 
 def real(path: Path, user: User) -> Path:

@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
 from ... import files
+from ...accounts import acting_as
 from ...host import trees
-from ..access import acting_as
 from ..error import DeploymentError
 from ..manifest import Item, item_at
 from ..shapes import Account, Writes
@@ -123,7 +123,7 @@ class DataFolders:
         has written to that folder of the release in use, and the new release's files of that folder.
         """
         try:
-            with acting_as(self.account):
+            with acting_as(**self.account):
                 (data / name).mkdir(parents=True, exist_ok=True)
                 if self.before and self.shipped_before is not None:
                     for file in _paths_below(self.before, name):
@@ -162,7 +162,7 @@ class DataFolders:
 
 def make_missing(data: Path, folders: Iterable[str], account: Account) -> None:
     """Create those `folders` in the data directory that are gone, since a release's links lead to them."""
-    with acting_as(account):
+    with acting_as(**account):
         for name in (name for name in folders if not os.path.lexists(data / name)):
             (data / name).mkdir(parents=True)
 

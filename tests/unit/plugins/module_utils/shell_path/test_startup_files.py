@@ -244,7 +244,7 @@ def test_anothers_file_is_refused(home: Home) -> None:
 def test_whoever_is_not_root_writes_only_their_own(home: Home, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 4711)
     user = User(name="dev", uid=4712, gid=4712, home=home.path, shell="/bin/bash")
-    with pytest.raises(Refused, match="only root and `dev`"), user_files.acting_as(user):
+    with pytest.raises(Refused, match="only root and `dev`"), user_files.rights_of(user):
         pass
 
 
