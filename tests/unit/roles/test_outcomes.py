@@ -13,6 +13,11 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record, workers
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts, by_task, rows_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import (
+    EXPIRED,
+    ON_PURPOSE,
+    UNEXPLAINED,
+)
 
 from rabbitry.messages import failed
 from tests.support.celery_faults.library import LIB
@@ -73,6 +78,16 @@ def test_counts_add_up_over_writes_and_all_keys_expire(worker):
     assert total.runs_within == (0, 0, 2, 2, 4, 4, 4, 4, 4) and total.waits_within[1:3] == (0, 1)
     assert {row.release for row in rows_of(found.minutes)} == {"a1"}
     assert worker.redis.data.keys() == worker.redis.expiring
+
+
+@pytest.mark.parametrize("expected", [{}, {"expected": "yes"}])
+@pytest.mark.parametrize("exception", ["KeyError", EXPIRED, UNEXPLAINED, *ON_PURPOSE])
+@pytest.mark.parametrize("state", ["SUCCESS", "IGNORED", "RETRY", "FAILURE", "DISCARDED"])
+def test_worker_and_reader_agree_on_what_is_a_bad_end(worker, state, exception, expected):
+    cause = None if state in ("SUCCESS", "IGNORED") else worker.module.cause_named(exception) | expected
+    worker.tally.add("shop.work", "1", 0, state, None, None, cause)
+    worker.write()
+    assert days(worker)["shop.work"].bad == worker.module.is_bad(state, cause)
 
 
 class Request:
