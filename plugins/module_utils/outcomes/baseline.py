@@ -69,15 +69,15 @@ class Baseline:
         more = [runs.first_failed - usual * min(FIRST, runs.ended) for runs in self.young]
         return max(0, round(median(more))) if more else 0
 
-    def overdue_after(self, runs: Runs) -> float:
+    def trial_limit(self, runs: Runs) -> float:
         """The seconds after which an unfinished run of the task is overdue; more if the new `runs` succeed
         slowly.
         """
         times = _times(runs)
-        return max(self._overdue_after, TIMES_OVERDUE / 2 * median(times) if times else 0)
+        return max(self._usual_limit, TIMES_OVERDUE / 2 * median(times) if times else 0)
 
     @cached_property
-    def _overdue_after(self) -> float:
+    def _usual_limit(self) -> float:
         first = median(runs.first_longest for runs in self.young) if self.young else 0
         return max(LEAST_OVERDUE, TIMES_OVERDUE * (self.usual.mean_run or 0), 3 * first)
 
@@ -87,7 +87,7 @@ class Baseline:
         """
         if not (self.total and self.usual.runs and runs.running_for(LEAST_OVERDUE)):
             return Share(), Share(0, runs.begun)
-        seconds, timed = self.overdue_after(runs), self.total.counts.runs
+        seconds, timed = self.trial_limit(runs), self.total.counts.runs
         longer = max(0, timed - self.total.runs_within[bisect_right(BOUNDS, seconds) - 1])
         return Share(longer, timed), Share(runs.running_for(seconds), runs.begun)
 
@@ -134,10 +134,10 @@ class Baseline:
         """Whether the task also hangs on the `old` workers: most of its unfinished runs, enough recent ones,
         or one of the last finished ones have taken half the time after which a run is overdue.
         """
-        if any(run.seconds >= self._overdue_after / 2 for run in sorted(old.latest)[-LEAST_TIMED:]):
+        if any(run.seconds >= self._usual_limit / 2 for run in sorted(old.latest)[-LEAST_TIMED:]):
             return True
-        late, running = old.running_for(self._overdue_after / 2), old.running_for(0)
-        lately = late - old.running_for(self._overdue_after + RECENT)
+        late, running = old.running_for(self._usual_limit / 2), old.running_for(0)
+        lately = late - old.running_for(self._usual_limit + RECENT)
         return late > 0 and (2 * late >= running or lately >= LEAST_RISE * running)
 
     def slowdown(self, runs: Runs, old: Runs) -> tuple[float, float] | None:

@@ -262,7 +262,7 @@ class Verdict:
         for task, runs in look.own.items():
             baseline = self.baseline(task)
             if task not in self.outages and baseline.has_late_runs(runs):
-                seconds = baseline.overdue_after(runs) + WATCH
+                seconds = baseline.trial_limit(runs) + WATCH
                 waits.append(seconds if seconds <= LONGEST else WATCH)
             elif runs.running_for(0) > LEAST_RISE * runs.begun and runs.ended < 5 * ENOUGH:
                 waits.append(WATCH)

@@ -347,7 +347,7 @@ def _sentence(worse: Worse, service: Service, verdict: Verdict, look: Look) -> s
     where, names = _where(service) if worse.is_own else "on the new workers", some_names(worse.tasks)
     if worse.kind == OVERDUE:
         baseline, runs = verdict.baseline(worse.tasks[0]), tasks[worse.tasks[0]]
-        message = f"{names} did not end within {baseline.overdue_after(runs):.0f} s in {worse.now.bad:,} of"
+        message = f"{names} did not end within {baseline.trial_limit(runs):.0f} s in {worse.now.bad:,} of"
         usual = _seconds(baseline.usual.mean_run or 0)
         return f"{message} {worse.now.runs:,} runs {where} (before: {usual} a run)"
     failed = sum(tasks[task].failed for task in worse.tasks)
