@@ -44,7 +44,7 @@ new = Command(
 )
 smoke = Command(
     "smoke",
-    """Check the stack with some twenty kinds of real tasks.
+    """Run some twenty checks, real tasks among them.
 
     The exit code is 0 when all checks pass.
     """,
@@ -171,7 +171,8 @@ fix = Command(
     "fix",
     """Fix a problem that `doctor` has found.
 
-    It shows what it is going to do before it changes anything.
+    It shows what it is going to do before it changes anything. `fix permissions` restores the owners and
+    modes of the stack's files.
     """,
     DIAGNOSIS,
 )

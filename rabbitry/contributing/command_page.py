@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import ast
 import importlib
 from collections.abc import Mapping
 
 from rabbitry.cli import short_options
 from rabbitry.cli.command import ALL, CHOOSING, OPTION, WITHOUT, Command
 from rabbitry.errors import listed
-from rabbitry.installation import CALL
+from rabbitry.installation import CALL, PRODUCT
 from rabbitry.projects import WITH_ALL
 from rabbitry.roster import LEAVE_OUT
 
@@ -23,6 +24,20 @@ To see a command's section of this page in the terminal, add `--help` to the com
 [How Rabbitry works](../how-it-works.md) explains the terms. Commands that work on a stack also accept
 these options:
 
+"""
+COMPLETION = r"""
+## Tab completion
+
+Add one line to your shell's startup file:
+
+| shell | line |
+| --- | --- |
+| bash | `eval "$(rabbitry --print-completion-script=bash)"` |
+| zsh | `eval "$(rabbitry --print-completion-script=zsh)"` |
+| fish | `rabbitry --print-completion-script=fish \| source` |
+
+Tab then completes commands, options, environments, hosts, services, queues and task names. It contacts
+no host, so the task names are those that the last `up`, `deploy` or `call` saved.
 """
 TABLE = "| option | |\n| --- | --- |\n"
 
@@ -43,7 +58,21 @@ def page() -> str:
             }
             text += f"\n## {name.replace('_', '-')}\n\n{OPTION.sub('', command.text).strip()}\n"
             text += f"\n{_table(own, name)}" if own else ""
-    return HEAD + _table(common | shared, "") + CALL.sub("rabbitry", text)
+            text += _smoke_checks() if name == "smoke" else ""
+    return HEAD + _table(common | shared, "") + CALL.sub("rabbitry", text) + COMPLETION
+
+
+def _smoke_checks() -> str:
+    """Return a section that lists the checks of `smoke` by the titles that it prints."""
+    text = "\n### The checks of `smoke`\n\nThose that do not apply to your stack are left out.\n\n"
+    for path in sorted(PRODUCT.glob("tests/smoke/test_*.py")):
+        titles = (
+            (ast.get_docstring(node) or "").partition("\n")[0]
+            for node in ast.parse(path.read_bytes()).body
+            if isinstance(node, ast.FunctionDef) and node.name.startswith("test_")
+        )
+        text += f"- **{path.stem.removeprefix('test_').capitalize()}:** {' '.join(titles)}\n"
+    return text
 
 
 def _table(options: Mapping[str, str], command: str) -> str:
