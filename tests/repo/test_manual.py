@@ -12,6 +12,7 @@ from rabbitry.errors import StackError
 from tests.support.repository import ROOT, files, text
 
 MOST_WORDS_OF_GUIDES = 15_000
+MOST_WORDS_OF_README = 1_000
 # Pages that the source of a released version names.
 RELEASED = """
     alerts application backup broker-objects celery-patches commands containers daily-work database
@@ -51,9 +52,34 @@ def test_the_source_names_only_pages_that_have_not_moved() -> None:
     assert sorted((path, page) for path, page in named if Path(page) not in PAGES) == []
 
 
-def test_readme_or_contributing_lists_every_page() -> None:
-    listed = text("README.md").partition("## Pages")[2] + text("CONTRIBUTING.md")
-    assert [str(page) for page in PAGES if f"({page})" not in listed] == []
+def test_an_index_lists_every_page() -> None:
+    indexes = {
+        ".": text("README.md").partition("## Pages")[2] + text("CONTRIBUTING.md"),
+        "docs/reference": text("docs/reference/README.md"),
+    }
+    listed = {
+        (ROOT / folder / link).resolve()
+        for folder, index in indexes.items()
+        for link in re.findall(r"\]\(([^)#]+)\)", index)
+    }
+    assert [str(page) for page in PAGES if (ROOT / page).resolve() not in listed] == []
+
+
+def test_the_first_screen_of_readme_says_what_rabbitry_is() -> None:
+    first_screen = " ".join(text("README.md").splitlines()[:40])
+    parts = "Ansible Invoke RabbitMQ Redis workers beat Flower Linux macOS PATH permission users vhosts sudo"
+    assert [part for part in parts.split() if part not in first_screen] == []
+
+
+def test_readme_is_short() -> None:
+    assert len(text("README.md").split()) < MOST_WORDS_OF_README, "details belong in docs/"
+
+
+def test_the_commands_page_lists_each_check_of_smoke() -> None:
+    source = "".join(text(path) for path in files() if path.match("tests/smoke/test_*.py"))
+    titles = re.findall(r'(?ms)^def test_.*?"""([^\n"]+)', source)
+    assert 20 <= len(titles) < 30, "README and the help say: some twenty"
+    assert [title for title in titles if title not in text("docs/reference/commands.md")] == []
 
 
 def test_the_guides_are_short() -> None:
