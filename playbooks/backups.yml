@@ -9,5 +9,5 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Backups
+    - name: Set the daily backup up
       ansible.builtin.import_tasks: tasks/backups.yml

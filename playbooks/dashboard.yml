@@ -9,5 +9,5 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Flower
+    - name: Start Flower
       ansible.builtin.import_tasks: tasks/dashboard.yml

@@ -23,7 +23,7 @@
     - name: Build the release without using it
       when: group_names | intersect(['workers', 'scheduler', 'dashboard']) | length > 0
       block:
-        - name: Application
+        - name: Build the release
           ansible.builtin.import_role:
             name: rabbitry.stack.celery_app
             tasks_from: build_release
@@ -34,7 +34,7 @@
             env: "{{ stack_env }}"
             digest: "{{ ansible_facts.rabbitry.sealed.digest }}"
 
-    - name: Tell the other hosts
+    - name: Share the import's result with the other hosts
       ansible.builtin.import_tasks: tasks/group_by_import.yml
 
 - name: Fit the stack to the release
@@ -49,7 +49,7 @@
   any_errors_fatal: true
   vars: *app
   tasks:
-    - name: Workers
+    - name: Replace the workers
       ansible.builtin.import_role:
         name: rabbitry.stack.celery_app
         tasks_from: replace_programs
@@ -69,7 +69,7 @@
   any_errors_fatal: true
   vars: *app
   tasks:
-    - name: Beat and Flower
+    - name: Replace beat and Flower
       ansible.builtin.import_role:
         name: rabbitry.stack.celery_app
         tasks_from: replace_beat_and_flower

@@ -61,19 +61,19 @@
         msg: "the applications' data is kept in {{ destroy_result.data | map(attribute='to') | join(', ') }}"
       when: destroy_keeps and destroy_result.data | length > 0
 
-    - name: Tell what was removed and kept
+    - name: Report what was removed and kept
       run_once: true
       vars:
         destroy_report: "{{ groups | rabbitry.stack.stack_hosts | select('in', ansible_play_hosts_all) | map('extract', hostvars) | rabbitry.stack.retired }}"
       block:
-        - name: Write it to destroy.json
+        - name: Write the report to destroy.json
           rabbitry.stack.document:
             directory: "{{ stack_state_dir }}"
             documents:
               destroy.json: "{{ destroy_report }}"
           changed_when: false
 
-        - name: Return it to the command
+        - name: Return the report to the command
           ansible.builtin.set_stats:
             data:
               rabbitry_answers: "{{ destroy_report }}"

@@ -30,7 +30,7 @@
       run_once: true
       no_log: true
 
-    - name: Leave a host that refuses to the command
+    - name: Stop the run if a host refuses the login
       ansible.builtin.fail:
       run_once: true
       when: rabbitry_needs_logins | default(false) and logins_tests | rejectattr('access.state', 'eq', 'entered') | list | length > 0

@@ -33,7 +33,7 @@
   vars:
     wiring_app: "{{ rabbitry_plan.apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
   tasks:
-    - name: Workers
+    - name: Replace the workers
       ansible.builtin.import_role:
         name: rabbitry.stack.celery_app
         tasks_from: replace_programs
@@ -46,7 +46,7 @@
   vars:
     wiring_app: "{{ rabbitry_plan.apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
   tasks:
-    - name: Beat and Flower
+    - name: Replace beat and Flower
       ansible.builtin.import_role:
         name: rabbitry.stack.celery_app
         tasks_from: replace_beat_and_flower

@@ -9,5 +9,5 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Beat
+    - name: Start beat
       ansible.builtin.import_tasks: tasks/scheduler.yml

@@ -9,5 +9,5 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Shells
+    - name: Put the tools on PATH
       ansible.builtin.import_tasks: tasks/shells.yml

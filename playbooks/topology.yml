@@ -14,7 +14,7 @@
   gather_facts: false
   become: false
   tasks:
-    - name: Accounts and queues of the broker
+    - name: Declare the broker's accounts and queues
       ansible.builtin.include_role:
         name: rabbitry.stack.rabbitmq
         tasks_from: declare_objects
@@ -25,7 +25,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Accounts and queues of the broker
+    - name: Declare the broker's accounts and queues
       ansible.builtin.import_role:
         name: rabbitry.stack.rabbitmq
         tasks_from: topology
@@ -35,7 +35,7 @@
   hosts: workers
   gather_facts: false
   tasks:
-    - name: Queues and exchanges of the broker
+    - name: Declare queues and exchanges in the managed broker
       ansible.builtin.include_tasks: tasks/declare_managed.yml
       when: rabbitry_plan.broker.is_managed
 

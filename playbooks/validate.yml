@@ -27,7 +27,7 @@
         rebuilds: "{{ rabbitry_rebuilds | default(false) }}"
         upgrades: "{{ rabbitry_upgrade | default(false) }}"
 
-    - name: Look at the hosts together
+    - name: Compare the hosts
       ansible.builtin.include_tasks: tasks/compare_hosts.yml
       when: ansible_play_hosts | length > 1 or rabbitry_upgrade | default(false) or rabbitry_without is defined
 

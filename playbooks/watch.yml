@@ -9,5 +9,5 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Watcher
+    - name: Start the watcher
       ansible.builtin.import_tasks: tasks/watch.yml

@@ -9,5 +9,5 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Workers
+    - name: Start the workers
       ansible.builtin.import_tasks: tasks/workers.yml

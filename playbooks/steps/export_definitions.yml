@@ -46,7 +46,7 @@
           failed_when: false
           when: wiring_contained
 
-        - name: Ask the broker again
+        - name: Ask the broker for its definitions again
           ansible.builtin.uri: *request
           register: export_second
           until: export_second.status | default(0) == 200

@@ -22,7 +22,7 @@
         tasks_from: take_earlier_report
       when: inventory_hostname in rabbitry_pairs
 
-    - name: Tell the other hosts
+    - name: Share the import's result with the other hosts
       ansible.builtin.import_tasks: ../tasks/group_by_import.yml
 
 - name: Fit the stack to the release

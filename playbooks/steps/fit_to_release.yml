@@ -20,7 +20,7 @@
         __celery_app_kept: "{{ rabbitry_app in rabbitry_plan.kept }}"
       when: rabbitry_refit.settings and group_names | intersect(['workers', 'scheduler', 'dashboard']) | length > 0
 
-    - name: Plan again with the application's settings
+    - name: Update the plan with the application's settings
       ansible.builtin.include_tasks: ../tasks/keep_plan.yml
       when: rabbitry_refit.settings
 

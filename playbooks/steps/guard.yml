@@ -10,7 +10,7 @@
       ansible.builtin.import_tasks: ../tasks/guard.yml
 
     # A playbook that looks at the host and takes over its passwords plans after that.
-    - name: Plan
+    - name: Make the plan
       when: not rabbitry_plans_later | default(false)
       block:
         - name: Check the model

@@ -27,7 +27,7 @@
       ansible.builtin.include_tasks: ../tasks/build_applications.yml
       when: rabbitry_refit.settings and 'celery_app' in ansible_facts.rabbitry.roles
 
-    - name: Plan again with the applications' settings
+    - name: Update the plan with the applications' settings
       ansible.builtin.include_tasks: ../tasks/keep_plan.yml
       when: rabbitry_refit.settings
 

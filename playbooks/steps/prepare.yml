@@ -27,7 +27,7 @@
   become: true
   any_errors_fatal: true
   tasks:
-    - name: Install what builds the applications
+    - name: Install the applications' system packages
       ansible.builtin.include_role:
         name: rabbitry.stack.celery_app
         tasks_from: packages
@@ -80,7 +80,7 @@
       ansible.builtin.include_tasks: ../tasks/build_applications.yml
       when: rabbitry_refit.settings and 'celery_app' in ansible_facts.rabbitry.roles
 
-    - name: Plan again with the applications' settings
+    - name: Update the plan with the applications' settings
       ansible.builtin.include_tasks: ../tasks/keep_plan.yml
       when: rabbitry_refit.settings
 

@@ -24,9 +24,9 @@
   vars:
     rabbitmq_wait: true
   tasks:
-    - name: Set the broker up in its turn
+    - name: Set the brokers up one after another
       block:
-        - name: Broker
+        - name: Set the broker up
           ansible.builtin.include_role:
             name: rabbitry.stack.rabbitmq
             rolespec_validate: false

@@ -34,9 +34,9 @@
   vars:
     redis_wait: true
   tasks:
-    - name: Set Redis up in its turn
+    - name: Set the Redis servers up one after another
       block:
-        - name: Redis
+        - name: Set Redis up
           ansible.builtin.include_role: *role
       rescue:
         - name: Name the hosts that were not changed

@@ -1,6 +1,6 @@
 # Runs the role backup on the host of the first broker, and on the hosts of the applications for their data directories.
 # The inventory comes first, so that the first backup has it; it may have changed although nothing on this host has to.
-- name: Backups
+- name: Set the daily backup up
   when: rabbitry_plan.backup.enabled
   block:
     - name: Give the host the inventory and the passwords

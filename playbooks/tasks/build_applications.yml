@@ -14,5 +14,5 @@
     __celery_app_kept: "{{ rabbitry_each_app.label in rabbitry_plan.kept }}"
     __celery_app_stays: "{{ rabbitry_each_app.label in ansible_facts.rabbitry.kept | default([]) }}"
 
-- name: Tell the other hosts
+- name: Share the import's result with the other hosts
   ansible.builtin.import_tasks: group_by_import.yml

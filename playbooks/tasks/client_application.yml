@@ -9,13 +9,13 @@
         tasks_from: client
         rolespec_validate: false
 
-    - name: Describe its workers and programs
+    - name: Describe the application's workers and programs
       ansible.builtin.include_role:
         name: rabbitry.stack.celery_worker
         tasks_from: contained
         rolespec_validate: false
 
-    - name: Describe its beat
+    - name: Describe the application's beat
       ansible.builtin.include_role:
         name: rabbitry.stack.celery_beat
         tasks_from: contained

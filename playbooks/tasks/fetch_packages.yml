@@ -1,7 +1,7 @@
 # Starts one package transaction for all roles of a host and does not wait for it, so that the application is built at the
 # same time. Each role later finds its packages installed, or waits for the transaction. Installed servers are not upgraded
 # here, because that would stop them on all hosts at once.
-- name: Start one transaction for all roles
+- name: Start the installation of the packages of all roles
   rabbitry.stack.packages:
     owner: site
     names: "{{ packages_names }}"

@@ -1,6 +1,6 @@
 # Ends a play that changes one host after another, and names the hosts that were not changed. For use in a `rescue`.
 ---
-- name: Go on with the next host
+- name: Stop the run, and name the hosts that were not changed
   ansible.builtin.fail:
     msg: >-
       {{ 'nothing was restarted on ' ~ next_hosts | join(', ') ~ ', whose turn was to come' if next_hosts

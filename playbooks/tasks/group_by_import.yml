@@ -1,5 +1,5 @@
 # What the import of an application has found on one host concerns all hosts, so their group gets a parent for it.
-- name: Group all hosts by what the import has found
+- name: Select all hosts for a new plan or a second import
   ansible.builtin.group_by:
     key: rabbitry_guarded
     parents: "{{ import_groups }}"

@@ -1,5 +1,5 @@
 # Fits the plan to what this run has found in the applications: their queues, limits and pools. The loop makes the plan once.
-- name: Plan again, and note what the applications' settings have changed
+- name: Update the plan, and note what the applications' settings have changed
   ansible.builtin.set_fact:
     rabbitry_refit: "{{ rabbitry_plan | rabbitry.stack.plan_differences(refit_plan) }}"
     rabbitry_plan: "{{ refit_plan }}"

@@ -12,7 +12,7 @@
   when: ansible_facts.rabbitry_needs_servers | default(false)
 
 # If a command fails, the running containers are not changed.
-- name: Commands of new images
+- name: Run the release commands of new images
   rabbitry.stack.container_commands:
     file: "{{ rabbitry_plan.containers.compose_file }}"
     env_file: "{{ rabbitry_plan.containers.directory }}/.env"
@@ -21,18 +21,18 @@
     record: "{{ rabbitry_plan.containers.directory }}/released.json"
     facts: {directory: "{{ stack_state_dir }}", apps: "{{ rabbitry_plan.apps }}"}
 
-- name: Plan again with the applications' settings
+- name: Update the plan with the applications' settings
   ansible.builtin.include_tasks: keep_plan.yml
   when: rabbitry_refit.settings | default(false)
 
-- name: Start everything
+- name: Start all containers
   rabbitry.stack.containers:
     file: "{{ rabbitry_plan.containers.compose_file }}"
     env_file: "{{ rabbitry_plan.containers.directory }}/.env"
     project: "{{ wiring_project }}"
 
 # This removes the former password, which no service uses any more.
-- name: Settings of the backend
+- name: Apply the settings of Redis
   ansible.builtin.include_role:
     name: rabbitry.stack.redis
     tasks_from: settings

@@ -27,20 +27,20 @@
     project: "{{ wiring_project }}"
     names: "{{ rabbitry_plan.containers.brokers + ['redis-server'] }}"
 
-- name: Accounts and queues of the broker
+- name: Declare the broker's accounts and queues
   ansible.builtin.include_role:
     name: rabbitry.stack.rabbitmq
     tasks_from: declare_objects
     rolespec_validate: false
 
-- name: Nodes and queues of the cluster
+- name: Join the cluster and add the missing members of quorum queues
   ansible.builtin.include_role:
     name: rabbitry.stack.rabbitmq
     tasks_from: join_cluster
     rolespec_validate: false
   when: rabbitry_plan.broker.is_clustered
 
-- name: Passwords of the backend
+- name: Make Redis accept the new and the former password
   ansible.builtin.include_role:
     name: rabbitry.stack.redis
     tasks_from: accept_former_password

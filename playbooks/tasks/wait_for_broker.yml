@@ -6,14 +6,14 @@
   # In check mode no service was started on a new host.
   when: not ansible_check_mode
 
-- name: Accounts and queues of the broker
+- name: Declare the broker's accounts and queues
   ansible.builtin.import_role:
     name: rabbitry.stack.rabbitmq
     tasks_from: declare_objects
   # A broker that was not restarted has them already.
   when: __rabbitmq_declared | default({}) is skipped
 
-- name: Nodes and queues of the cluster
+- name: Join the cluster and add the missing members of quorum queues
   ansible.builtin.import_role:
     name: rabbitry.stack.rabbitmq
     tasks_from: join_cluster
@@ -23,7 +23,7 @@
     - rabbitry_plan.broker.is_clustered and (groups.brokers | select('in', groups.rabbitry_rabbitmq) | first) == inventory_hostname
     - groups.brokers | intersect(rabbitry_without | default([])) | length == 0
 
-- name: Feature flags of the broker
+- name: Enable the broker's feature flags
   ansible.builtin.import_role:
     name: rabbitry.stack.rabbitmq
     tasks_from: feature_flags
