@@ -20,9 +20,10 @@ from rabbitry.contributing import (
     inventory_variables,
     module_arguments,
     ports,
+    role_defaults,
     settings,
 )
-from rabbitry.contributing.settings import INTERNAL
+from rabbitry.contributing.role_defaults import Variable, is_internal, meaning
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import ROOT
@@ -47,7 +48,7 @@ Amazon Linux 2023 is checked like RHEL 9, but gets RHEL 10's package names. None
 Under WSL, the entry for the installed Linux distribution applies. WSL shuts down soon after you close its
 last terminal, which also stops the workers, beat, alerts and daily backups.
 """
-INTERNAL_HEAD = "### Internal variables\n\nRabbitry's own playbooks set these. Leave them out of your play."
+INTERNAL_NOTE = "Internal variables are at the end of [defaults/main.yml](defaults/main.yml)."
 HEAD = "| Variable | Type | Default | What it is |\n| --- | --- | --- | --- |"
 
 
@@ -59,9 +60,10 @@ def render(check: bool = False, root: Path = ROOT) -> int:
     texts = outdated(root)
     for path, text in texts.items():
         if not check:
+            path.parent.mkdir(exist_ok=True)
             path.write_text(text, encoding="utf-8")
         report.line(f"{'outdated' if check else 'written'}: {path.relative_to(root)}")
-    # Pages and the roles' table are made from a role's files.
+    # Pages, defaults and the roles' table are made from a role's specification.
     if not check and any(path.name == "argument_specs.yml" for path in texts):
         return render(check, root)
     return 1 if check and texts else 0
@@ -83,7 +85,8 @@ def outdated(root: Path = ROOT) -> dict[Path, str]:
             filters.pages(root)
             | module_arguments.files(root)
             | settings.files(root)
-            | settings.role_files(root)
+            | settings.role_specs(root)
+            | role_defaults.files(root)
         )
     if (root / ports.PAGE).exists():
         wanted[root / ports.PAGE] = _with_block(root / ports.PAGE, ports.table())
@@ -92,14 +95,12 @@ def outdated(root: Path = ROOT) -> dict[Path, str]:
     }
 
 
-def block(options: Mapping[str, Mapping[str, Any]], examples: str = "") -> str:
-    """The tables of a role's variables: first those that its `examples` set, and the internal ones apart."""
+def block(options: Mapping[str, Variable], examples: str = "") -> str:
+    """The table of a role's variables: first those that its `examples` set, and no internal ones."""
     shown = set(re.findall(r"^ *(\w+):", examples, re.M))
     ordered = dict(sorted(options.items(), key=lambda item: item[0] not in shown))
-    rows = _rows(ordered, "")
-    internal = [row.replace(f"| {INTERNAL}", "| ") for row in rows if f"| {INTERNAL}" in row]
-    table = "\n".join([HEAD, *(row for row in rows if f"| {INTERNAL}" not in row)])
-    return "\n".join([table, "", INTERNAL_HEAD, "", HEAD, *internal]) if internal else table
+    note = ["", INTERNAL_NOTE] if any(map(is_internal, options.values())) else []
+    return "\n".join([HEAD, *_rows(ordered, ""), *note])
 
 
 def releases(table: Mapping[str, Any]) -> str:
@@ -168,19 +169,22 @@ def _with_block(page: Path, text: str) -> str:
     return f"{before}{START}\n{text}\n{END}{rest.partition(END)[2]}"
 
 
-def _rows(options: Mapping[str, Mapping[str, Any]], above: str) -> list[str]:
+def _rows(options: Mapping[str, Variable], above: str) -> list[str]:
     rows = []
     for name, option in options.items():
+        if is_internal(option):
+            continue
         kind = option.get("type", "str")
         if elements := option.get("elements"):
             kind = f"{kind} of {elements}"
         shown = f"{above}`{name}`"
-        rows.append(f"| {shown} | {kind} | {_default(option)} | {_meaning(option)} |")
+        cells = (shown, kind, _default(option), meaning(option))
+        rows.append("| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |")
         rows += _rows(option.get("options", {}), f"{shown} / ")
     return rows
 
 
-def _default(option: Mapping[str, Any]) -> str:
+def _default(option: Variable) -> str:
     if option.get("required"):
         return "required"
     if "default" not in option:
@@ -188,15 +192,7 @@ def _default(option: Mapping[str, Any]) -> str:
     text = (
         yaml.safe_dump(option["default"], default_flow_style=True, width=10_000).removesuffix("...\n").strip()
     )
-    return "`" + text.replace("|", "\\|") + "`"
-
-
-def _meaning(option: Mapping[str, Any]) -> str:
-    described = option.get("description", "")
-    text = described if isinstance(described, str) else " ".join(described)
-    if choices := option.get("choices"):
-        text += f" One of {', '.join(f'`{choice}`' for choice in choices)}."
-    return " ".join(text.split()).replace("|", "\\|")
+    return f"`{text}`"
 
 
 PAGE = f"{FOLDER}/README.md"

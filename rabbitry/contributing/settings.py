@@ -12,7 +12,7 @@ import yaml
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import role_options
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.application_roles import ApplicationRoles
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.make import Plan
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import APP_KEYS, DECISIONS
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import APP_KEYS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_types import App
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.option import MODEL, Option
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.setting import Setting
@@ -38,9 +38,17 @@ TABLE_HEAD = """\
 # Hands the settings and the plan to the roles; an inventory may override any of these variables.
 # Written by `./inv render` from wiring.yml, and from the names that the roles' variables share with the plan.
 """
-ROLE_SPECS, ROLE_DEFAULTS = "roles/celery_app/meta/argument_specs.yml", "roles/celery_app/defaults/main.yml"
+ROLE_SPECS = "roles/celery_app/meta/argument_specs.yml"
 ROLE_HEAD = "# `./inv render` writes the rest of this file from plugins/plugin_utils/schema/.\n"
-OVERRIDDEN = "# A stack overrides this with "
+# In a role's specification, this comment puts the variables below it under one title of the role's defaults.
+SUBJECT = "## "
+# The subjects of the settings that the role celery_app has; any other setting comes under RELEASES.
+RELEASES = "Releases"
+SUBJECTS = {
+    **dict.fromkeys(("constraints", "groups", "extras", "python_mirror", "packages"), "Python and packages"),
+    **dict.fromkeys(("user_groups", "public"), "Account and directories"),
+    **dict.fromkeys(("task_outcomes", "keep_failed_arguments"), "Task logs and outcomes"),
+}
 COPIED = "  # `./inv render` copies from plugins/plugin_utils/schema/: "
 # The description of a role's variable begins with this word if only Rabbitry's own playbooks set it.
 INTERNAL = "Internal. "
@@ -52,52 +60,31 @@ def files(root: Path) -> dict[Path, str]:
     return {root / MODEL: defaults(), root / TYPES: types(), root / TABLE: table(root)}
 
 
-def role_files(root: Path) -> dict[Path, str]:
-    """Return the defaults and the argument specs of all roles, with what the settings add to them.
+def role_specs(root: Path) -> dict[Path, str]:
+    """Return the argument specs of all roles, with what the settings add to them.
 
     Those of celery_app end with its settings. A line that ends with COPIED and a setting's name gets that
-    setting's default. Above each default that table.yml overrides, a comment says what sets it in a stack.
+    setting's default.
     """
-    paths = (*root.glob("roles/*/defaults/main.yml"), *root.glob("roles/*/meta/argument_specs.yml"))
-    texts = {path: path.read_text("utf-8") for path in sorted(paths)}
-    own = {f"celery_app_{key}": setting for key, setting in APP_KEYS.items() if setting.in_role}
-    specs = ROLE_HEAD + as_yaml({name: _role_spec(setting) for name, setting in own.items()})
-    ends = {
-        root / ROLE_SPECS: textwrap.indent(specs, " " * 6),
-        root / ROLE_DEFAULTS: ROLE_HEAD + as_yaml({name: setting.default for name, setting in own.items()}),
-    }
-    texts |= {path: texts[path].partition(ROLE_HEAD)[0].rstrip(" ") + end for path, end in ends.items()}
-    entries = yaml.safe_load(table(root))
-    return {path: "".join(role_lines(text, entries)) for path, text in texts.items()}
+    texts = {path: path.read_text("utf-8") for path in sorted(root.glob("roles/*/meta/argument_specs.yml"))}
+    subjects: dict[str, dict[str, object]] = {}
+    for key, setting in APP_KEYS.items():
+        if setting.in_role:
+            subjects.setdefault(SUBJECTS.get(key, RELEASES), {})[f"celery_app_{key}"] = _role_spec(setting)
+    end = ROLE_HEAD + "\n".join(f"{SUBJECT}{title}\n{as_yaml(specs)}" for title, specs in subjects.items())
+    by_hand = texts[root / ROLE_SPECS].partition(ROLE_HEAD)[0].rstrip(" ")
+    texts[root / ROLE_SPECS] = by_hand + textwrap.indent(end, " " * 6)
+    return {path: "".join(map(with_copy, text.splitlines(keepends=True))) for path, text in texts.items()}
 
 
-def role_lines(text: str, entries: Mapping[str, str]) -> Iterator[str]:
-    """Yield the lines of a role's file, with current copies and comments; `entries` are table.yml's."""
-    for line in text.splitlines(keepends=True):
-        name, copied = line.partition(":")[0], line.partition(COPIED)[2].strip()
-        if name in entries:
-            yield f"{OVERRIDDEN}{_origin(entries[name])}.\n"
-        if copied:
-            variable, _, key = copied.partition(".")
-            option = (STACK[variable].options or {})[key] if key else STACK[variable]
-            yield f"{name}: {json.dumps(option.default)}{COPIED}{copied}\n"
-        elif not line.startswith(OVERRIDDEN):
-            yield line
-
-
-def _origin(template: str) -> str:
-    """Say where an entry of table.yml gets its value."""
-    match template.strip("{ }").split("."):
-        case [name] if name in STACK:
-            return f"the setting `{name}`"
-        case ["wiring_app", key] if key in DECISIONS:
-            return f"the setting `{DECISIONS[key]}`"
-        case ["wiring_app", key]:
-            return f"the application's `{key}`, from plugins/plugin_utils/stack/apps.py and fitting.py"
-        case ["rabbitry_plan" | "wiring_app_roles", part, key]:
-            module = (get_type_hints(Plan) | get_type_hints(ApplicationRoles))[part].__module__
-            return f"`{key}` of {part} in plugins/plugin_utils/plan/{module.rpartition('.')[2]}.py"
-    return f"its line in {WIRING}"
+def with_copy(line: str) -> str:
+    """Return a line of a role's specs, with the current default of the setting that it names after COPIED."""
+    copied = line.partition(COPIED)[2].strip()
+    if not copied:
+        return line
+    variable, _, key = copied.partition(".")
+    option = (STACK[variable].options or {})[key] if key else STACK[variable]
+    return f"{line.partition(':')[0]}: {json.dumps(option.default)}{COPIED}{copied}\n"
 
 
 def sentences(setting: Setting) -> str:
@@ -110,12 +97,12 @@ def defaults() -> str:
     text = DEFAULTS_HEAD
     for chapter in CHAPTERS:
         text += f"\n## {chapter.title}\n"
-        text += f"{_comment(chapter.introduction)}\n" if chapter.introduction else ""
+        text += f"{comment(chapter.introduction)}\n" if chapter.introduction else ""
         for name, setting in chapter.settings.items():
             choices = ", ".join(f"`{choice}`" for choice in setting.choices)
-            text += _comment(sentences(setting) + (f" One of {choices}." if setting.choices[1:] else ""))
+            text += comment(sentences(setting) + (f" One of {choices}." if setting.choices[1:] else ""))
             keys = {key: one.default for key, one in (setting.options or {}).items() if one.default}
-            text += _comment(f"Defaults of its keys: {json.dumps(keys)}") if keys else ""
+            text += comment(f"Defaults of its keys: {json.dumps(keys)}") if keys else ""
             text += as_yaml({name: setting.default})
     return text
 
@@ -207,7 +194,8 @@ def _type(option: Option) -> str:
     return option.shape or PYTHON_TYPES.get(option.type, option.type)
 
 
-def _comment(text: str) -> str:
+def comment(text: str) -> str:
+    """Return a text as the lines of a YAML comment."""
     lines = textwrap.wrap(text, WIDTH, break_long_words=False, break_on_hyphens=False)
     return "".join(f"# {line}\n" for line in lines)
 

@@ -7,12 +7,14 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.system import oldest_supported_systems
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import EXPECTED, TESTED, support
 
 from rabbitry.contributing import render
 from tests.support import repository
 from tests.support.repository import ROOT, load, options, roles, text
+from tests.support.role_pages import examples, results
 
 # A role's vocabulary: its own variables, and words that say what runs elsewhere.
 FOREIGN = re.compile(r"\b(?:stack_(?!(?:settings|django)\b)\w+|wiring_\w+|hostvars|groups\[)")
@@ -34,10 +36,10 @@ def yaml_of(role: str, *folders: str) -> list[Path]:
 
 
 @pytest.mark.parametrize("role", roles())
-def test_defaults_and_spec_have_the_same_names_in_the_same_order(role: str) -> None:
+def test_defaults_and_spec_have_the_same_names(role: str) -> None:
     defaults = load(f"roles/{role}/defaults/main.yml")
     wanted = [name for name, option in options(role).items() if not option.get("required")]
-    assert list(defaults) == wanted
+    assert sorted(defaults) == sorted(wanted)
 
 
 @pytest.mark.parametrize("role", roles())
@@ -52,7 +54,14 @@ def test_every_option_is_described(role: str) -> None:
     assert [name for name, option in options(role).items() if not option.get("description")] == []
 
 
-def test_readme_tables_are_current() -> None:
+@pytest.mark.parametrize("role", roles())
+def test_a_length_of_time_names_its_unit(role: str) -> None:
+    timed = re.compile(r"_(timeout|after|seconds|deadline|ticktime|time_limit|longest_task)$")
+    described = {name: one["description"] for name, one in options(role).items() if timed.search(name)}
+    assert [name for name, said in described.items() if "seconds" not in said.lower()] == []
+
+
+def test_readme_tables_and_defaults_are_current() -> None:
     stale = [str(path.relative_to(ROOT)) for path in render.outdated()]
     assert stale == [], "run ./inv render"
 
@@ -110,16 +119,42 @@ def test_on_a_mac_files_may_have_the_group_of_their_directory(role: str) -> None
 
 
 @pytest.mark.parametrize("role", roles())
-def test_readme_begins_with_a_play_that_has_all_that_the_role_needs(role: str) -> None:
-    readme = text(f"roles/{role}/README.md")
-    (play,) = yaml.safe_load(readme.split("```yaml\n")[1].split("```")[0])
-    used = [name.removeprefix("rabbitry.stack.") for name in play["roles"]]
-    assert role in used and readme.index("```yaml") < 500
-    known = {name for one in used for name in options(one)}
-    assert sorted(set(play.get("vars", {})) - known) == []
-    needed = {name for name, option in options(role).items() if option.get("required")}
-    assert sorted(needed - set(play.get("vars", {}))) == []
-    assert ("celery_app" in used) == ({"celery_app_source", "celery_app_module"} <= set(play.get("vars", {})))
+def test_readme_begins_with_the_results_and_a_short_play(role: str) -> None:
+    assert list(results(role)) == ["packages", "files", "services"]
+    assert text(f"roles/{role}/README.md").splitlines().index("```yaml") <= 10
+    first = examples(role)[0]
+    assert len(first.splitlines()) <= 10
+    assert f"rabbitry.stack.{role}" in yaml.safe_load(first)[0]["roles"]
+
+
+def refusals(used: list[str], variables: dict[str, object]) -> list[str]:
+    """What Ansible's check of the arguments of the roles `used` says against `variables`."""
+    specs = {name: option for role in used for name, option in options(role).items()}
+    return ArgumentSpecValidator(specs).validate(variables).error_messages
+
+
+@pytest.mark.parametrize("role", roles())
+def test_the_examples_of_a_readme_pass_the_specs_of_their_roles(role: str) -> None:
+    for example in map(yaml.safe_load, examples(role)):
+        (play,) = example if isinstance(example, list) else [{"roles": [role], "vars": example}]
+        used = [name.removeprefix("rabbitry.stack.") for name in play["roles"]]
+        variables = play.get("vars", {})
+        assert refusals(used, variables) == []
+        assert ("celery_app" in used) == ({"celery_app_source", "celery_app_module"} <= set(variables))
+
+
+@pytest.mark.parametrize(
+    ("role", "variables"),
+    [
+        ("redis", {"redis_pasword": "x"}),
+        ("redis", {"redis_port": "high"}),
+        ("redis", {"redis_package": "keydb"}),
+        ("rabbitmq", {"rabbitmq_users": [{"name": "shop"}]}),
+        ("monitoring", {}),
+    ],
+)
+def test_a_wrong_example_would_be_refused(role: str, variables: dict[str, object]) -> None:
+    assert len(refusals([role], variables)) == 1
 
 
 @pytest.mark.parametrize("role", roles())

@@ -83,11 +83,15 @@ def test_no_role_repeats_the_default_of_a_setting_by_hand() -> None:
     settings = {name: STACK.get(DECISIONS.get(source, source)) for name, source in table.items()}
     repeated = []
     for role in roles():
-        defaults = text(f"roles/{role}/defaults/main.yml").partition(ROLE_HEAD)[0]
-        assert defaults.count(COPIED) == text(f"roles/{role}/meta/argument_specs.yml").count(COPIED), role
-        by_hand = yaml.safe_load("\n".join(line for line in defaults.splitlines() if COPIED not in line))
-        repeated += [name for name in by_hand if (one := settings.get(name)) and one.default == by_hand[name]]
-    assert repeated == [], f"end each line, and that in the specs, with:{COPIED}SETTING"
+        specs = text(f"roles/{role}/meta/argument_specs.yml").partition(ROLE_HEAD)[0]
+        by_hand = yaml.safe_load("\n".join(line for line in specs.splitlines() if COPIED not in line))
+        defaults = load(f"roles/{role}/defaults/main.yml")
+        repeated += [
+            name
+            for name, option in by_hand["argument_specs"]["main"]["options"].items()
+            if "default" in option and (one := settings.get(name)) and one.default == defaults[name]
+        ]
+    assert repeated == [], f"end the line of each default with:{COPIED}SETTING"
 
 
 def test_another_clone_of_the_stack_finds_nothing_to_change() -> None:

@@ -1,42 +1,82 @@
-# A stack overrides this with the setting `stack_flower_enabled`.
-flower_enabled: true  # `./inv render` copies from plugins/plugin_utils/schema/: stack_flower_enabled
-# A stack overrides this with the application's `name`, from plugins/plugin_utils/stack/apps.py and fitting.py.
-flower_app: ""
-# A stack overrides this with the application's `home`, from plugins/plugin_utils/stack/apps.py and fitting.py.
-flower_home: "{{ __flower_layout.home ~ ('/apps/' ~ flower_app if flower_app else '') }}"
-# A stack overrides this with `user` of celery_app in plugins/plugin_utils/plan/application_roles.py.
-flower_user: "{{ __flower_layout.user or 'celery' ~ __flower_suffix }}"
-# A stack overrides this with `group` of celery_app in plugins/plugin_utils/plan/application_roles.py.
-flower_group: "{{ __flower_layout.group or 'celery' ~ __flower_suffix }}"
-# A stack overrides this with the setting `stack_app_module`.
-flower_module: "{{ __flower_installed.applications[flower_app].module | default('sample') }}"
-flower_environment_file: "{{ __flower_layout.configuration }}/celery{{ __flower_suffix }}.env"
-# A stack overrides this with `bind` of flower in plugins/plugin_utils/plan/application_roles.py.
-flower_bind: "127.0.0.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_bind
-# A stack overrides this with the setting `stack_flower_port`.
-flower_port: 5555  # `./inv render` copies from plugins/plugin_utils/schema/: stack_flower_port
-# A stack overrides this with `reach` of flower in plugins/plugin_utils/plan/application_roles.py.
-flower_reach: ""
-# A stack overrides this with the setting `stack_flower_url_prefix`.
-flower_url_prefix: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_flower_url_prefix
-# A stack overrides this with `task_events` of flower in plugins/plugin_utils/plan/application_roles.py.
+# The variables of the role flower, which your play may set.
+# `./inv render` writes this file from meta/argument_specs.yml, and keeps only the values that are templates.
+# In a stack, the variables that plugins/plugin_utils/plan/table.yml lists get their values from the
+# `stack_*` settings, which docs/reference/variables.md explains.
+
+## Flower
+
+# Whether Flower runs. If false, its service is removed.
+flower_enabled: true
+
+# Whether Flower makes all workers send task events. Without them it shows no tasks.
 flower_task_events: true
-# A stack overrides this with `certificate` of flower in plugins/plugin_utils/plan/application_roles.py.
-flower_certificate: {}
-# A stack overrides this with the setting `stack_flower_user`.
-flower_user_name: "flower"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_flower_user
-# A stack overrides this with `password` of flower in plugins/plugin_utils/plan/application_roles.py.
-flower_password: ""
-# A stack overrides this with `flower_metrics_login` of ports in plugins/plugin_utils/plan/ports.py.
-flower_metrics_login: false
+
+# Whether Flower keeps its list of tasks across restarts.
 flower_persist: true
-# A stack overrides this with `broker_api` of flower in plugins/plugin_utils/plan/application_roles.py.
-flower_broker_api: ""
-# A stack overrides this with `broker_api_user` of flower in plugins/plugin_utils/plan/application_roles.py.
-flower_broker_api_user: ""
-# A stack overrides this with `broker_api_password` of flower in plugins/plugin_utils/plan/application_roles.py.
-flower_broker_api_password: ""
-# A stack overrides this with `ca_file` of flower in plugins/plugin_utils/plan/application_roles.py.
-flower_ca_file: ""
-# A stack overrides this with `wait_for` of flower in plugins/plugin_utils/plan/application_roles.py.
+
+# Addresses, as `host:port`, that must accept connections before Flower starts.
 flower_wait_for: []
+
+## Login
+
+# User name for Flower's login.
+flower_user_name: flower
+
+# Password for Flower's login, in ASCII. You must set it.
+flower_password: ""
+
+# Whether `/metrics`, which shows the names of tasks and workers, needs the login too.
+flower_metrics_login: false
+
+## Network
+
+# IP address on which Flower listens. Whoever logs in can run tasks, so keep it on loopback or use TLS.
+flower_bind: 127.0.0.1
+
+# TCP port on which Flower listens.
+flower_port: 5555
+
+# URL path of Flower behind a proxy, such as `/flower`; empty for `/`.
+flower_url_prefix: ""
+
+# TLS certificate, as the PEM texts `certificate`, `key` and `ca`; empty for plain HTTP. Renewing it needs no restart.
+flower_certificate: {}
+
+## Queue lengths
+
+# URL of RabbitMQ's management API, such as `http://127.0.0.1:15672/api/`; empty shows no queue lengths.
+flower_broker_api: ""
+
+# RabbitMQ user for `flower_broker_api`, with the tag monitoring.
+flower_broker_api_user: ""
+
+# Password of `flower_broker_api_user`.
+flower_broker_api_password: ""
+
+# File on the host with the CA certificates for `flower_broker_api`; empty for the system's.
+flower_ca_file: ""
+
+## The application, as the role celery_app has set it up
+
+# The application's `celery_app_name`; empty for a host's only application.
+flower_app: ""
+
+# Module of the Celery application, as for `celery -A`; by default the one that celery_app has installed.
+flower_module: "{{ __flower_installed.applications[flower_app].module | default('sample') }}"
+
+# The application's directory, `celery_app_home`. Usually `/opt/rabbitry`.
+flower_home: "{{ __flower_layout.home ~ ('/apps/' ~ flower_app if flower_app else '') }}"
+
+# Unix account that Flower runs as. Usually `celery`.
+flower_user: "{{ __flower_layout.user or 'celery' ~ __flower_suffix }}"
+
+# Unix group of that account. Usually `celery`.
+flower_group: "{{ __flower_layout.group or 'celery' ~ __flower_suffix }}"
+
+# File with the application's environment variables. Usually `/etc/rabbitry/celery.env`.
+flower_environment_file: "{{ __flower_layout.configuration }}/celery{{ __flower_suffix }}.env"
+
+## Internal: only Rabbitry's own playbooks set these
+
+# Address at which the role connects to Flower, such as the name in its certificate; empty for `flower_bind`.
+flower_reach: ""

@@ -1,116 +1,204 @@
----
-# Every variable of this role, in the order of meta/argument_specs.yml.
-# A stack overrides this with the setting `stack_rabbitmq_source`.
-rabbitmq_package_source: "distribution"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_source
-# No default: RabbitMQ's page docs/install-debian (docs/install-rpm) names its mirrors, a company's serves as well.
-# A stack overrides this with the setting `stack_rabbitmq_vendor_url`.
-rabbitmq_vendor_url: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_url
-# A matched pair.
-# A stack overrides this with the setting `stack_rabbitmq_vendor_version`.
-rabbitmq_vendor_version: "4.4.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_version
-# A stack overrides this with the setting `stack_rabbitmq_vendor_erlang_version`.
-rabbitmq_vendor_erlang_version: "27.3.4"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_erlang_version
-# Empty: RabbitMQ's release signing key, which comes with the role.
-# A stack overrides this with the setting `stack_rabbitmq_vendor_key`.
-rabbitmq_vendor_key: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_key
-# A stack overrides this with `bind` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_bind: "127.0.0.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_bind
-# A stack overrides this with `port` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_port: 5672  # `./inv render` copies from plugins/plugin_utils/schema/: stack_amqp_port
-# A stack overrides this with `management_port` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_management_port: 15672  # `./inv render` copies from plugins/plugin_utils/schema/: stack_management_port
-# Whether these two ports speak TLS. Further ones that do can stand beside plain ones; 0 is none.
-# A stack overrides this with `tls` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_tls: false
-# A stack overrides this with `tls_port` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_tls_port: 0
-# A stack overrides this with `management_tls_port` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_management_tls_port: 0
-# A stack overrides this with `certificate` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_certificate: {}
-# Not the host's name: a renamed host would look for its data under another name.
-# A stack overrides this with `node_name` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_node_name: rabbit@localhost
-# A stack overrides this with `rabbitmq_distribution_bind` of ports in plugins/plugin_utils/plan/ports.py.
-rabbitmq_distribution_bind: 127.0.0.1
-rabbitmq_distribution_port: 25672
-# A stack overrides this with `rabbitmq_metrics_bind` of ports in plugins/plugin_utils/plan/ports.py.
-rabbitmq_metrics_bind: ""
-# A stack overrides this with `rabbitmq_anonymous_login` of ports in plugins/plugin_utils/plan/ports.py.
-rabbitmq_anonymous_login: true
-# A stack overrides this with `guest_only_on_loopback` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_guest_only_on_loopback: true
-# Names of all nodes of a cluster; empty: one node.
-# A stack overrides this with `cluster_nodes` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_cluster_nodes: []
-# A stack overrides this with the setting `stack_cluster_tls`.
-rabbitmq_cluster_tls: false  # `./inv render` copies from plugins/plugin_utils/schema/: stack_cluster_tls
-# A stack overrides this with `cookie` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_cookie: ""
-rabbitmq_replace_cookie: false
-rabbitmq_net_ticktime: 8
-# A stack overrides this with the setting `stack_quorum_group_size`.
-rabbitmq_quorum_group_size: 0  # `./inv render` copies from plugins/plugin_utils/schema/: stack_quorum_group_size
-# A stack overrides this with its line in plugins/plugin_utils/plan/wiring.yml.
-rabbitmq_former_node: ""
-# Empty: where the platform's package has them.
-rabbitmq_data_dir: ""
-rabbitmq_log_dir: ""
-# A stack overrides this with the setting `stack_open_files`.
-rabbitmq_open_files: 65536  # `./inv render` copies from plugins/plugin_utils/schema/: stack_open_files
-# Only for the role alone. A stack normally has a year, which plugins/plugin_utils/stack/fitting.py decides.
-# A stack overrides this with `consumer_timeout` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_consumer_timeout: 1800
-# A stack overrides this with `tcp_keepalive` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_tcp_keepalive: false
-# A stack overrides this with `memory_high_watermark` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_memory_high_watermark: "0.4"
-# A stack overrides this with the setting `stack_disk_free_limit`.
-rabbitmq_disk_free_limit: 500MB
-rabbitmq_log_level: info
-# A stack overrides this with `plugins` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_plugins:
-  - rabbitmq_management
-# A stack overrides this with `deprecated_features` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_deprecated_features: []
-rabbitmq_settings: {}
-# A stack overrides this with the setting `stack_admin_user`.
-rabbitmq_admin_user: ""
-# A stack overrides this with `vhosts` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
+# The variables of the role rabbitmq, which your play may set.
+# `./inv render` writes this file from meta/argument_specs.yml, and keeps only the values that are templates.
+# In a stack, the variables that plugins/plugin_utils/plan/table.yml lists get their values from the
+# `stack_*` settings, which docs/reference/variables.md explains.
+
+## Virtual hosts, users and queues
+
+# Virtual hosts to create. README.md explains the keys of an entry: name, default_queue_type, may_keep_type, limits.
 rabbitmq_vhosts: []
-# A stack overrides this with `users` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
+
+# Users to create. The user `guest` is removed unless you list it. README.md explains the keys of an entry: name, password, tags,
+# permissions, topic_permissions, limits.
 rabbitmq_users: []
-# A stack overrides this with `exchanges` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
+
+# Name of an administrator in `rabbitmq_users`. Needed to prune, to replace a queue and to restart a cluster node by node.
+rabbitmq_admin_user: ""
+
+# Exchanges to declare, with the keys of RabbitMQ's definitions file.
 rabbitmq_exchanges: []
-# A stack overrides this with `queues` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
+
+# Queues to declare, with the keys of RabbitMQ's definitions file.
 rabbitmq_queues: []
-# A stack overrides this with `bindings` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
+
+# Bindings to declare, with the keys of RabbitMQ's definitions file.
 rabbitmq_bindings: []
-# A stack overrides this with `client_bindings` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_client_bindings: []
-# A stack overrides this with `policies` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
+
+# Policies to set, with the keys of RabbitMQ's definitions file.
 rabbitmq_policies: []
-# A stack overrides this with `operator_policies` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
+
+# Operator policies, which cap what users' policies may set. They have the keys of a policy.
 rabbitmq_operator_policies: []
-# A stack overrides this with `parameters` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
+
+# Runtime parameters, such as shovels and federation upstreams, each with `vhost`, `component`, `name` and `value`.
 rabbitmq_parameters: []
-# A stack overrides this with the setting `stack_prune`.
+
+# Whether a permission, policy or parameter is deleted when you take it out of these lists. A stack deletes it only with
+# `stack_prune`.
 rabbitmq_remove_unlisted: true
-# A stack overrides this with the setting `stack_prune`.
-rabbitmq_prune: false  # `./inv render` copies from plugins/plugin_utils/schema/: stack_prune
-rabbitmq_start_timeout: 120
-# A stack overrides this with `reach` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_reach: ""
-# A stack overrides this with `ctl` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_ctl: ""
-# A stack overrides this with `ledger_dir` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
-rabbitmq_ledger_dir: ""
-rabbitmq_wait: true
-# A stack overrides this with its line in plugins/plugin_utils/plan/wiring.yml.
-rabbitmq_aside: ""
-# A stack overrides this with `newer_packages` of rabbitmq in plugins/plugin_utils/plan/server_roles.py.
+
+# Whether all unlisted objects are deleted. A queue with messages or consumers stays, as does a virtual host with such a queue or
+# with clients.
+rabbitmq_prune: false
+
+## Packages
+
+# Whether the packages come from the distribution or from the RabbitMQ team. A broker with data can move only to `vendor`, and only
+# if that version opens its data. One of `distribution`, `vendor`.
+rabbitmq_package_source: distribution
+
+# Base URL of the RabbitMQ team's repositories or of a mirror, without a login. Needed for `vendor`; RabbitMQ's installation guide
+# lists mirrors.
+rabbitmq_vendor_url: ""
+
+# Version of RabbitMQ to install from `vendor`, with or without the package's revision.
+rabbitmq_vendor_version: 4.4.1
+
+# Version of Erlang to install from `vendor`. One that this RabbitMQ does not support is refused.
+rabbitmq_vendor_erlang_version: 27.3.4
+
+# File on the machine that runs Ansible with the repositories' armoured public key; empty for RabbitMQ's signing key, which the role
+# includes.
+rabbitmq_vendor_key: ""
+
+# Installed packages to upgrade, each as `name=version`. The node is stopped for the upgrade.
 rabbitmq_newer_packages: []
-# A stack overrides this with its line in plugins/plugin_utils/plan/wiring.yml.
+
+## Network
+
+# IP address on which AMQP and the management API listen.
+rabbitmq_bind: 127.0.0.1
+
+# TCP port for AMQP clients.
+rabbitmq_port: 5672
+
+# TCP port of the management API and web interface.
+rabbitmq_management_port: 15672
+
+# IP address, or on Linux a host name, on which the Prometheus plugin listens; empty for `rabbitmq_bind`.
+rabbitmq_metrics_bind: ""
+
+# Whether RabbitMQ 4 offers the mechanism ANONYMOUS, which logs a client in as `guest` if that user exists.
+rabbitmq_anonymous_login: true
+
+# Whether the broker uses TCP keepalive to notice dead clients that send no heartbeats.
+rabbitmq_tcp_keepalive: false
+
+## TLS
+
+# Whether `rabbitmq_port` and `rabbitmq_management_port` use TLS. Needs `rabbitmq_certificate`.
+rabbitmq_tls: false
+
+# A second AMQP port with TLS, beside a plain `rabbitmq_port`; 0 for none.
+rabbitmq_tls_port: 0
+
+# A second management port with TLS, beside a plain `rabbitmq_management_port`; 0 for none.
+rabbitmq_management_tls_port: 0
+
+# The server's TLS certificate, as the PEM texts `certificate`, `key` and `ca`. Renewing it needs no restart.
+rabbitmq_certificate: {}
+
+## Limits
+
+# Seconds that a consumer may leave a message unacknowledged. Set more than your longest task takes; a stack normally sets a year.
+rabbitmq_consumer_timeout: 1800
+
+# Memory use above which publishers are blocked, as a fraction of the host's memory or as a size such as `2GB`.
+rabbitmq_memory_high_watermark: '0.4'
+
+# Free disk space below which publishers are blocked, as a size or as a multiple of the host's memory such as `1.5`. A stack has a
+# lower default.
+rabbitmq_disk_free_limit: 500MB
+
+# Most files that RabbitMQ may have open. Each connection needs one.
+rabbitmq_open_files: 65536
+
+# Seconds to wait for RabbitMQ to start.
+rabbitmq_start_timeout: 120
+
+## Data and logs
+
+# Directory of the node's data; empty for the package's, such as `/var/lib/rabbitmq/mnesia`. The role refuses a change that would
+# leave data behind.
+rabbitmq_data_dir: ""
+
+# Directory of the log files; empty for the package's, such as `/var/log/rabbitmq`.
+rabbitmq_log_dir: ""
+
+# Lowest level that is logged. One of `debug`, `info`, `warning`, `error`.
+rabbitmq_log_level: info
+
+## Plugins and further settings
+
+# Plugins to enable. All others are disabled.
+rabbitmq_plugins: [rabbitmq_management]
+
+# Deprecated features to permit, from RabbitMQ 3.13 on. Celery before 5.7 needs `transient_nonexcl_queues` and `global_qos`.
+rabbitmq_deprecated_features: []
+
+# Further settings of rabbitmq.conf, such as `{heartbeat: 30}`.
+rabbitmq_settings: {}
+
+## Node and cluster
+
+# Erlang node name. RabbitMQ stores its data under this name, so the default does not depend on the host's name.
+rabbitmq_node_name: rabbit@localhost
+
+# IPv4 address, or on Linux a host name that is resolved at each start, on which the node and epmd listen for other nodes and
+# `rabbitmqctl`.
+rabbitmq_distribution_bind: 127.0.0.1
+
+# TCP port on which the node listens for other nodes and `rabbitmqctl`.
+rabbitmq_distribution_port: 25672
+
+# Names of all nodes of the cluster, the same list on each; empty for a single node.
+rabbitmq_cluster_nodes: []
+
+# Whether the nodes use TLS with each other, with `rabbitmq_certificate`. Stop all nodes before you change this.
+rabbitmq_cluster_tls: false
+
+# Erlang cookie, the secret that all nodes of a cluster share; empty keeps the node's current one.
+rabbitmq_cookie: ""
+
+# Whether to overwrite a different cookie on a node with data, whose old cluster is gone. The data is kept only under the same node
+# name.
+rabbitmq_replace_cookie: false
+
+# Seconds, roughly, after which the cluster considers a silent node down.
+rabbitmq_net_ticktime: 8
+
+# Number of nodes with a copy of each quorum queue. 0 means three, or five in a cluster of five or more.
+rabbitmq_quorum_group_size: 0
+
+## Internal: only Rabbitry's own playbooks set these
+
+# Bindings that clients create themselves. The role neither reports nor deletes them or their source exchanges.
+rabbitmq_client_bindings: []
+
+# Whether the user `guest` may log in only over loopback, which excludes a port that Docker publishes.
+rabbitmq_guest_only_on_loopback: true
+
+# Name of the node that is being removed from the cluster for good.
+rabbitmq_former_node: ""
+
+# Address at which the role connects to the broker; empty for `rabbitmq_bind`.
+rabbitmq_reach: ""
+
+# Path of `rabbitmqctl`; empty for the package's.
+rabbitmq_ctl: ""
+
+# Directory for the record of what the role has declared; empty for the host's usual one.
+rabbitmq_ledger_dir: ""
+
+# Whether the role waits for the broker and declares its objects. If false, the playbook does so later for a broker that has just
+# started.
+rabbitmq_wait: true
+
+# Suffix that tasks/move_data_aside.yml appends to the name of the data directory.
+rabbitmq_aside: ""
+
+# Seconds that tasks/wait_until_drained.yml waits for empty queues; negative skips the check.
 rabbitmq_drain_timeout: -1
-# A stack overrides this with its line in plugins/plugin_utils/plan/wiring.yml.
+
+# File on the machine that runs Ansible with exported definitions, from which tasks/restore.yml restores the undeclared objects.
 rabbitmq_restored_export: ""

@@ -6,233 +6,76 @@ argument_specs:
       - Installs RabbitMQ, configures it, starts it and brings its definitions to what is declared.
     author: Rabbitry
     options:
-      rabbitmq_package_source:
-        type: str
-        default: "distribution"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_source
-        choices: [distribution, vendor]
-        description: Whose packages are installed; a broker with data moves to the vendor's only when that release opens its data, and never back.
-      rabbitmq_vendor_url:
-        type: str
-        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_url
-        description: Root of the vendor's repositories or of a mirror of them, without a login; needed for the source vendor.
-      rabbitmq_vendor_version:
-        type: str
-        default: "4.4.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_version
-        description: The vendor's release of RabbitMQ, with the package's revision or without.
-      rabbitmq_vendor_erlang_version:
-        type: str
-        default: "27.3.4"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_erlang_version
-        description: The release of Erlang that it runs on; a pair that RabbitMQ does not support is refused.
-      rabbitmq_vendor_key:
-        type: path
-        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_key
-        description: Armoured public key that signs the repositories, a file of the controller's; empty is the vendor's own.
-      rabbitmq_bind:
-        type: str
-        default: "127.0.0.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_bind
-        description: Address on which AMQP and the management API listen.
-      rabbitmq_port:
-        type: int
-        default: 5672  # `./inv render` copies from plugins/plugin_utils/schema/: stack_amqp_port
-        description: Port of AMQP.
-      rabbitmq_management_port:
-        type: int
-        default: 15672  # `./inv render` copies from plugins/plugin_utils/schema/: stack_management_port
-        description: Port of the management API and its pages.
-      rabbitmq_tls:
-        type: bool
-        default: false
-        description: Whether `rabbitmq_port` and `rabbitmq_management_port` use TLS; that needs a `rabbitmq_certificate`.
-      rabbitmq_tls_port:
-        type: int
-        default: 0
-        description: A second AMQP port, with TLS, beside a plain `rabbitmq_port`; 0 is none.
-      rabbitmq_management_tls_port:
-        type: int
-        default: 0
-        description: The same for the management API.
-      rabbitmq_certificate:
-        type: dict
-        default: {}
-        no_log: true
-        description: The server's TLS certificate, as the PEM texts `certificate`, `key` and `ca`; a new one is taken without a restart.
-      rabbitmq_node_name:
-        type: str
-        default: rabbit@localhost
-        description: Erlang node name, under which the broker finds its data again when the host is renamed.
-      rabbitmq_distribution_bind:
-        type: str
-        default: 127.0.0.1
-        description: IPv4 address for Erlang distribution, which rabbitmqctl uses, and for epmd; on Linux also a name, looked up at each start.
-      rabbitmq_distribution_port:
-        type: int
-        default: 25672
-        description: Port of Erlang distribution.
-      rabbitmq_metrics_bind:
-        type: str
-        default: ""
-        description: Address, or on Linux a name, on which the plugin for Prometheus listens; empty is `rabbitmq_bind`.
-      rabbitmq_anonymous_login:
-        type: bool
-        default: true
-        description: Whether RabbitMQ 4 offers the mechanism ANONYMOUS, which logs a client in as `guest` if that user exists.
-      rabbitmq_guest_only_on_loopback:
-        type: bool
-        default: true
-        description: Internal. Whether a user `guest` may log in over loopback only, which excludes the port that Docker publishes for a container.
-      rabbitmq_cluster_nodes:
-        type: list
-        elements: str
-        default: []
-        description: Names of all nodes of the cluster that this one is in, the same on each of them; empty for a single node.
-      rabbitmq_cluster_tls:
-        type: bool
-        default: false  # `./inv render` copies from plugins/plugin_utils/schema/: stack_cluster_tls
-        description: Whether the nodes of a cluster use TLS with each other, by `rabbitmq_certificate`. All of them must be stopped to change it.
-      rabbitmq_cookie:
-        type: str
-        default: ""
-        no_log: true
-        description: Erlang's cookie, which all nodes of a cluster share; empty is whatever the node has.
-      rabbitmq_replace_cookie:
-        type: bool
-        default: false
-        description: Whether the cookie is written over another one beside data, whose old cluster is gone. The node keeps that data only under the same name.
-      rabbitmq_net_ticktime:
-        type: int
-        default: 8
-        description: Seconds after which nodes of a cluster take a silent one for gone, about.
-      rabbitmq_quorum_group_size:
-        type: int
-        default: 0  # `./inv render` copies from plugins/plugin_utils/schema/: stack_quorum_group_size
-        description: On how many nodes a quorum queue is; 0 is three, from five nodes on five.
-      rabbitmq_former_node:
-        type: str
-        default: ""
-        description: Internal. The node that leaves the cluster for good, for the entries forget and quit of this role.
-      rabbitmq_data_dir:
-        type: str
-        default: ""
-        description: >-
-          Directory of the node's data, the platform's own when empty; data in another one is never left behind,
-          the role refuses and says how to move it.
-      rabbitmq_log_dir:
-        type: str
-        default: ""
-        description: Directory of the broker's own log file, the platform's own when empty.
-      rabbitmq_open_files:
-        type: int
-        default: 65536  # `./inv render` copies from plugins/plugin_utils/schema/: stack_open_files
-        description: Limit of open files, which bounds the connections.
-      rabbitmq_consumer_timeout:
-        type: int
-        default: 1800
-        description: Seconds that a consumer may keep a message unacknowledged, longer than the longest task.
-      rabbitmq_tcp_keepalive:
-        type: bool
-        default: false
-        description: Whether TCP tells the broker that the host of a client without heartbeats is gone.
-      rabbitmq_memory_high_watermark:
-        type: str
-        default: "0.4"
-        description: Memory above which publishers are blocked, as a share such as 0.4 or a size such as 2GB.
-      rabbitmq_disk_free_limit:
-        type: str
-        default: 500MB
-        description: Free disk space below which publishers are blocked, as a size, or as a share of memory such as 1.5.
-      rabbitmq_log_level:
-        type: str
-        default: info
-        choices: [debug, info, warning, error]
-        description: Least serious level that is logged.
-      rabbitmq_plugins:
-        type: list
-        elements: str
-        default:
-          - rabbitmq_management
-        description: Every plugin that is on; others are turned off.
-      rabbitmq_deprecated_features:
-        type: list
-        elements: str
-        default: []
-        description: Deprecated features to permit, from RabbitMQ 3.13 on. Celery before 5.7 needs `transient_nonexcl_queues` and `global_qos`.
-      rabbitmq_settings:
-        type: dict
-        default: {}
-        description: More lines for rabbitmq.conf, by name.
-      rabbitmq_admin_user:
-        type: str
-        default: ""
-        description: Declared user with the tag administrator; needed to prune, to replace a queue and to restart a cluster's nodes in turn.
+      ## Virtual hosts, users and queues
       rabbitmq_vhosts:
+        description: Virtual hosts to create.
         type: list
         elements: dict
         default: []
-        description: Virtual hosts.
         options:
           name:
+            description: Name of the virtual host; any characters are allowed.
             type: str
             required: true
-            description: Its name, any characters.
           default_queue_type:
+            description: Type of queues that are declared without one.
             type: str
             choices: [classic, quorum, stream]
-            description: Type of queues that are declared without one.
           may_keep_type:
+            description: Whether to accept another default queue type on a RabbitMQ that is too old to change it.
             type: bool
             default: false
-            description: Whether it keeps another default type where RabbitMQ is too old to change that.
           limits:
+            description: The limits `max-connections` and `max-queues`.
             type: dict
             default: {}
-            description: Its limits, max-connections and max-queues.
       rabbitmq_users:
+        description: Users to create. The user `guest` is removed unless you list it.
         type: list
         elements: dict
         default: []
-        description: Users; the user guest is removed unless it is one of them.
         options:
           name:
             type: str
             required: true
             description: Login name.
           password:
+            description: Password; any characters are allowed.
             type: str
             required: true
             no_log: true
-            description: Password, any characters.
           tags:
             type: list
             elements: str
             default: []
             description: Management tags, such as administrator or monitoring.
           permissions:
+            description: The user's permissions, one entry for each virtual host.
             type: list
             elements: dict
             default: []
-            description: What the user may do, one entry a virtual host.
             options:
               vhost:
                 type: str
                 required: true
                 description: Virtual host.
               configure:
+                description: Regular expression for the queues and exchanges that the user may declare and delete.
                 type: str
                 required: true
-                description: Regular expression of what may be declared and deleted.
               write:
+                description: Regular expression for those that the user may publish to.
                 type: str
                 required: true
-                description: Regular expression of what may be published to.
               read:
+                description: Regular expression for those that the user may consume from.
                 type: str
                 required: true
-                description: Regular expression of what may be consumed from.
           topic_permissions:
+            description: Routing keys that the user may use on a topic exchange.
             type: list
             elements: dict
             default: []
-            description: By which routing keys the user may publish to and bind a topic exchange.
             options:
               vhost:
                 type: str
@@ -243,100 +86,281 @@ argument_specs:
                 required: true
                 description: Topic exchange.
               write:
+                description: Regular expression for the routing keys of published messages.
                 type: str
                 required: true
-                description: Regular expression of routing keys to publish by.
               read:
+                description: Regular expression for the routing keys of bindings.
                 type: str
                 required: true
-                description: Regular expression of routing keys to bind by.
           limits:
+            description: The limits `max-connections` and `max-channels`.
             type: dict
             default: {}
-            description: The user's limits, max-connections and max-channels.
+      rabbitmq_admin_user:
+        description: Name of an administrator in `rabbitmq_users`. Needed to prune, to replace a queue and to restart a cluster node by node.
+        type: str
+        default: ""
       rabbitmq_exchanges:
+        description: Exchanges to declare, with the keys of RabbitMQ's definitions file.
         type: list
         elements: dict
         default: []
-        description: Exchanges, with the keys of RabbitMQ's definitions.
       rabbitmq_queues:
+        description: Queues to declare, with the keys of RabbitMQ's definitions file.
         type: list
         elements: dict
         default: []
-        description: Queues, with the keys of RabbitMQ's definitions.
       rabbitmq_bindings:
+        description: Bindings to declare, with the keys of RabbitMQ's definitions file.
         type: list
         elements: dict
         default: []
-        description: Bindings, with the keys of RabbitMQ's definitions.
-      rabbitmq_client_bindings:
-        type: list
-        elements: dict
-        default: []
-        description: Internal. Bindings that clients make themselves, with the same keys; they and their source exchanges are neither reported nor deleted.
       rabbitmq_policies:
+        description: Policies to set, with the keys of RabbitMQ's definitions file.
         type: list
         elements: dict
         default: []
-        description: Policies, with the keys of RabbitMQ's definitions.
       rabbitmq_operator_policies:
+        description: Operator policies, which cap what users' policies may set. They have the keys of a policy.
         type: list
         elements: dict
         default: []
-        description: Policies that no policy of a user can exceed, with the same keys.
       rabbitmq_parameters:
+        description: Runtime parameters, such as shovels and federation upstreams, each with `vhost`, `component`, `name` and `value`.
         type: list
         elements: dict
         default: []
-        description: Other parameters, such as shovels and federation upstreams, each with vhost, component, name and value.
       rabbitmq_remove_unlisted:
-        description: Whether a permission, policy or parameter that you take out of these lists is deleted in the broker.
+        description: Whether a permission, policy or parameter is deleted when you take it out of these lists. A stack deletes it only with `stack_prune`.
         type: bool
         default: true
       rabbitmq_prune:
+        description: >-
+          Whether all unlisted objects are deleted. A queue with messages or consumers stays, as does a virtual host with such a queue or with
+          clients.
         type: bool
         default: false  # `./inv render` copies from plugins/plugin_utils/schema/: stack_prune
+
+      ## Packages
+      rabbitmq_package_source:
         description: >-
-          Whether undeclared objects are deleted; a queue with messages or consumers and a virtual host
-          with such a queue or with clients are kept, with a warning.
+          Whether the packages come from the distribution or from the RabbitMQ team. A broker with data can move only to `vendor`, and only if
+          that version opens its data.
+        type: str
+        default: "distribution"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_source
+        choices: [distribution, vendor]
+      rabbitmq_vendor_url:
+        description: >-
+          Base URL of the RabbitMQ team's repositories or of a mirror, without a login. Needed for `vendor`; RabbitMQ's installation guide
+          lists mirrors.
+        type: str
+        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_url
+      rabbitmq_vendor_version:
+        description: Version of RabbitMQ to install from `vendor`, with or without the package's revision.
+        type: str
+        default: "4.4.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_version
+      rabbitmq_vendor_erlang_version:
+        description: Version of Erlang to install from `vendor`. One that this RabbitMQ does not support is refused.
+        type: str
+        default: "27.3.4"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_erlang_version
+      rabbitmq_vendor_key:
+        description: >-
+          File on the machine that runs Ansible with the repositories' armoured public key; empty for RabbitMQ's signing key, which the role
+          includes.
+        type: path
+        default: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_key
+      rabbitmq_newer_packages:
+        description: Installed packages to upgrade, each as `name=version`. The node is stopped for the upgrade.
+        type: list
+        elements: str
+        default: []
+
+      ## Network
+      rabbitmq_bind:
+        description: IP address on which AMQP and the management API listen.
+        type: str
+        default: "127.0.0.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_bind
+      rabbitmq_port:
+        description: TCP port for AMQP clients.
+        type: int
+        default: 5672  # `./inv render` copies from plugins/plugin_utils/schema/: stack_amqp_port
+      rabbitmq_management_port:
+        description: TCP port of the management API and web interface.
+        type: int
+        default: 15672  # `./inv render` copies from plugins/plugin_utils/schema/: stack_management_port
+      rabbitmq_metrics_bind:
+        description: IP address, or on Linux a host name, on which the Prometheus plugin listens; empty for `rabbitmq_bind`.
+        type: str
+        default: ""
+      rabbitmq_anonymous_login:
+        description: Whether RabbitMQ 4 offers the mechanism ANONYMOUS, which logs a client in as `guest` if that user exists.
+        type: bool
+        default: true
+      rabbitmq_tcp_keepalive:
+        description: Whether the broker uses TCP keepalive to notice dead clients that send no heartbeats.
+        type: bool
+        default: false
+
+      ## TLS
+      rabbitmq_tls:
+        description: Whether `rabbitmq_port` and `rabbitmq_management_port` use TLS. Needs `rabbitmq_certificate`.
+        type: bool
+        default: false
+      rabbitmq_tls_port:
+        description: A second AMQP port with TLS, beside a plain `rabbitmq_port`; 0 for none.
+        type: int
+        default: 0
+      rabbitmq_management_tls_port:
+        description: A second management port with TLS, beside a plain `rabbitmq_management_port`; 0 for none.
+        type: int
+        default: 0
+      rabbitmq_certificate:
+        description: The server's TLS certificate, as the PEM texts `certificate`, `key` and `ca`. Renewing it needs no restart.
+        type: dict
+        default: {}
+        no_log: true
+
+      ## Limits
+      rabbitmq_consumer_timeout:
+        description: Seconds that a consumer may leave a message unacknowledged. Set more than your longest task takes; a stack normally sets a year.
+        type: int
+        default: 1800
+      rabbitmq_memory_high_watermark:
+        description: Memory use above which publishers are blocked, as a fraction of the host's memory or as a size such as `2GB`.
+        type: str
+        default: "0.4"
+      rabbitmq_disk_free_limit:
+        description: >-
+          Free disk space below which publishers are blocked, as a size or as a multiple of the host's memory such as `1.5`. A stack has a
+          lower default.
+        type: str
+        default: 500MB
+      rabbitmq_open_files:
+        description: Most files that RabbitMQ may have open. Each connection needs one.
+        type: int
+        default: 65536  # `./inv render` copies from plugins/plugin_utils/schema/: stack_open_files
       rabbitmq_start_timeout:
+        description: Seconds to wait for RabbitMQ to start.
         type: int
         default: 120
-        description: Seconds until the broker must be ready.
-      rabbitmq_reach:
+
+      ## Data and logs
+      rabbitmq_data_dir:
         description: >-
-          Internal. Where the role reaches the broker, if that is not the address that it listens on; a container's is published
-          at another.
+          Directory of the node's data; empty for the package's, such as `/var/lib/rabbitmq/mnesia`. The role refuses a change that would
+          leave data behind.
+        type: str
+        default: ""
+      rabbitmq_log_dir:
+        description: Directory of the log files; empty for the package's, such as `/var/log/rabbitmq`.
+        type: str
+        default: ""
+      rabbitmq_log_level:
+        description: Lowest level that is logged.
+        type: str
+        default: info
+        choices: [debug, info, warning, error]
+
+      ## Plugins and further settings
+      rabbitmq_plugins:
+        description: Plugins to enable. All others are disabled.
+        type: list
+        elements: str
+        default:
+          - rabbitmq_management
+      rabbitmq_deprecated_features:
+        description: Deprecated features to permit, from RabbitMQ 3.13 on. Celery before 5.7 needs `transient_nonexcl_queues` and `global_qos`.
+        type: list
+        elements: str
+        default: []
+      rabbitmq_settings:
+        description: >-
+          Further settings of rabbitmq.conf, such as `{heartbeat: 30}`.
+        type: dict
+        default: {}
+
+      ## Node and cluster
+      rabbitmq_node_name:
+        description: Erlang node name. RabbitMQ stores its data under this name, so the default does not depend on the host's name.
+        type: str
+        default: rabbit@localhost
+      rabbitmq_distribution_bind:
+        description: IPv4 address, or on Linux a host name that is resolved at each start, on which the node and epmd listen for other nodes and `rabbitmqctl`.
+        type: str
+        default: 127.0.0.1
+      rabbitmq_distribution_port:
+        description: TCP port on which the node listens for other nodes and `rabbitmqctl`.
+        type: int
+        default: 25672
+      rabbitmq_cluster_nodes:
+        description: Names of all nodes of the cluster, the same list on each; empty for a single node.
+        type: list
+        elements: str
+        default: []
+      rabbitmq_cluster_tls:
+        description: Whether the nodes use TLS with each other, with `rabbitmq_certificate`. Stop all nodes before you change this.
+        type: bool
+        default: false  # `./inv render` copies from plugins/plugin_utils/schema/: stack_cluster_tls
+      rabbitmq_cookie:
+        description: Erlang cookie, the secret that all nodes of a cluster share; empty keeps the node's current one.
+        type: str
+        default: ""
+        no_log: true
+      rabbitmq_replace_cookie:
+        description: Whether to overwrite a different cookie on a node with data, whose old cluster is gone. The data is kept only under the same node name.
+        type: bool
+        default: false
+      rabbitmq_net_ticktime:
+        description: Seconds, roughly, after which the cluster considers a silent node down.
+        type: int
+        default: 8
+      rabbitmq_quorum_group_size:
+        description: Number of nodes with a copy of each quorum queue. 0 means three, or five in a cluster of five or more.
+        type: int
+        default: 0  # `./inv render` copies from plugins/plugin_utils/schema/: stack_quorum_group_size
+
+      ## Internal
+      rabbitmq_client_bindings:
+        description: Internal. Bindings that clients create themselves. The role neither reports nor deletes them or their source exchanges.
+        type: list
+        elements: dict
+        default: []
+      rabbitmq_guest_only_on_loopback:
+        description: Internal. Whether the user `guest` may log in only over loopback, which excludes a port that Docker publishes.
+        type: bool
+        default: true
+      rabbitmq_former_node:
+        description: Internal. Name of the node that is being removed from the cluster for good.
+        type: str
+        default: ""
+      rabbitmq_reach:
+        description: Internal. Address at which the role connects to the broker; empty for `rabbitmq_bind`.
         type: str
         default: ""
       rabbitmq_ctl:
-        description: Internal. The program rabbitmqctl, when it is not the platform's own.
+        description: Internal. Path of `rabbitmqctl`; empty for the package's.
         type: path
         default: ""
       rabbitmq_ledger_dir:
-        description: Internal. Where the role keeps what it knows of the broker, when that is not the host's own ledger.
+        description: Internal. Directory for the record of what the role has declared; empty for the host's usual one.
         type: path
         default: ""
       rabbitmq_wait:
         description: >-
-          Internal. Whether to wait for the broker and declare its objects. If false, only a broker that was already running
-          gets them at once; otherwise the caller runs the entry point accounts later.
+          Internal. Whether the role waits for the broker and declares its objects. If false, the playbook does so later for a broker that has
+          just started.
         type: bool
         default: true
       rabbitmq_aside:
+        description: Internal. Suffix that tasks/move_data_aside.yml appends to the name of the data directory.
         type: str
         default: ""
-        description: Internal. Ending of the name under which tasks/move_data_aside.yml keeps the node's data, beside where it was.
-      rabbitmq_newer_packages:
-        type: list
-        elements: str
-        default: []
-        description: Installed packages that are to move to another release, as `name=version`; the node is stopped for it.
       rabbitmq_drain_timeout:
+        description: Internal. Seconds that tasks/wait_until_drained.yml waits for empty queues; negative skips the check.
         type: int
         default: -1
-        description: Internal. Seconds in which tasks/wait_until_drained.yml wants the queues to be empty; negative when messages are none of its business.
       rabbitmq_restored_export:
+        description: Internal. File on the machine that runs Ansible with exported definitions, from which tasks/restore.yml restores the undeclared objects.
         type: str
         default: ""
-        description: Internal. File on the controller with exported definitions; tasks/restore.yml restores the undeclared ones.

@@ -1,53 +1,103 @@
----
-# Every variable of this role, in the order of meta/argument_specs.yml.
-# A stack overrides this with the setting `stack_redis_package`.
-redis_package: ""  # `./inv render` copies from plugins/plugin_utils/schema/: stack_redis_package
-# A stack overrides this with `bind` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_bind: "127.0.0.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_bind
-# A stack overrides this with `port` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_port: 6379  # `./inv render` copies from plugins/plugin_utils/schema/: stack_redis_port
-# Whether that port speaks TLS. A further one that does can stand beside a plain one; 0 is none.
-# A stack overrides this with `tls` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_tls: false
-# A stack overrides this with `tls_port` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_tls_port: 0
-# A stack overrides this with `certificate` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_certificate: {}
-# Must be set: the role refuses an empty one.
-# A stack overrides this with `password` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_password: ""
-# A stack overrides this with `former_password` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_former_password: ""
-# A stack overrides this with the setting `stack_default_logins`.
-redis_default_login: false  # `./inv render` copies from plugins/plugin_utils/schema/: stack_default_logins
-# A stack overrides this with `default_login_changes` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_default_login_changes: false
-# Empty: where the platform's package has it.
-redis_data_dir: ""
-redis_persist: true
-redis_max_memory: "0"
-redis_databases: 16
-# A stack overrides this with the setting `stack_open_files`.
-redis_open_files: 65535
-redis_settings: {}
-# Empty, or one: no replication. Several: the first is the master of the first set-up.
-# A stack overrides this with `nodes` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_nodes: []
-# A stack overrides this with `address` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_address: ""
-# A stack overrides this with `sentinel_port` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_sentinel_port: 26379  # `./inv render` copies from plugins/plugin_utils/schema/: stack_sentinel_port
-# A stack overrides this with `sentinel_tls_port` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_sentinel_tls_port: 0
-redis_master_name: stack
-redis_down_after: 3000
-redis_start_timeout: 60
-# A stack overrides this with `reach` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_reach: ""
-# A stack overrides this with `restart` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_restart: []
-# A stack overrides this with `ledger_dir` of redis in plugins/plugin_utils/plan/server_roles.py.
-redis_ledger_dir: ""
-# A stack overrides this with `newer_packages` of redis in plugins/plugin_utils/plan/server_roles.py.
+# The variables of the role redis, which your play may set.
+# `./inv render` writes this file from meta/argument_specs.yml, and keeps only the values that are templates.
+# In a stack, the variables that plugins/plugin_utils/plan/table.yml lists get their values from the
+# `stack_*` settings, which docs/reference/variables.md explains.
+
+## Package
+
+# `valkey` installs Valkey in place of Redis on Debian and Ubuntu; empty installs the system's usual package.
+redis_package: ""
+
+# Installed packages to upgrade, each as `name=version`. Redis is stopped for the upgrade.
 redis_newer_packages: []
+
+## Network and password
+
+# IP addresses on which Redis listens, separated by spaces.
+redis_bind: 127.0.0.1
+
+# TCP port on which Redis listens.
+redis_port: 6379
+
+# Password that clients must send. You must set it; any characters are allowed.
+redis_password: ""
+
+# Whether a single Redis lets clients without a password run all but administrative commands. `redis_password` then belongs to the
+# user `rabbitry`.
+redis_default_login: false
+
+## TLS
+
+# Whether `redis_port` uses TLS. Needs `redis_certificate`.
+redis_tls: false
+
+# A second port with TLS, beside a plain `redis_port`; 0 for none.
+redis_tls_port: 0
+
+# The server's TLS certificate, as the PEM texts `certificate`, `key` and `ca`. Renewing it needs no restart.
+redis_certificate: {}
+
+## Data
+
+# Directory of the data; empty for the package's, such as `/var/lib/redis`. The role refuses a change that would leave data behind.
+redis_data_dir: ""
+
+# Whether the data is saved to disk, in an append-only file and in snapshots.
+redis_persist: true
+
+# Number of databases.
+redis_databases: 16
+
+## Limits and further settings
+
+# Memory use above which Redis refuses writes, in bytes or as `512mb`; 0 for no limit. No key is evicted.
+redis_max_memory: '0'
+
+# Most files that Redis may have open. Each connection needs one.
+redis_open_files: 65535
+
+# Seconds to wait for Redis to start.
+redis_start_timeout: 60
+
+# Further directives of redis.conf, such as `{timeout: 300}`.
+redis_settings: {}
+
+## Replication and Sentinel
+
+# Addresses of all Redis hosts. Two or more replicate, with a Sentinel on each. The first is master until Sentinel elects another.
+redis_nodes: []
+
+# This host's entry in `redis_nodes`, at which other hosts and clients reach it.
+redis_address: ""
+
+# TCP port on which Sentinel listens. It uses TLS if `redis_tls` is true.
+redis_sentinel_port: 26379
+
+# A second Sentinel port with TLS, beside a plain `redis_sentinel_port`; 0 for none.
+redis_sentinel_tls_port: 0
+
+# Name under which clients ask Sentinel for the master.
+redis_master_name: stack
+
+# Milliseconds without an answer after which Sentinel considers the master down.
+redis_down_after: 3000
+
+## Internal: only Rabbitry's own playbooks set these
+
+# The previous `redis_password`. The running Redis accepts both until tasks/settings.yml runs.
+redis_former_password: ""
+
+# Whether `redis_default_login` differs from the last run. The user `rabbitry` then stays until tasks/settings.yml runs.
+redis_default_login_changes: false
+
+# Address at which the role connects to Redis; empty for the first of `redis_bind`.
+redis_reach: ""
+
+# Command that restarts Redis in a container, as a list of words.
+redis_restart: []
+
+# Directory for the record of what the role has set up; empty for the host's usual one.
+redis_ledger_dir: ""
+
+# Whether the role waits until Redis answers. If false, the playbook waits later.
 redis_wait: true

@@ -6,156 +6,158 @@ argument_specs:
       - On a host without an init system they run under Rabbitry's own supervisord; let the host's boot command
         (a container's entrypoint, `[boot] command=` of WSL, a CI script) call /opt/rabbitry/libexec/supervisor-start.
     options:
-      service_owner:
-        description: Whose services these are; services of the same owner that are no longer described are removed.
-        type: str
-        default: service
+      ## Services
       service_definitions:
-        description: The services, in the order in which they start.
+        description: Services to run, in the order in which they start.
         type: list
         elements: dict
         default: []
         options:
           name:
-            description: Its name on every supervisor, like `stack-worker-default`.
+            description: Name of the service, such as `stack-worker-default`.
             type: str
             required: true
           description:
-            description: One line for people.
+            description: One line that describes the service.
             type: str
           command:
-            description: The program's absolute path and its arguments, word by word; nothing in them is expanded.
+            description: The program's absolute path and its arguments. Nothing in them is expanded.
             type: list
             elements: str
           user:
-            description: The account that it runs as.
+            description: Unix account that runs the service.
             type: str
           group:
-            description: The group that it runs as, the account's own when not given.
+            description: Unix group; by default the account's own.
             type: str
           working_dir:
-            description: The directory that it starts in, `/` when not given.
+            description: Working directory; by default `/`.
             type: str
           environment:
-            description: Environment variables that are no secrets, since everyone can read the unit.
+            description: Environment variables. Every user can read them, so put no secrets here.
             type: dict
           environment_file:
-            description: A file of further variables, in the format of systemd's EnvironmentFile.
+            description: File with further variables, in the format of systemd's EnvironmentFile.
             type: str
           restart:
-            description: When it is started again after it ended by itself, `always` when not given.
+            description: When to restart a service that has exited; by default `always`.
             type: str
             choices: [always, on-failure, never]
           restart_delay:
-            description: Seconds before it is started again, 2 when not given.
+            description: Seconds before a restart; by default 2.
             type: float
           stop_signal:
-            description: The signal that asks it to stop, `TERM` when not given.
+            description: Signal that stops the service; by default `TERM`.
             type: str
             choices: [TERM, INT, QUIT, HUP, USR1, USR2, KILL]
           stop_timeout:
-            description: Seconds after which it is killed when it has not stopped, 30 when not given.
+            description: Seconds after which a stopping service is killed; by default 30.
             type: int
           open_files:
-            description: How many files it may have open, the host's own limit when not given.
+            description: Most open files; by default the host's limit.
             type: int
           memory_limit:
-            description: Bytes of memory for all its processes together; for systemd and containers, others refuse it.
+            description: Memory limit in bytes for all its processes together. Needs systemd or containers.
             type: int
           umask:
-            description: What its files shall not permit, quoted, like "0027"; the supervisor's own when not given.
+            description: Umask as quoted text, such as `"0027"`; by default the supervisor's.
             type: str
           after:
-            description: Services that are started before it.
+            description: Services that start before this one.
             type: list
             elements: str
           runtime_dirs:
-            description: Directories below /run/rabbitry (macOS, below the prefix, var/run/rabbitry) that belong to its account and are made again at boot.
+            description: Directories in `/run/rabbitry` (on macOS `var/run/rabbitry` in Homebrew's prefix) to create for the account at each boot.
             type: list
             elements: str
           wait_for:
-            description: Addresses `host:port` that must answer before it starts.
+            description: Addresses, as `host:port`, that must accept connections before the service starts.
             type: list
             elements: str
           ready:
-            description: What shows that it works, one of `tcp`, `http` and `file`; that it runs when not given.
+            description: Readiness check, by one of `tcp`, `http` and `file`; by default the process only has to run.
             type: dict
             options:
               tcp:
-                description: An address `host:port` that answers.
+                description: Address, as `host:port`, that must accept connections.
                 type: str
               http:
-                description: A URL that answers with `status`.
+                description: URL that must answer with `status`.
                 type: str
               status:
-                description: The HTTP status wanted, 200 when not given.
+                description: Expected HTTP status; by default 200.
                 type: int
               file:
-                description: A file that it writes; removed before each start.
+                description: File that the service creates when ready. It is removed before each start.
                 type: str
               domain:
-                description: The name by which `http` is asked for, as the site's proxy would; `*` for the one that the release allows.
+                description: Host name to send with `http`, as a proxy would; `*` for the one that the release allows.
                 type: str
               timeout:
-                description: Seconds to become ready, 60 when not given.
+                description: Seconds to wait for readiness; by default 60.
                 type: float
           fresh:
-            description: Seconds after which it no longer works when it has stopped touching the file `ready.file`, 30 when not given.
+            description: Seconds without a touch of `ready.file` after which the service counts as stalled; by default 30.
             type: int
           watch:
-            description: Files, links and directories whose change needs a restart; the environment file is one of them.
+            description: Files, links and directories whose change restarts the service, besides `environment_file`.
             type: list
             elements: str
           log_files:
-            description: Files that it writes its log into itself, shown when it fails.
+            description: The service's own log files, which are shown when it fails.
             type: list
             elements: str
           unit:
-            description: The packaged systemd unit that runs it; only a drop-in is written. Others use `command`.
+            description: A package's systemd unit, which gets only a drop-in. Other supervisors use `command`.
             type: str
           formula:
-            description: The formula that `brew services` runs on macOS, with the formula's own command, restarts and limits.
+            description: Homebrew formula that `brew services` runs on macOS, with its own command, restarts and limits.
             type: str
           unit_options:
-            description: Further lines of the systemd unit by section, like `{Service [Nice=5]}`; others ignore them.
+            description: >-
+              Further lines of the systemd unit by section, as `{Service: [Nice=5]}`. Other supervisors ignore them.
             type: dict
-      service_packages:
-        description: Packages that the services need, as `names`, `sources` and `mask` of the module `packages`.
-        type: dict
-        default: {}
-      service_data:
-        description: Where a service keeps the data that it must not start without, as `data` of the module `services`.
-        type: dict
-        default: {}
-      service_place:
-        description: Accounts, directories and files that the services need, as for the module `place` without `owner`.
-        type: dict
-        default: {}
-      service_selinux:
-        description: SELinux types of their ports and directories, as `selinux` of the module `services`.
-        type: dict
-        default: {}
-      service_sandbox:
-        description: Options of a packaged unit that are turned off where they cannot work, as `sandbox` of the module `services`.
-        type: dict
-        default: {}
+      service_owner:
+        description: Name for this set of services, by which a later run finds those that are no longer listed.
+        type: str
+        default: service
+      service_prune:
+        description: Whether the owner's services that are no longer listed are stopped and removed.
+        type: bool
+        default: true
       service_state:
-        description: >-
-          What the services shall be; `stopped` also keeps them from starting at boot, `present` describes them and leaves
-          running what runs.
+        description: State of the services. `stopped` also disables them at boot; `present` installs them, and leaves running ones running.
         type: str
         choices: [started, stopped, restarted, present, absent]
         default: started
       service_supervisor:
-        description: Which supervisor to use; empty for the host's own.
+        description: Supervisor that runs the services; empty detects the host's.
         type: str
         choices: ["", systemd, supervisord, launchd]
         default: ""
-      service_prune:
-        description: Whether services of this owner that are no longer described are stopped and removed.
-        type: bool
-        default: true
       service_wait:
-        description: Whether to wait until the services are ready.
+        description: Whether the role waits until the services are ready.
         type: bool
         default: true
+
+      ## What the services need
+      service_packages:
+        description: Packages to install, with the keys `names`, `sources` and `mask` of the module `packages`.
+        type: dict
+        default: {}
+      service_place:
+        description: Accounts, directories and files to create, as the arguments of the module `place` without `owner`.
+        type: dict
+        default: {}
+      service_data:
+        description: Location of data that a service must not start without, as `data` of the module `services`.
+        type: dict
+        default: {}
+      service_selinux:
+        description: SELinux types of the services' ports and directories, as `selinux` of the module `services`.
+        type: dict
+        default: {}
+      service_sandbox:
+        description: Sandbox options of a package's unit to turn off where the host cannot provide them, as `sandbox` of the module `services`.
+        type: dict
+        default: {}

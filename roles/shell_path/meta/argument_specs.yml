@@ -7,36 +7,34 @@ argument_specs:
         users named by a block in their own startup files.
     author: Rabbitry
     options:
+      ## Whose PATH
       shell_path_state:
+        description: >-
+          `present` puts the directories on PATH; `absent` restores every file that the role has changed.
         type: str
         choices: [present, absent]
         default: present
-        description: Whether the directories are put on PATH; `absent` gives every file back what it was.
+      shell_path_system:
+        description: Whether to change PATH for all users' login shells. By default true on Linux, and false on macOS, where it needs root.
+        type: bool
       shell_path_users:
+        description: Users whose own startup files for bash, zsh or sh are changed. A user with another shell is skipped with a warning.
         type: list
         elements: str
         default: []  # `./inv render` copies from plugins/plugin_utils/schema/: stack_shell_path_users
-        description: >-
-          Users whose own startup files get a block (bash, zsh, sh); a user whose shell is another one is left out
-          with a warning.
-      shell_path_system:
-        type: bool
-        description: >-
-          Whether a file of the system does it for the login shells of all users: `/etc/profile.d/rabbitry.sh`, on
-          macOS `/etc/paths.d/rabbitry`; true on Linux, false on macOS, where it takes root.
+
+      ## Directories
       shell_path_directories:
+        description: >-
+          Directories to put on PATH, in order, if they exist when a shell starts. By default `/usr/local/sbin` and `/usr/sbin` on Linux, and
+          Homebrew's `bin` and `sbin` on macOS.
         type: list
         elements: str
-        description: >-
-          The directories, in this order; on Linux `/usr/local/sbin` and `/usr/sbin`, on macOS `bin` and `sbin` of
-          Homebrew's prefixes. One that is not there when a shell starts is left out.
       shell_path_more_directories:
+        description: Further directories, which follow those, such as `/opt/rabbitry/venv/bin` for `celery`.
         type: list
         elements: str
         default: []
-        description: Further directories, later on PATH, such as `/opt/rabbitry/venv/bin` for `celery`.
       shell_path_front:
+        description: Whether the directories go to the front of PATH, and not to its end. By default true on macOS and false on Linux.
         type: bool
-        description: >-
-          Whether they come before what is on PATH already, otherwise behind it; true on macOS, as `brew shellenv`
-          does, and false on Linux.

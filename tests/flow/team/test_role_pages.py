@@ -16,6 +16,7 @@ from tests.support.checkout import ENVIRONMENT
 from tests.support.docker import run
 from tests.support.hosts import Host
 from tests.support.repository import ROOT, load, roles, text
+from tests.support.role_pages import examples, results
 from tests.support.wait import wait_until
 
 pytestmark = [pytest.mark.hosts]
@@ -83,9 +84,9 @@ class Plays:
     vault: dict[str, str] = field(default_factory=lambda: dict(VAULT))
     said: str = ""
 
-    def play(self, role: str, *options: str, fails: bool = False, **values: object) -> int:
-        """Run the first play of the role's page, with `values` over its own; count the changed tasks."""
-        page = text(f"roles/{role}/README.md").split("```yaml\n")[1].split("```")[0]
+    def play(self, role: str, *options: str, example: int = 0, fails: bool = False, **values: object) -> int:
+        """Run a play of the role's page, with `values` over its own; count the changed tasks."""
+        page = examples(role)[example]
         self.vault |= {name: str(values.pop(name)) for name in self.vault.keys() & values.keys()}
         self.host.write(f"{FOLDER}/plays/{role}.yml", page)
         self.host.write(f"{FOLDER}/values.json", json.dumps(self.vault | values), mode="0600")
@@ -97,6 +98,12 @@ class Plays:
 
     def holds(self, command: str) -> bool:
         return self.host.run(command, check=False, seconds=60).rc == 0
+
+    def lacks(self, role: str) -> list[str]:
+        """Return those results that the role's page names, and that the host does not have."""
+        checks = {"packages": "dpkg -s", "files": "test -e", "services": "systemctl is-active"}
+        named = [f"{checks[kind]} {name}" for kind, names in results(role).items() for name in names]
+        return [command for command in named if not self.holds(command)]
 
 
 @pytest.fixture(scope="class")
@@ -126,23 +133,23 @@ def plays(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Plays]:
 @pytest.mark.ci
 @pytest.mark.steps
 class TestWorker:
-    """The page of celery_worker, which has the servers too."""
+    """The second play of celery_worker's page, which has the servers too."""
 
     def test_tasks_of_all_queues_run_without_a_limit(self, plays: Plays) -> None:
-        assert plays.play("celery_worker") > 0
+        assert plays.play("celery_worker", example=1) > 0
         assert plays.holds(answers("double.delay(21)", 42))
         assert plays.holds(answers("resize.delay()", [0, None]))
         assert "time-limit" not in plays.host.read(UNIT)
 
     def test_a_second_run_changes_nothing(self, plays: Plays) -> None:
-        assert plays.play("celery_worker") == 0
+        assert plays.play("celery_worker", example=1) == 0
 
     def test_changed_values_arrive(self, plays: Plays) -> None:
         word = "--statedb=a b$HOME%n"
         images = {"queues": ["images"], "arguments": [word], "unit_options": {"Service": ["Nice=5"]}}
         workers = [{"name": "default", "concurrency": 1}, {"name": "images", "concurrency": 1, **images}]
         values = {"vault_shop_password": "second", "vault_redis_password": "other"}
-        assert plays.play("celery_worker", celery_worker_workers=workers, **values) > 0
+        assert plays.play("celery_worker", example=1, celery_worker_workers=workers, **values) > 0
         assert not plays.holds("rabbitmqctl -q authenticate_user shop broker")
         assert plays.holds(answers("resize.delay()", [5, None], "second", "other"))
         pid = plays.host.run("systemctl show -P MainPID stack-worker-images").out.strip()
@@ -192,6 +199,11 @@ PAGES = {
         {"celery_app_environment": {"SIZE": "large"}},
         answers("resize.delay()", [0, "large"], "second", "other"),
     ),
+    "celery_worker": Page(
+        f"grep -E 'concurrency.4|-c 4' {UNIT}",
+        {"celery_worker_workers": [{"name": "other"}]},
+        "systemctl is-active stack-worker-other",
+    ),
     "celery_beat": Page(NOTED, {"celery_beat_enabled": "false"}, "! systemctl is-active stack-beat"),
     "flower": Page(
         serves("http://127.0.0.1:5555/", "flower:dashboard"),
@@ -219,14 +231,15 @@ ORDER = list(PAGES)
 
 @pytest.mark.long
 class TestOtherPages:
-    """All other pages, one after another on one host. A role that PAGES lacks is an error."""
+    """The first play of each page, one after another on one host. A role that PAGES lacks is an error."""
 
-    @pytest.mark.parametrize("role", sorted(set(roles()) - {"celery_worker"}, key=ORDER.index))
+    @pytest.mark.parametrize("role", sorted(roles(), key=ORDER.index))
     def test_it_works_changes_nothing_and_takes_other_values(self, plays: Plays, role: str) -> None:
         page = PAGES[role]
         plays.host.run(page.before)
         assert plays.play(role) > 0
         wait_until(lambda: plays.holds(page.works), 60, f"the role {role} has done its work")
+        assert plays.lacks(role) == []
         assert plays.play(role) == 0
         assert not plays.holds(page.arrived)
         assert plays.play(role, **page.changed) > 0

@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 import yaml
 
-from rabbitry.contributing.render import END, START, block, outdated, render
-from rabbitry.contributing.settings import COPIED, OVERRIDDEN, role_lines
+from rabbitry.contributing.render import END, INTERNAL_NOTE, START, block, outdated, render
+from rabbitry.contributing.settings import COPIED, with_copy
 from rabbitry.errors import StackError
 
 OPTIONS: dict[str, dict[str, Any]] = {
@@ -46,12 +46,12 @@ def test_rows_follow_the_spec() -> None:
     ]
 
 
-def test_what_the_examples_set_is_first_and_what_is_internal_is_apart() -> None:
+def test_what_the_examples_set_is_first_and_what_is_internal_is_left_out() -> None:
     options = {"redis_wait": {"description": "Internal. Whether to wait."}, **OPTIONS}
-    usual, internal = block(options, "  vars:\n    redis_users: []\n").split("### Internal variables")
-    names = [row.split("`")[1] for row in usual.splitlines() if row.startswith("| `")]
+    *rows, _, note = block(options, "  vars:\n    redis_users: []\n").splitlines()[2:]
+    names = [row.split("`")[1] for row in rows]
     assert names == ["redis_users", "redis_users", "redis_port", "redis_password", "redis_mode"]
-    assert internal.endswith("| --- |\n| `redis_wait` | str |  | Whether to wait. |")
+    assert note == INTERNAL_NOTE
 
 
 def test_only_the_block_is_written(role: Path) -> None:
@@ -71,23 +71,6 @@ def test_a_readme_without_marks_is_named(role: Path) -> None:
         outdated(role.parents[1])
 
 
-@pytest.mark.parametrize(
-    ("source", "named"),
-    [
-        ("stack_open_files", "`stack_open_files`"),
-        ("wiring_app.flower", "`stack_flower_enabled`"),
-        ("wiring_app.time_limit", "fitting.py"),
-        ("rabbitry_plan.backup.days", "plan/host_roles.py"),
-        ("wiring_app_roles.flower.bind", "plan/application_roles.py"),
-        ("rabbitry_run | default('')", "plan/wiring.yml"),
-    ],
-)
-def test_only_an_overridden_default_says_what_sets_it(source: str, named: str) -> None:
-    old = f"{OVERRIDDEN}old.\na: 1\n# By hand.\n{OVERRIDDEN}old.\nb: 2\n"
-    comment, *rest = role_lines(old, {"a": f"{{{{ {source} }}}}"})
-    assert named in comment and rest == ["a: 1\n", "# By hand.\n", "b: 2\n"]
-
-
 @pytest.mark.parametrize(("setting", "value"), [("stack_flower_port", 5555), ("stack_backup.at", '"03:15"')])
 def test_a_copied_default_follows_the_schema(setting: str, value: object) -> None:
-    assert [*role_lines(f"  default: 1{COPIED}{setting}\n", {})] == [f"  default: {value}{COPIED}{setting}\n"]
+    assert with_copy(f"  default: 1{COPIED}{setting}\n") == f"  default: {value}{COPIED}{setting}\n"
