@@ -13,8 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import EX
 
 from rabbitry.contributing import render
 from tests.support import repository
-from tests.support.repository import ROOT, load, options, roles, text
-from tests.support.role_pages import examples, results
+from tests.support.repository import ROOT, load, options, readme_examples, readme_results, roles, text
 
 # A role's vocabulary: its own variables, and words that say what runs elsewhere.
 FOREIGN = re.compile(r"\b(?:stack_(?!(?:settings|django)\b)\w+|wiring_\w+|hostvars|groups\[)")
@@ -120,9 +119,9 @@ def test_on_a_mac_files_may_have_the_group_of_their_directory(role: str) -> None
 
 @pytest.mark.parametrize("role", roles())
 def test_readme_begins_with_the_results_and_a_short_play(role: str) -> None:
-    assert list(results(role)) == ["packages", "files", "services"]
+    assert list(readme_results(role)) == ["packages", "files", "services"]
     assert text(f"roles/{role}/README.md").splitlines().index("```yaml") <= 10
-    first = examples(role)[0]
+    first = readme_examples(role)[0]
     assert len(first.splitlines()) <= 10
     assert f"rabbitry.stack.{role}" in yaml.safe_load(first)[0]["roles"]
 
@@ -135,7 +134,7 @@ def refusals(used: list[str], variables: dict[str, object]) -> list[str]:
 
 @pytest.mark.parametrize("role", roles())
 def test_the_examples_of_a_readme_pass_the_specs_of_their_roles(role: str) -> None:
-    for example in map(yaml.safe_load, examples(role)):
+    for example in map(yaml.safe_load, readme_examples(role)):
         (play,) = example if isinstance(example, list) else [{"roles": [role], "vars": example}]
         used = [name.removeprefix("rabbitry.stack.") for name in play["roles"]]
         variables = play.get("vars", {})

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import functools
+import re
 from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Any
@@ -91,4 +92,17 @@ def options(role: str) -> dict[str, dict[str, Any]]:
     found: dict[str, dict[str, Any]] = load(f"roles/{role}/meta/argument_specs.yml")["argument_specs"][
         "main"
     ]["options"]
+    return found
+
+
+def readme_examples(role: str) -> list[str]:
+    """Return the text of each block of YAML in a role's README."""
+    return re.findall(r"^```yaml\n(.*?)^```", text(f"roles/{role}/README.md"), re.M | re.S)
+
+
+def readme_results(role: str) -> dict[str, list[str]]:
+    """Return the packages, files and services in a role's README. A bare file is beside the first."""
+    rows = re.findall(r"^\| (packages|files|services) \|(.*?)\|", text(f"roles/{role}/README.md"), re.M)
+    found = {kind: re.findall(r"`(.+?)`", cell) for kind, cell in rows}
+    found["files"] = [str(Path(found["files"][0]).parent / name) for name in found["files"]]
     return found

@@ -15,8 +15,7 @@ import pytest
 from tests.support.checkout import ENVIRONMENT
 from tests.support.docker import run
 from tests.support.hosts import Host
-from tests.support.repository import ROOT, load, roles, text
-from tests.support.role_pages import examples, results
+from tests.support.repository import ROOT, load, readme_examples, readme_results, roles, text
 from tests.support.wait import wait_until
 
 pytestmark = [pytest.mark.hosts]
@@ -86,7 +85,7 @@ class Plays:
 
     def play(self, role: str, *options: str, example: int = 0, fails: bool = False, **values: object) -> int:
         """Run a play of the role's page, with `values` over its own; count the changed tasks."""
-        page = examples(role)[example]
+        page = readme_examples(role)[example]
         self.vault |= {name: str(values.pop(name)) for name in self.vault.keys() & values.keys()}
         self.host.write(f"{FOLDER}/plays/{role}.yml", page)
         self.host.write(f"{FOLDER}/values.json", json.dumps(self.vault | values), mode="0600")
@@ -102,7 +101,7 @@ class Plays:
     def lacks(self, role: str) -> list[str]:
         """Return those results that the role's page names, and that the host does not have."""
         checks = {"packages": "dpkg -s", "files": "test -e", "services": "systemctl is-active"}
-        named = [f"{checks[kind]} {name}" for kind, names in results(role).items() for name in names]
+        named = [f"{checks[kind]} {name}" for kind, names in readme_results(role).items() for name in names]
         return [command for command in named if not self.holds(command)]
 
 
