@@ -16,6 +16,7 @@ from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import projects
 
+from rabbitry import spelling
 from rabbitry.errors import StackError, editing
 
 HERE = Path(__file__).resolve().parents[1]
@@ -25,8 +26,12 @@ IS_PACKAGED = PACKAGED.is_dir()
 # The folder with the release's playbooks, roles, smoke tests and known problems.
 PRODUCT = PACKAGED if IS_PACKAGED else HERE
 COLLECTIONS = HERE if IS_PACKAGED else HERE / ".ansible" / "collections"
-# An editable installation's command is `./inv` in its checkout, and the installed one elsewhere.
+# An editable installation's command works like `./inv` in its checkout, and like the installed one elsewhere.
 IS_INSTALLED = IS_PACKAGED or (Path(sys.argv[0]).name == "rabbitry" and not Path.cwd().is_relative_to(HERE))
+# What the user has typed in a checkout in place of `./inv`, or "". Child processes do not inherit it.
+TYPED = os.environ.pop(spelling.VARIABLE, "") or (
+    spelling.of(sys.argv[0]) if Path(sys.argv[0]).name == "rabbitry" else ""
+)
 # The file that marks a team's folder, and that tells Ansible to use the release's defaults.
 MARK = Path("inventory") / "rabbitry.yml"
 # The same for an installed package. It is in a folder without group_vars, which would override the inventory.
@@ -128,6 +133,17 @@ def for_this_installation(text: str) -> str:
         return CHECKOUT_TOOL.sub(VENV, text)
     text = ANSIBLE.sub(lambda program: shlex.quote(str(Path(sys.executable).with_name(program[1]))), text)
     return PAGE.sub(_page_without_clone, CALL.sub(_called, text))
+
+
+def as_typed(text: str) -> str:
+    """`text` for the screen, with the program that the user has typed in place of `./inv`."""
+
+    def spelled(call: re.Match[str]) -> str:
+        # Root's PATH lacks the user's programs, and Invoke answers an option such as `--help` itself.
+        is_for_invoke = text.startswith(" -", call.end()) and not TYPED.endswith("rabbitry")
+        return call[0] if call["sudo"] or is_for_invoke else TYPED
+
+    return CALL.sub(spelled, text) if TYPED else text
 
 
 def _page_without_clone(page: re.Match[str]) -> str:

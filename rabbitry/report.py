@@ -23,7 +23,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 from rabbitry import terminal_text
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Event, Play, Result, Task, unprinted
-from rabbitry.installation import for_this_installation
+from rabbitry.installation import as_typed, for_this_installation
 
 Clock = Callable[[], float]
 
@@ -122,7 +122,7 @@ def completed(text: str) -> str:
     """Return `text` with each `./inv` command adapted to this environment and installation, ready
     to paste.
     """
-    return for_this_installation(_complete(text) if _complete else text)
+    return as_typed(for_this_installation(_complete(text) if _complete else text))
 
 
 def spare_terminal() -> None:
@@ -199,15 +199,15 @@ def finding(fault: Fault, kind: str) -> None:
     note("\n" + block(fault, kind))
 
 
-def block(fault: Fault, kind: str = "error") -> str:
-    """A fault as text, with `error:` or another `kind` at its beginning."""
+def block(fault: Fault, kind: str = "error", gap: str = "\n\n") -> str:
+    """A fault as text, with `error:` or another `kind` at its beginning, and `gap` between its parts."""
     colour = {"error": "red", "note": "dim"}.get(kind, "yellow")
     parts = [f"{paint(kind + ':', colour, sys.stderr)} {fault.message}"]
     if fault.log:
         parts.append("\n".join(f"  {text}" for text in fault.log))
     if fault.hint:
         parts.append(f"{paint('hint:', 'yellow', sys.stderr)} {fault.hint}")
-    return "\n\n".join(parts)
+    return gap.join(parts)
 
 
 def table(rows: Sequence[Sequence[str]], head: Sequence[str] = ()) -> None:

@@ -20,9 +20,11 @@ CONTROLS = re.compile(
     r"|\x1b[ -/]*[0-~]"
     r"|[\x00-\x08\x0b-\x1f\x7f-\x9f]"
 )
+# The first words of a command of ours.
+PROGRAM = r"(?:\./inv|\b(?:uv run )?(?:rabbitry|invoke|inv)|\beval)"
 # A word with the blanks before it. What stands in backticks is one word, and so are a command of
 # ours, a shell's line with a comment, and that comment.
-WORD = re.compile(r"^.*?\S(?=   # )|   # .*| *(?:`[^`]*`|(?:\./inv|\brabbitry|\beval) [^;`]*|[^ ])+")
+WORD = re.compile(rf"^.*?\S(?=   # )|   # .*| *(?:`[^`]*`|{PROGRAM} [^;`]*|[^ ])+")
 
 
 def coloured(text: str, colour: str) -> str:
@@ -38,6 +40,11 @@ def cleaned(text: str) -> str:
 def one_line(text: str) -> str:
     """`text` cleaned, and with blanks for tabs and newlines, as for the cell of a table."""
     return re.sub(r"[\t\n]+", " ", cleaned(text))
+
+
+def columns(line: str) -> int:
+    """The length of a line without the marks of its colours."""
+    return sum(ord(character) not in SEQUENCES for character in line)
 
 
 def wrapped(line: str, width: int) -> list[str]:

@@ -293,7 +293,7 @@ class CommandLine(Program):
         """Parse Invoke's own options; print a shell's completion script or values and exit, if asked to."""
         super().parse_core_args()
         if shell := self.args["print-completion-script"].value:
-            report.line(completion.script(shell))
+            report.foreign(completion.script(shell))
             raise Exit
         if self.args.complete.value and (values := self._values()) is not None:
             report.foreign("\n".join(values))

@@ -10,6 +10,8 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
+from rabbitry import spelling
+
 # Invoke's options that say where tasks.py is. It has been found, and `./inv` does not know them.
 SEARCH_OPTIONS = ("-r", "--search-root", "-c", "--collection")
 
@@ -18,6 +20,7 @@ def hand_over() -> None:
     """Replace this process by `./inv` if it is Invoke's own program; otherwise do nothing."""
     if "invoke.main" in sys.modules:
         script = Path(__file__).resolve().parents[2] / "inv"
+        os.environ[spelling.VARIABLE] = spelling.of(sys.argv[0])
         os.execv("/bin/sh", ["sh", str(script), *for_inv(sys.argv[1:])])
 
 

@@ -45,7 +45,7 @@ class Log:
 
     def failure(self, error: StackError, kind: str = "error") -> None:
         for fault in error.faults:
-            self.write(OWN, report.completed(report.block(fault, kind).replace("\n\n", "\n")))
+            self.write(OWN, report.completed(report.block(fault, kind, gap="\n")))
 
     def hold(self, is_held: bool) -> None:
         """With `is_held`, buffer all output from now on; without it, print the buffer and go on printing."""

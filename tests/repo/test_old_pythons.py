@@ -27,7 +27,7 @@ FILES = sorted({*FILES, *loads_in_all([Path(f"plugins/module_utils/{name}.py") f
 # They are started by `python3`, whichever interpreter the inventory names for the modules.
 PROGRAMS = [path.relative_to(ROOT) for path in (ROOT / "roles/service/files").iterdir()]
 # A user's own Invoke runs these, on a Mac with the system's Python.
-PROGRAMS += [Path("rabbitry/cli/plain_invoke.py")]
+PROGRAMS += [Path("rabbitry/cli/plain_invoke.py"), Path("rabbitry/spelling.py")]
 ADVICE = "a host with Python 3.9 loads this file to say that its Python is too old: write it as 3.9 knows it"
 CLASS = re.compile(r"[A-Z]\w*[a-z]\w*")
 MAC = layout.darwin("/opt/homebrew", "ann", "staff", "/Users/ann")

@@ -157,6 +157,7 @@ def test_status_and_doctor_name_a_stopped_service(laptop: Laptop) -> None:
     beat.start()
     assert status.rc == 1 and re.search(r"stack-beat.* (stopped|not run)", status.text)
     assert doctor.rc == 1 and "beat/down" in doctor.text
+    assert "hint: invoke " in status.text and "./inv" not in status.text + doctor.text
 
 
 @pytest.mark.calls("deploy")

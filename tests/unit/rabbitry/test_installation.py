@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from rabbitry import installation
+from rabbitry import installation, report
 from rabbitry.errors import StackError
 
 TEXTS = {
@@ -69,3 +69,18 @@ def test_who_has_a_newer_release_is_told_how_the_team_moves_to_it(
     with pytest.raises(StackError) as caught:
         installation.check_version(tmp_path)
     assert (f"include {installation.version()} in `requires`" in caught.value.hint) == is_newer
+
+
+@pytest.mark.parametrize(
+    ("typed", "text", "printed"),
+    [
+        ("", "./inv up", "./inv up"),
+        ("invoke", "./inv up && ./inv smoke", "invoke up && invoke smoke"),
+        ("invoke", "sudo ./inv up", "sudo ./inv up"),
+        ("invoke", "./inv --help", "./inv --help"),
+        ("rabbitry", "./inv --help", "rabbitry --help"),
+    ],
+)
+def test_a_hint_has_the_typed_program_and_a_file_does_not(typed, text, printed, monkeypatch):
+    monkeypatch.setattr(installation, "TYPED", typed)
+    assert (report.completed(text), installation.for_this_installation(text)) == (printed, text)

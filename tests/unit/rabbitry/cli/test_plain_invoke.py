@@ -10,6 +10,7 @@ from pathlib import Path
 import invoke
 import pytest
 
+from rabbitry import spelling
 from rabbitry.cli.plain_invoke import for_inv
 from tests.support.repository import ROOT
 
@@ -48,3 +49,15 @@ def test_invoke_alone_starts_inv_with_its_words_folder_and_exit_code(tmp_path: P
     )
     assert (done.returncode, done.stderr) == (7, "")
     assert done.stdout == f"{clone / 'docs'}\n[explain][no such thing]"
+
+
+def test_only_a_program_that_path_finds_is_a_spelling(tmp_path, monkeypatch):
+    for folder in ("bin", "other"):
+        (tmp_path / folder).mkdir()
+        (tmp_path / folder / "invoke").touch(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"))
+    monkeypatch.delenv("UV_RUN_RECURSION_DEPTH", raising=False)
+    programs = [str(tmp_path / name) for name in ("bin/invoke", "other/invoke", "invoke/__main__.py")]
+    assert [*map(spelling.of, programs)] == ["invoke", "", ""]
+    monkeypatch.setenv("UV_RUN_RECURSION_DEPTH", "1")
+    assert spelling.of(programs[0]) == "uv run invoke"
