@@ -21,7 +21,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.guard import enviro
 from rabbitry.connections import supervisors
 from rabbitry.controller import programs
 from rabbitry.errors import Fault, StackError
-from rabbitry.installation import PRODUCT, for_this_installation
+from rabbitry.installation import PRODUCT, as_typed, for_this_installation
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import App, Endpoint, Host, Stack
 
@@ -33,6 +33,8 @@ WHOSE_STACK = PRODUCT / "plugins/plugin_utils/host_environment.sh"
 UNREADABLE = "unreadable"
 # Runs a server's own program, also for a login without the directories of Homebrew or of the system.
 WITH_SBIN = 'PATH="$PATH:/usr/sbin:/opt/homebrew/sbin:/usr/local/sbin" exec "$0" "$@"'
+# Runs a program, and ends it when standard input is closed. Without a terminal, ssh sends it no signal.
+UNTIL_INPUT_ENDS = 'exec 3<&0; { cat <&3; kill $$; } >/dev/null 2>&1 & exec "$@"'
 
 Address = tuple[str, int]
 
@@ -259,14 +261,16 @@ class Connection(ABC):
         )
         return [Line(**line) for line in self.call(call)]
 
-    def follow_command(self, names: Sequence[str], count: int) -> list[str]:
-        """The command that prints the services' logs until Ctrl-C."""
-        return self._on_terminal(supervisors.logs(self.host, names, count, follow=True), has_terminal=True)
+    def follow_command(self, names: Sequence[str], count: int) -> Command:
+        """The command that prints the services' logs without a terminal, until its input is closed."""
+        argv = supervisors.logs(self.host, names, count, follow=True)
+        return self._privileged(["sh", "-c", UNTIL_INPUT_ENDS, "sh", *argv])
 
     def follow(self, names: Sequence[str], count: int) -> int:
         """Print the services' logs until Ctrl-C; returns the exit code."""
         self.check_terminal()
-        return programs.call(self.follow_command(names, count))
+        argv = supervisors.logs(self.host, names, count, follow=True)
+        return programs.call(self._on_terminal(argv, has_terminal=True))
 
     def server_output(self, service: str, argv: Sequence[str]) -> str:
         """Run a server's own tool, such as rabbitmqctl, where `service` runs, and return its output."""
@@ -293,7 +297,7 @@ class Connection(ABC):
         """Return Rabbitry's program name and the option that chooses the environment, from which code on the
         host builds the commands in its hints.
         """
-        return for_this_installation("./inv ").strip(), self.environment.option
+        return as_typed(for_this_installation("./inv ")).strip(), self.environment.option
 
     def data_directory(self, app: App) -> str:
         """The directory that `RABBITRY_DATA` names for an application."""

@@ -39,7 +39,7 @@ def logs(host: Host, names: Sequence[str], count: int, *, follow: bool = False) 
             return ["sh", "-c", " && ".join(map(shlex.join, steps))]
         case "systemd":
             units = log_lines.units(names)
-            extra = ["--follow"] if follow else []
+            extra = ["--no-hostname", "--follow"] if follow else []
             return ["journalctl", "--no-pager", "--output=short-iso", f"--lines={count}", *extra, *units]
         case "supervisord" | "launchd":
             files = [f"{host.logs}/{name}.log" for name in names]

@@ -7,6 +7,7 @@ import os
 import platform
 import re
 import select
+import selectors
 import shlex
 import signal
 import subprocess
@@ -14,7 +15,7 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import NoReturn
@@ -202,6 +203,50 @@ def follow(
     return process.returncode
 
 
+def side_by_side(
+    commands: Mapping[str, tuple[Sequence[str], str]],
+) -> Generator[tuple[str, str | int], None, None]:
+    """Run programs at once, and yield each one's name with each of its lines, and last with its exit code.
+
+    `commands` has by name the words of a program and what it reads first. Its input then stays open until the
+    generator is closed, which ends the programs.
+    """
+    with contextlib.ExitStack() as stack, selectors.DefaultSelector() as outputs:
+        unfinished = dict.fromkeys(commands, b"")
+        for name, (argv, stdin) in commands.items():
+            try:
+                process = subprocess.Popen(
+                    argv,
+                    env=inherited(),
+                    stdin=subprocess.PIPE,
+                    stdout=subprocess.PIPE,
+                    stderr=subprocess.STDOUT,
+                )
+            except OSError as error:
+                raise _missing(argv, error) from error
+            stack.enter_context(process)
+            stack.callback(_terminate, process)
+            _send(process, stdin)
+            assert process.stdout is not None
+            outputs.register(process.stdout, selectors.EVENT_READ, (name, process))
+        while outputs.get_map():
+            for key, _ in outputs.select():
+                name, process = key.data
+                chunk = os.read(key.fd, 65536)
+                *lines, unfinished[name] = (unfinished[name] + chunk).split(b"\n")
+                lines += [unfinished[name]] if unfinished[name] and not chunk else []
+                yield from ((name, line.decode(errors="replace")) for line in lines)
+                if not chunk:
+                    outputs.unregister(key.fileobj)
+                    yield name, process.wait()
+
+
+def _terminate(process: subprocess.Popen[bytes]) -> None:
+    # A program of root's takes no signal, and ends with its input.
+    with contextlib.suppress(PermissionError):
+        process.terminate()
+
+
 def _end_group(pid: int) -> None:
     with contextlib.suppress(ProcessLookupError):
         os.killpg(pid, signal.SIGTERM)
@@ -236,9 +281,7 @@ def background(argv: Sequence[str], *, ready: str, seconds: float, stdin: str = 
                     raise StackError(f"`{argv[0]}` gave no answer within {seconds:g} s", "", lines)
                 yield lambda line: _answer(process, line, seconds)
             finally:
-                # A program of root's takes no signal, and ends with its input.
-                with contextlib.suppress(PermissionError):
-                    process.terminate()
+                _terminate(process)
 
 
 def _send(process: subprocess.Popen[bytes], text: str) -> None:

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import re
-import shlex
 import time
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from contextlib import closing
 from dataclasses import asdict
 from datetime import datetime
 
@@ -16,7 +16,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services.log_lines 
 from rabbitry import report
 from rabbitry.ansible.current_model import current
 from rabbitry.connections import connect
-from rabbitry.errors import StackError, listed
+from rabbitry.connections.connection import Connection
+from rabbitry.controller import programs
+from rabbitry.errors import StackError
 from rabbitry.hosts import services
 from rabbitry.stack.environment import Environment
 
@@ -56,11 +58,10 @@ def logs(
     names = {host.name: wanted for host, wanted in chosen}
     connections = connect.to_all(environment, stack, [host for host, _ in chosen])
     if follow:
-        first = connections[0]
-        if len(connections) > 1:
-            command = shlex.join(first.follow_command(names[first.host.name], lines))
-            raise StackError(f"`--follow` shows logs of one host, not of {listed(names)}", command)
-        return first.follow(names[first.host.name], lines)
+        first, *others = connections
+        return (
+            _follow_all(connections, names, lines) if others else first.follow(names[first.host.name], lines)
+        )
     if chosen_lines:
         wanted = Wanted(lines, after, task)
         timed = connect.each(
@@ -86,6 +87,27 @@ def logs(
     return 0
 
 
+def _follow_all(connections: Sequence[Connection], names: Mapping[str, Sequence[str]], count: int) -> int:
+    """Print the new lines of several hosts until Ctrl-C, each after its host's name.
+
+    A host that fails is named at once, and the others go on. Returns 1 when no host is left.
+    """
+    found = connect.each(connections, lambda one: one.follow_command(names[one.host.name], count))
+    if found.faults:
+        report.failure(StackError.of(found.faults))
+    commands = {host: (command.argv, command.stdin) for host, command in found.answers.items()}
+    with closing(programs.side_by_side(commands)) as output:
+        for host, said in output:
+            if isinstance(said, str):
+                report.foreign(f"{host:<{max(map(len, commands))}} | {said}")
+            else:
+                message = (
+                    f"the log of host {host} is no longer followed: its reader {programs.describe_exit(said)}"
+                )
+                report.failure(StackError(message, "./inv status"))
+    return 1
+
+
 def moment(since: str, now: float) -> float:
     """Convert the value of `--since` (`10m`, `14:30`, `2026-12-20 14:30`) to a Unix time; 0 for "". Raises
     StackError for any other text.
@@ -95,8 +117,9 @@ def moment(since: str, now: float) -> float:
     if ago := re.fullmatch(r"(\d+) ?([smhd])", since):
         return now - int(ago[1]) * UNITS[ago[2]]
     today = datetime.fromtimestamp(now).date().isoformat()
+    whole = f"{today} {since}" if re.match(r"\d\d?:", since) else since
     try:
-        return datetime.fromisoformat(f"{today} {since}" if re.match(r"\d\d?:", since) else since).timestamp()
+        return datetime.fromisoformat(re.sub(r"(?<=[ T])(?=\d:)", "0", whole)).timestamp()
     except ValueError as error:
         raise StackError(
             f"`{since}` is no time: it can be `10m`, `2h`, `3d`, `14:30` or `{today} 14:30`",

@@ -10,10 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from rabbitry.commands.diagnosis import logs
 from rabbitry.commands.servers import secrets
 from rabbitry.connections import supervisors
-from rabbitry.controller import programs
 from rabbitry.errors import StackError
 from rabbitry.hosts import services
 from rabbitry.stack.environment import Environment
@@ -90,17 +88,6 @@ def test_a_busy_service_does_not_push_the_lines_of_another_out(stack: Stack, tmp
     argv = supervisors.logs(stack.hosts[0], ["a", "b"], 2)
     printed = subprocess.check_output(argv, env={"PATH": f"{tmp_path}:/usr/bin:/bin"}, text=True)
     assert printed.splitlines() == ["==> a <==", "a 2", "a 3", "==> b <==", "b 2", "b 3"]
-
-
-def test_of_several_hosts_the_hint_follows_the_logs_of_the_first(
-    stack: Stack, environment: Environment, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(logs, "current", lambda _: stack)
-    monkeypatch.setattr(programs, "is_root", lambda: False)
-    monkeypatch.setattr(programs, "is_mac", lambda: False)
-    with pytest.raises(StackError, match="logs of one host, not of `localhost`, `work1`") as caught:
-        logs.logs(environment, follow=True)
-    assert caught.value.hint.startswith("sudo -- journalctl ") and "--follow" in caught.value.hint
 
 
 def test_one_secret_is_printed_alone(environment: Environment, capsys: pytest.CaptureFixture[str]) -> None:

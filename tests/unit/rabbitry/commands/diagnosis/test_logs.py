@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 from datetime import datetime
 from pathlib import Path
 
@@ -10,7 +11,8 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 
 from rabbitry.commands.diagnosis import logs as verb
-from rabbitry.connections.connection import Connection
+from rabbitry.connections import supervisors
+from rabbitry.connections.connection import Command, Connection
 from rabbitry.connections.local import Local
 from rabbitry.connections.ssh import Ssh
 from rabbitry.errors import StackError
@@ -70,13 +72,81 @@ def test_lines_to_come_are_not_old_ones(environment: Environment) -> None:
 
 @pytest.mark.parametrize(
     ("since", "before"),
-    [("90s", 90), ("10m", 600), ("2h", 7200), ("3d", 259200), ("14:30", 1800), ("2026-12-20 14:00", 3600)],
+    [
+        ("90s", 90),
+        ("10m", 600),
+        ("2h", 7200),
+        ("3d", 259200),
+        ("14:30", 1800),
+        ("2026-12-20 14:00", 3600),
+        ("9:30", 19800),
+        ("9:30:05", 19795),
+        ("2026-12-20 9:30", 19800),
+    ],
 )
 def test_a_time_can_be_said_in_several_ways(since: str, before: int) -> None:
     assert verb.moment(since, NOW) == NOW - before
 
 
-@pytest.mark.parametrize("since", ["10 minutes ago", "yesterday", "25:00", "-5m"])
+@pytest.mark.parametrize("since", ["10 minutes ago", "yesterday", "25:00", "9:3", "-5m"])
 def test_another_word_is_no_time(environment: Environment, since: str) -> None:
     with pytest.raises(StackError, match=f"`{since}` is no time"):
         verb.logs(environment, since=since)
+
+
+@pytest.fixture
+def readers(monkeypatch):
+    """{supervisor: the shell line that reads its log}; a line of input comes first, as for sudo."""
+    lines = {}
+
+    def privileged(_, argv):
+        return Command(["sh", "-c", 'read password; exec "$@"', "sh", *argv], "secret\n")
+
+    monkeypatch.setattr(supervisors, "logs", lambda host, *_, **__: ["sh", "-c", lines[host.supervisor]])
+    monkeypatch.setattr(Local, "_privileged", privileged)
+    monkeypatch.setattr(Ssh, "_privileged", privileged)
+    return lines
+
+
+def test_all_hosts_are_followed_at_once_and_one_that_ends_is_named(environment, readers, tmp_path, capsys):
+    os.mkfifo(fifo := tmp_path / "fifo")
+    # Neither ends unless the other runs.
+    readers["systemd"] = f"printf ha; cat {fifo}; printf 'no end of line'"
+    readers["supervisord"] = f"echo lf >{fifo}; printf '\\033[2Jplain\\n'; exit 3"
+    assert verb.logs(environment, "worker", follow=True) == 1
+    said = capsys.readouterr()
+    assert sorted(said.out.splitlines()) == [
+        "localhost | half",
+        "localhost | no end of line",
+        "web2      | plain",
+    ]
+    assert "host web2 is no longer followed: its reader ended with status 3" in said.err
+
+
+def test_a_host_that_refuses_does_not_stop_the_others(environment, readers, monkeypatch, capsys):
+    def refuse(*_):
+        raise StackError("host web2 cannot be entered", "ssh web2")
+
+    readers.update(systemd="echo here", supervisord="")
+    monkeypatch.setattr(Ssh, "_privileged", refuse)
+    verb.logs(environment, "worker", follow=True)
+    said = capsys.readouterr()
+    assert said.out == "localhost | here\n" and "host web2 cannot be entered" in said.err
+
+
+def test_ctrl_c_ends_the_readers_that_no_signal_reaches(environment, readers, monkeypatch):
+    pids = []
+
+    def interrupt(line):
+        pids.append(int(line.split()[-1]))
+        if pids[1:]:
+            raise KeyboardInterrupt
+
+    readers.update(dict.fromkeys(("systemd", "supervisord"), "echo $$; while :; do sleep 0.1; done"))
+    monkeypatch.setattr(verb.report, "foreign", interrupt)
+    monkeypatch.setattr(verb.programs, "_terminate", lambda _: None)
+    with pytest.raises(KeyboardInterrupt):
+        verb.logs(environment, "worker", follow=True)
+    for pid in pids:
+        with pytest.raises(ProcessLookupError):
+            os.kill(pid, 0)
