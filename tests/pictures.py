@@ -63,12 +63,10 @@ def rolled_back(host: Host) -> str:
 
 
 def failing_mails(host: Host) -> str:
-    """`status` down to the schedule, while the mail server is stopped."""
+    """`status` while the mail server is stopped."""
     host.run(["systemctl", "stop", "mail"])
     pause(MINUTE, "mails fail")
-    paragraphs = screen(host, "rabbitry status").split("\n\n")
-    end = next(number for number, one in enumerate(paragraphs) if "next run" in one) + 1
-    return "\n\n".join(paragraphs[:end])
+    return screen(host, "rabbitry status")
 
 
 def draw(name: str, text: str) -> None:

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import (
     FINDINGS,
     NOTHING_WRONG,
@@ -84,7 +85,7 @@ class Page:
         apps = self.overview.stack.apps
         for app in apps:
             if len(apps) > 1:
-                yield tag("h2", app.name, " ", self._flower_link(app))
+                yield tag("h2", shown_name(app), " ", self._flower_link(app))
             work = AppWork(self.overview, app, self.now)
             yield from AppSection(work, self.history, self._flower(app), self._advice()).parts()
 

@@ -6,6 +6,7 @@ import sys
 from dataclasses import replace
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import rough
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import NO_SERVICE
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.server_sections import NO_NODE
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.servers import RedisState
@@ -63,9 +64,17 @@ def _services(overview: Overview, now: float) -> Table:
 
 def _releases(overview: Overview, now: float) -> Table:
     differing = {finding.subject for finding in overview.findings if finding.slug == "celery/releases_differ"}
+    shown_names = {app.name: shown_name(app) for app in overview.stack.apps}
     rows = [
         Row(
-            (name, host, use.release[:SHORT], rough(now - use.since), use.by, *_came(use.origin)),
+            (
+                shown_names.get(name, name),
+                host,
+                use.release[:SHORT],
+                rough(now - use.since),
+                use.by,
+                *_came(use.origin),
+            ),
             f"application {name}" in differing,
         )
         for host, releases in overview.releases.items()

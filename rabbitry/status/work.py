@@ -15,10 +15,15 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding impo
     ENTRY,
     QUEUE,
     TASK,
+    WORKER,
     subject_of,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.flow import Flow
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import INTERNAL_QUEUES
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.server_sections import (
+    NO_BROKER,
+    BrokerAnswer,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import hour_in_words
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.summary import TaskSummary
@@ -73,6 +78,16 @@ class AppWork:
         return self.overview.judging_evidence(self.app)
 
     @cached_property
+    def _flow(self) -> Flow:
+        return Flow(self._own.stack, self._evidence)
+
+    @cached_property
+    def _broker(self) -> BrokerAnswer:
+        """The answer that the verdict and the findings have their figures from, if that has any."""
+        judged = self._evidence.status["broker"] or NO_BROKER
+        return NO_BROKER | judged if judged.get("queues") else self.overview.broker_figures
+
+    @cached_property
     def record(self) -> work.Work:
         return work.Work.of(self.app, self._evidence)
 
@@ -110,7 +125,8 @@ class AppWork:
         """The figures of the application's queues, the fullest first, without Celery's and Rabbitry's own."""
         queues = [
             queue
-            for queue in self._own.broker_figures["queues"]
+            for queue in self._broker["queues"]
+            if queue["vhost"] == self.app.vhost
             if not queue["name"].startswith(INTERNAL_QUEUES) and not CELERYS_QUEUE.search(queue["name"])
         ]
         return sorted(queues, key=lambda queue: (-queue["ready"], queue["name"] == self.app.dead_letters))
@@ -173,7 +189,7 @@ class AppWork:
         )
 
     def queue_table(self) -> Table:
-        waits = Flow(self._own.stack, self._evidence).waits
+        waits = self._flow.waits
         rows = [
             Row(
                 (
@@ -183,22 +199,32 @@ class AppWork:
                         f"{count:,}"
                         for count in (queue["ready"], queue["unacknowledged"], queue["consumers"])
                     ),
-                    seconds(waits.get(queue["name"]) if queue["ready"] else None),
+                    seconds(waits.get(queue["name"])),
                 ),
-                self._is_wrong(QUEUE, queue["name"]) or self._is_left(queue["name"], queue["consumers"]),
+                self._is_wrong(QUEUE, queue["name"]) or self._is_left(queue) or self._is_stalled(queue),
                 f"{self.app.vhost}/{queue['name']}",
             )
             for queue in self._queues
         ]
-        if delayed := self._own.broker_figures["delayed"].get(self.app.vhost):
+        if delayed := self._broker["delayed"].get(self.app.vhost):
             rows.insert(0, Row(("(countdown)", "-", f"{delayed:,}", "-", "-", "-")))
         head = ("queue", "type", "waiting", "taken", "consumers", "oldest")
         return Table("Queues", head, rows, head[2:], ("type",))
 
-    def _is_left(self, queue: str, consumers: int) -> bool:
+    def _is_left(self, queue: QueueFigures) -> bool:
         """Whether a queue has no consumer, and a finding is about one of its workers."""
-        workers = {worker.service for worker in self.app.workers if queue in worker.queues}
-        return not consumers and any(finding.service in workers for finding in self.overview.findings)
+        workers = {worker.service for worker in self.app.workers if queue["name"] in worker.queues}
+        is_named = any(finding.service in workers for finding in self.overview.findings)
+        return is_named and not queue["consumers"]
+
+    def _is_stalled(self, queue: QueueFigures) -> bool:
+        """Whether a finding is about a worker for which tasks of this queue wait."""
+        subjects = {finding.subject for finding in self.overview.findings}
+        return any(
+            queue["name"] in (wait.queues or (wait.worker["queues"] if queue["unacknowledged"] else ()))
+            for wait in self._flow.stalled
+            if WORKER + wait.worker["name"] in subjects
+        )
 
     def schedule_table(self) -> Table:
         rows = sorted(self._entries(), key=lambda row: not row.is_wrong)

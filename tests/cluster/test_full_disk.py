@@ -108,8 +108,8 @@ def test_status_shows_the_release_of_the_processes(site: ssh.Site) -> None:
     new, web2 = linked(site, "web2"), site.targets["web2"]
     web2.run(f"ln -sfn $(ls -d releases/* | grep -v {new} | head -1) current", cwd="/opt/rabbitry")
     other = linked(site, "web2")
-    said = inv(site, "status", code=1)
+    said = inv(site, "status", "--verbose", code=1)
     assert f"web2: `stack-worker-default` runs release {new}, and its next start would run {other}" in said
-    assert f"app web2 {new}" in said
+    assert f"shop web2 {new}" in said
     web2.run("systemctl restart stack-worker-default", seconds=120)
     assert f"{new} on web1; {other} on web2" in inv(site, "status", code=1)

@@ -82,7 +82,7 @@ class TestTheExampleOfThreeHosts:
     def test_a_host_that_is_gone_is_told_beside_the_others(self, site: ssh.Site) -> None:
         site.targets[WORK2].run(["systemctl", "stop", "ssh.service", "ssh.socket"], check=False)
         site.run("for socket in ~/.ansible/cp/*; do ssh -S $socket -O exit x; done", check=False)
-        told = site.inv("status", "--env", "mine", check=False)
+        told = site.inv("status", "--env", "mine", "--verbose", check=False)
         found = json.loads(site.inv("doctor", "--env", "mine", "--json", check=False).out)["findings"]
         site.targets[WORK2].run(["systemctl", "start", "ssh.service"])
         assert told.rc == 1 and f"host {WORK2} cannot be reached" in told.err, told

@@ -4,15 +4,20 @@ from __future__ import annotations
 
 from dataclasses import KW_ONLY, dataclass
 
-from ..model import Stack
+from ..model import App, Stack
 from .limits import NEVER, SHORT
 
 # Worst first: the stack does not work, a part of it does not work, a part will soon stop working.
 SEVERITIES = ("stops", "harms", "threatens")
-# The beginnings of the subjects of findings about a queue, a task and an entry of the schedule.
-QUEUE, TASK, ENTRY = "queue ", "task ", "entry "
+# The beginnings of the subjects of findings about a queue, a task, an entry of the schedule and a worker.
+QUEUE, TASK, ENTRY, WORKER = "queue ", "task ", "entry ", "worker "
 # The name of the application in a stack without `stack_apps`.
 DEFAULT_APP = "app"
+
+
+def shown_name(app: App) -> str:
+    """An application's name on screens: the one that the user has given it, or else its module."""
+    return app.module if app.name == DEFAULT_APP else app.name
 
 
 def subject_of(stack: Stack, kind: str, name: str) -> str:

@@ -10,7 +10,7 @@ from functools import cached_property
 from ..durations import age
 from ..model import WATCHER, Stack
 from ..outcomes import record_format
-from ..phrases import some_names
+from ..phrases import counted, some_names
 from ..services.control import TEMPORARY
 from .evidence import Evidence
 from .limits import SHORT, START_TIME
@@ -24,7 +24,8 @@ from .work import Work
 class Wait:
     """Tasks that wait for a worker which has neither begun nor ended a task for some time.
 
-    `queues` are those whose tasks no other worker takes; `tasks` also counts those inside the worker.
+    `queues` are those whose tasks no other worker takes, and `tasks` is the broker's count for them. Without
+    such a queue, only tasks that the worker has reserved wait.
     """
 
     worker: WorkerLoad
@@ -37,8 +38,10 @@ class Wait:
 
     def __str__(self) -> str:
         worker, running = self.worker, self.worker["running"]
-        where = " in " + " and ".join(f"`{name}`" for name in self.queues[:3]) if self.queues else ""
-        waiting = f"{self.tasks:,} task{'s wait' if self.tasks != 1 else ' waits'}{where}"
+        # The worker's own count includes Rabbitry's test tasks, so no queue's figure would agree with it.
+        waiting = "reserved tasks wait"
+        if self.queues:
+            waiting = f"{tasks_wait(self.tasks)} in {some_names(self.queues, 3)}"
         if worker["is_silent"]:
             return f"{waiting}, and `{worker['name']}` gives no sign of life"
         if not self.is_busy:
@@ -63,6 +66,11 @@ class Age:
     seconds: float
     at_most: float = 0.0
     is_estimate: bool = False
+
+
+def tasks_wait(count: int) -> str:
+    """`1 task waits`, `2,000 tasks wait`."""
+    return f"{counted(count, 'task')} wait{'s' if count == 1 else ''}"
 
 
 def is_busy(worker: WorkerLoad) -> bool:
@@ -100,6 +108,12 @@ class Flow:
     def queues(self) -> Mapping[str, Queue]:
         """The queues of tasks that the user has not told Rabbitry to ignore."""
         return {one.name: one for one in self.task_queues if not self.stack.alerts.ignores(one.name)}
+
+    @property
+    def delayed(self) -> int:
+        """How many tasks the broker holds back for a countdown."""
+        answer = NO_BROKER | (self.evidence.status["broker"] or NO_BROKER)
+        return answer["delayed"].get(self.stack.app.vhost, 0)
 
     @cached_property
     def ages(self) -> dict[str, Age]:
@@ -151,9 +165,9 @@ class Flow:
         for worker in quiet:
             own = [self.queues[name] for name in worker["queues"] if name in self.queues]
             blocked = [queue for queue in own if queue.ready and queue.consumers and queue.name not in taken]
-            tasks = sum(queue.ready for queue in blocked) + worker["reserved"]
-            if own and tasks and not self.stack.alerts.ignores(*(run["task"] for run in worker["running"])):
-                yield Wait(worker, tuple(queue.name for queue in blocked), tasks)
+            is_ignored = self.stack.alerts.ignores(*(run["task"] for run in worker["running"]))
+            if own and (blocked or worker["reserved"]) and not is_ignored:
+                yield Wait(worker, tuple(one.name for one in blocked), sum(one.ready for one in blocked))
 
     def _may_be_held_back(self, wait: Wait) -> bool:
         """Whether a worker with a free process may hold its tasks back for a rate limit or countdown."""

@@ -126,7 +126,9 @@ class Judge:
         """The findings in quick evidence, with the causes, the commands and the order that `doctor` has."""
         pairs = [(symptom, self.cause_of(symptom, full) or symptom) for symptom in symptoms]
         pairs.sort(key=lambda pair: [*full, *symptoms].index(pair[1]))
-        return [_with_cause(*pair) for pair in pairs]
+        # All symptoms of a cause name it in the same words, so that a screen can show it once.
+        remote = [cause for symptom, cause in pairs if cause.host != symptom.host]
+        return [_with_cause(symptom, cause, names_host=cause in remote) for symptom, cause in pairs]
 
     def hides(self, cause: Finding, other: Finding) -> bool:
         """Whether the finding `other` is a consequence of `cause`, and so is not reported. A failed server
@@ -203,10 +205,10 @@ class Judge:
         )  # fmt: skip
 
 
-def _with_cause(symptom: Finding, cause: Finding) -> Finding:
+def _with_cause(symptom: Finding, cause: Finding, *, names_host: bool) -> Finding:
     if (cause.host, cause.key) == (symptom.host, symptom.key):
         return cause
-    where = "" if cause.host == symptom.host else f"on {cause.host} "
+    where = f"on {cause.host} " if names_host else ""
     evidence = (f"because {where}{cause.wrong}", *cause.evidence)
     return replace(symptom, cause=cause.slug, evidence=evidence, command=cause.command)
 

@@ -6,11 +6,11 @@ import math
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
-from ..durations import rough
+from ..durations import brief
 from ..outcomes.counts import Counts
 from ..outcomes.record_format import PROCESS_KILLED
 from ..phrases import counted, some
-from .flow import Flow
+from .flow import Flow, tasks_wait
 from .work import Work, dead_letters
 
 STATES = FINDINGS, BAD_ENDS, NOT_CHECKED, NOTHING_WRONG = (
@@ -136,5 +136,9 @@ def _overdue(flow: Flow, work: Work) -> int:
 def _longest_wait(flows: Sequence[Flow]) -> str:
     ages = [age.seconds for flow in flows for age in flow.ages.values()]
     if any(ages):
-        return f"longest wait {rough(max(ages))}"
-    return "no task waits" if not ages and any(flow.task_queues for flow in flows) else ""
+        return f"longest wait {brief(max(ages))}"
+    if ages:
+        return ""
+    if delayed := sum(flow.delayed for flow in flows):
+        return f"{tasks_wait(delayed)} for a countdown"
+    return "no task waits" if any(flow.task_queues for flow in flows) else ""

@@ -14,7 +14,7 @@ from rabbitry import report
 from rabbitry.ansible.current_model import current
 from rabbitry.commands.diagnosis import doctor
 from rabbitry.doctor import collect
-from rabbitry.errors import Fault, StackError, listed
+from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.ask import host_states
 from rabbitry.projects import scope
 from rabbitry.stack import at_work, dev_state
@@ -25,11 +25,12 @@ from rabbitry.status.history import History
 from rabbitry.status.page import Page
 
 
-def status(environment: Environment, as_json: bool = False, html: str = "") -> int:
+def status(environment: Environment, as_json: bool = False, html: str = "", verbose: bool = False) -> int:
     """Print the stack's state; returns 0 when no check has a finding.
 
     --json: print the status as JSON
     --html: write the status to this file as a web page, with charts
+    --verbose: print all rows and notes, also beside findings
     """
     if html and not (folder := Path(html).absolute().parent).is_dir():
         hint = f"mkdir -p {shlex.quote(str(folder))}"
@@ -55,9 +56,7 @@ def status(environment: Environment, as_json: bool = False, html: str = "") -> i
     elif html:
         report.line(f"written: {html}")
     else:
-        terminal.show(overview, faults, now, notes.of(environment, overview.stack))
-        if others:
-            report.line(f"\nthe stack also has {listed(app.name for app in others)}: ./inv status --all")
+        terminal.show(overview, faults, now, notes.of(environment, overview.stack), verbose=verbose)
     return 1 if faults else 0
 
 

@@ -249,7 +249,7 @@ def test_two_colleagues_and_a_ci_job_replace_nothing_by_accident(reader: Reader)
     print(said)
     assert "removes files that git ignores: `.env`" in said and password not in said
     assert runs(hers, "green", False)
-    for command in ("status", "deploy --list"):
+    for command in ("status --verbose", "deploy --list"):
         assert has(
             f"{hers[:8]} runner@", me.type(f"COLUMNS=160 rabbitry {command} --env prod", check=False).text
         )

@@ -75,7 +75,7 @@ def test_commands_look_at_the_stack_that_the_first_release_set_up(upgraded: Upgr
     # That release had no policy for the dead letters.
     (finding,) = json.loads(upgraded.tool("doctor", "--json", check=False).out)["findings"]
     assert finding["wrong"].startswith("no policy sets a `delivery-limit`"), finding
-    status = upgraded.tool("status", check=False)
+    status = upgraded.tool("status", "--verbose", check=False)
     assert "stack-worker-default" in status.out and "error:" not in status.err, status
 
 

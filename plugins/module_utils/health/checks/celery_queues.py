@@ -12,8 +12,8 @@ from ...model import BACKEND, Stack, Worker
 from ...phrases import counted
 from ..evidence import Evidence
 from ..facts_section import NO_RUN
-from ..finding import DEFAULT_APP, QUEUE, Finding, not_checked, subject_of
-from ..flow import Flow
+from ..finding import DEFAULT_APP, QUEUE, WORKER, Finding, not_checked, shown_name, subject_of
+from ..flow import Flow, Wait
 from ..limits import (
     AT_ONCE,
     INTERNAL_QUEUES,
@@ -25,6 +25,7 @@ from ..limits import (
     STALLED,
     START_TIME,
 )
+from ..work import Work
 from .celery import LOG_LINES, is_settled, workers
 from .service import seconds_since_start
 
@@ -85,13 +86,20 @@ def queue_stalled(stack: Stack, evidence: Evidence) -> list[Finding]:
     restart = "./inv dev   # after Ctrl-C in its terminal" if is_developers else "./inv restart worker"
     found = []
     for wait in flow.stalled:
-        name, running = wait.worker["name"], wait.worker["running"]
+        name, running = wait.worker["name"], wait.worker["running"][:LOG_LINES]
+        ids = _running_ids(wait, Work.of(app, evidence))
+        runs = (
+            " ".join(filter(None, (run["task"], task_id, f"for {age(run['seconds'])}")))
+            for run, task_id in zip(running, ids, strict=False)
+        )
         command = "./inv tasks   # then `tasks --revoke --terminate ID`, and give the task a time limit"
+        if ids and ids[0]:
+            command = f"./inv tasks --revoke --terminate {shlex.quote(ids[0])}   # and give it a time limit"
         found.append(
             Finding(
                 f"the work stands still: {wait}",
-                tuple(f"{run['task']} for {age(run['seconds'])}" for run in running[:LOG_LINES]),
-                subject=f"worker {name}",
+                tuple(runs),
+                subject=WORKER + name,
                 unless=tuple(
                     worker.service for worker in app.workers if worker.name == name.partition("@")[0]
                 ),
@@ -99,6 +107,15 @@ def queue_stalled(stack: Stack, evidence: Evidence) -> list[Finding]:
             )
         )
     return found[:MOST_FINDINGS]
+
+
+def _running_ids(wait: Wait, work: Work) -> list[str]:
+    """The ID of each task that the worker runs, oldest first; "" where the record has none."""
+    left: dict[str, list[str]] = {}
+    for run in work.unfinished.running:
+        if run.worker == wait.worker["name"]:
+            left.setdefault(run.task, []).append(run.id)
+    return [ids.pop(0) if (ids := left.get(run["task"])) else "" for run in wait.worker["running"]]
 
 
 def tasks_waiting(stack: Stack, evidence: Evidence) -> list[Finding]:
@@ -140,7 +157,7 @@ def outside_worker(stack: Stack, evidence: Evidence) -> list[Finding]:
     return [
         Finding(
             f"{f'the queue `{one.queue}`' if one.queue else 'the broker'} has {one.consumers} consumers, "
-            f"and `{stack.app.name}` has only {counted(one.workers, 'worker')} for it",
+            f"and `{shown_name(stack.app)}` has only {counted(one.workers, 'worker')} for it",
             (names and f"workers that record their tasks: {names}",),
             subject=subject_of(stack, QUEUE, one.queue) if one.queue else stack.app.name,
             command=f"{command}   # stop the other worker, or set `outside_workers` in `stack_alerts`",

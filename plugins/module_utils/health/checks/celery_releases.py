@@ -8,7 +8,7 @@ from ...model import Stack
 from ...phrases import some
 from .. import work
 from ..evidence import Evidence
-from ..finding import Finding
+from ..finding import Finding, shown_name
 from ..sections import NO_SERVICE
 
 # Characters of a release's digest that are named.
@@ -31,4 +31,4 @@ def releases_differ(stack: Stack, evidence: Evidence) -> Finding | None:
     if len(hosts) < 2 or not evidence.speaks_for(stack):
         return None
     each = [f"{release[:SHORT]} on {some(names)}" for release, names in hosts.items()]
-    return found(f"the hosts run different releases of `{stack.app.name}`: {'; '.join(each)}")
+    return found(f"the hosts run different releases of `{shown_name(stack.app)}`: {'; '.join(each)}")

@@ -49,7 +49,9 @@ def test_a_worker_that_fails_later_is_a_finding_of_status(found, dev, chosen, mo
     shown = []
     monkeypatch.setattr(status, "host_states", lambda *_: {})
     monkeypatch.setattr(Overview, "findings", [])
-    monkeypatch.setattr(terminal, "show", lambda _, faults, now, lines: shown.append(f"{faults} {lines}"))
+    monkeypatch.setattr(
+        terminal, "show", lambda _, faults, now, lines, **__: shown.append(f"{faults} {lines}")
+    )
     dev("started")
     assert status.status(found) == 0 and "`dev` runs its workers" in shown[0]
     dev("failed", REASON)

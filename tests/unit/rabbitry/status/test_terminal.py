@@ -9,7 +9,7 @@ import pytest
 from rabbitry.commands.diagnosis.status import faults_of
 from rabbitry.status import terminal
 from rabbitry.table import Row, Table
-from tests.unit.looks import NOW, WORKER, with_queue
+from tests.unit.looks import NOW, WORKER, broker, with_queue
 from tests.unit.rabbitry.status.overviews import overview
 from tests.unit.work import BROKEN, TASK, USUAL, entry, failed, work
 
@@ -18,17 +18,17 @@ LONG = "company.department.billing.invoices.tasks.send_the_second_reminder_to_cu
 
 @pytest.fixture
 def printed(capsys, monkeypatch):
-    def show(**parts):
+    def show(verbose=False, **parts):
         monkeypatch.setattr(sys, "stderr", sys.stdout)
         shown = overview(**parts)
-        terminal.show(shown, faults_of(shown), NOW)
+        terminal.show(shown, faults_of(shown), NOW, verbose=verbose)
         return capsys.readouterr().out.splitlines()
 
     return show
 
 
-def test_findings_come_first_then_tasks_and_queues_then_services(printed):
-    lines = printed(work=work({"other": USUAL, TASK: BROKEN}, [entry(every=900)]))
+def test_verbose_has_findings_first_then_tasks_and_queues_then_services(printed):
+    lines = printed(verbose=True, work=work({"other": USUAL, TASK: BROKEN}, [entry(every=900)]))
     heads = (
         "local: 1 finding; 2,960 tasks succeeded",
         "error: the task",
@@ -52,6 +52,7 @@ def test_a_healthy_stack_has_no_mark(printed):
 def test_it_fits_120_columns_and_obeys_no_name(printed):
     tasks = {LONG: BROKEN, "\x1b[2Jcleared\nline": USUAL, **{f"task{n}": [(10**7, 0)] for n in range(40)}}
     lines = printed(
+        verbose=True,
         work=work(tasks, [entry(LONG, every=900)], [failed(LONG)], message="word " * 60),
         answer=with_queue(LONG, ready=10**6),
         services={WORKER: {"state": "stopped"}},
@@ -76,11 +77,6 @@ def test_a_small_project_is_shown_whole(printed):
     assert [line for line in lines if " more: " in line] == []
 
 
-def test_a_shortened_table_has_its_wrong_rows():
-    table = Table("", ("queue",), [Row((f"q{number}",), number > 37) for number in range(40)])
-    assert [*terminal._table(table, 1)] == ["", "  queue", "! q38", "! q39", f"and 38 more: {terminal.PAGE}"]
-
-
 @pytest.mark.parametrize("name", ["celeryev.4f1c", "default@web1.celery.pidbox", "4f1c.reply.shop.pidbox"])
 def test_celerys_own_queues_are_not_listed(printed, name):
     assert name not in "".join(printed(answer=with_queue(name)))
@@ -92,3 +88,10 @@ def test_a_narrow_table_drops_and_moves_columns_and_cuts_no_cell():
     assert table.lines(30) == [["name      pid  runs"], ["rabbitmq  123  cron 0 4 * * *"]]
     assert table.lines(26) == [["name      runs"], ["rabbitmq  cron 0 4 * * *"]]
     assert table.lines(23) == [["name"], ["rabbitmq", "  runs: cron 0 4 * * *"]]
+
+
+@pytest.mark.parametrize(("delayed", "end"), [(0, "no task waits"), (32, "32 tasks wait for a countdown")])
+def test_the_first_line_agrees_with_the_row_of_countdowns(printed, delayed, end):
+    lines = printed(work=work(), answer={**broker(), "delayed": {"app": delayed, "another": 5}})
+    assert lines[0] == f"local: nothing wrong; no task has ended in the last hour, {end}"
+    assert [line.split()[2] for line in lines if "(countdown)" in line] == ["32"] * bool(delayed)

@@ -232,7 +232,7 @@ def test_the_release_in_use_is_shown_and_a_failed_one_is_not() -> None:
     pulse = {**_pulse(), "releases": {"app": {"uses": uses, "before": None}}}
     overview = Overview(STACK, {"localhost": pulse})
     (row,) = tables(overview, now=1000.0)[0].rows
-    assert row.cells == ("app", "localhost", "01234567", "60 s", "deploy")
+    assert row.cells == (STACK.app.module, "localhost", "01234567", "60 s", "deploy")
     assert overview.document()["releases"]["localhost"]["app"]["uses"] == uses
 
 

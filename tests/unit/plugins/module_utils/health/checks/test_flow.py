@@ -51,7 +51,7 @@ def test_tasks_behind_processes_that_all_hang_are_a_finding(app):
     (found,) = seen(worker(900, 390, reserved=8), answer=broker(64), app=app).findings
     assert (found.slug, found.evidence[0]) == (STALLED, "shop.fetch for 15 min")
     assert found.wrong == (
-        "the work stands still: 72 tasks wait in `default` for `default@web1`, "
+        "the work stands still: 64 tasks wait in `default` for `default@web1`, "
         "which has run `shop.fetch` and 1 more for 6 min 30 s"
     )
 
@@ -95,7 +95,7 @@ def test_of_a_long_task_status_says_what_is_known(capsys):
     text = " ".join(shown(overview, capsys).split())
     assert text.startswith(
         "local: nothing wrong; no task has ended in the last hour, longest wait 90 s "
-        "note: 12 tasks wait in `default` for `default@web1`, "
+        "note: 10 tasks wait in `default` for `default@web1`, "
         "which has run `shop.fetch` and 1 more for 2 min"
     )
 
