@@ -9,7 +9,6 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, Literal
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
 from ansible_collections.rabbitry.stack.plugins.module_utils.tracebacks import essentials
 
 from rabbitry.errors import Fault, Kind, not_reached, paging
@@ -124,9 +123,10 @@ def faults(results: Iterable[Result]) -> list[Fault]:
 
 def beside_log(fault: Fault, log: Path) -> Fault:
     """A fault with only its essential lines, which refers to the `log` of its run for the rest."""
-    shown, command = essentials(fault.log), paging(log)
-    lines = shortened(shown, len(shown), command, len(fault.log))
-    return replace(fault, hint=fault.hint or command, log=tuple(lines))
+    lines = essentials(fault.log)
+    if len(lines) < len(fault.log):
+        lines.append(f"all {len(fault.log):,} lines are in {log}")
+    return replace(fault, hint=fault.hint or paging(log), log=tuple(lines))
 
 
 def notes(results: Iterable[Result]) -> list[Fault]:
@@ -147,11 +147,16 @@ class Unprinted:
 
     def __init__(self) -> None:
         self._results: list[Result] = []
+        self._added: list[Fault] = []
         self._printed: set[object] = set()
 
     def hear(self, event: Event) -> None:
         if isinstance(event, Result) and event.notes:
             self._results.append(event)
+
+    def add(self, warnings: Iterable[Fault]) -> None:
+        """Keep warnings that the command has found itself."""
+        self._added += warnings
 
     def drop(self, note: Fault) -> None:
         """Leave out a warning that was printed, and others about its subject."""
@@ -159,9 +164,9 @@ class Unprinted:
 
     def take(self) -> list[Fault]:
         """Return the warnings, one for each subject, and begin anew."""
-        found = {note.subject or note.message: note for note in notes(self._results)}
+        found = {note.subject or note.message: note for note in (*notes(self._results), *self._added)}
         left = [note for key, note in found.items() if key not in self._printed]
-        self._results, self._printed = [], set()
+        self._results, self._added, self._printed = [], [], set()
         return left
 
 

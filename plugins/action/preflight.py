@@ -182,6 +182,7 @@ class ActionModule(ModuleRunner):
             **result,
             **work,
             "changed": False,
+            "hostname": facts["host_name"],
             "notes": [
                 *warnings,
                 *host.notes(),

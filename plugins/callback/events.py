@@ -51,6 +51,8 @@ class CallbackModule(CallbackBase):
         self._stream: TextIO | None = None
         # A host runs one task at a time.
         self._started: dict[str, float] = {}
+        # What each host calls itself, once a result has told that.
+        self._hostnames: dict[str, str] = {}
         self._play: Any = None
         path = os.environ.get("RABBITRY_EVENTS")
         if path:
@@ -112,6 +114,7 @@ class CallbackModule(CallbackBase):
     def _result(self, result: Any, status: str, faults: Sequence[Fault] = ()) -> None:
         host = result.host.get_name()
         said = {**result.result, "faults": [fault.as_dict() for fault in faults]} if faults else result.result
+        hostname = self._hostnames[host] = said.get("hostname") or self._hostnames.get(host, "")
         began = self._started.pop(host, time.monotonic())
         self._write(
             "result",
@@ -120,7 +123,7 @@ class CallbackModule(CallbackBase):
             status=status,
             **({"kind": kind} if (kind := result.task.vars.get("rabbitry_fault_kind")) else {}),
             seconds=round(time.monotonic() - began, 3),
-            **self._with_inventory_names(explanation(said), result),
+            **self._with_inventory_names(explanation({**said, "hostname": hostname}, host), result),
         )
 
     def _with_inventory_names(self, explained: dict[str, Any], result: Any) -> dict[str, Any]:

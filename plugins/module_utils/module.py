@@ -38,4 +38,5 @@ def ansible_module(
         error = as_hinted(caught)
         place = f" on {socket.gethostname()}"
         message = error.message + place if names_host and place not in error.message else error.message
-        module.fail_json(msg=message, hint=error.hint, log=error.log, **{**(so_far or {}), **error.result})
+        result = {"hostname": socket.gethostname(), **(so_far or {}), **error.result}
+        module.fail_json(msg=message, hint=error.hint, log=error.log, **result)

@@ -37,28 +37,37 @@ def inventory_names(text: str, variables: Mapping[str, Any], application: str) -
     return ROLE_VARIABLE.sub(inventory_name, text)
 
 
-def explanation(result: Mapping[str, Any]) -> dict[str, Any]:
+def explanation(result: Mapping[str, Any], host: str = "") -> dict[str, Any]:
     """Extract from a task's result what explains it to the user: msg, hint and log (lines), and its faults
     and notes, each with message, hint and log.
 
     A note is a fault that does not stop the run, and may have only a message. Each failed item of a loop
-    becomes a fault. `remarks` are lines to print at once.
+    becomes a fault. `remarks` are lines to print at once. Where a message calls its host by the result's
+    `hostname`, it gets the inventory's name `host` instead.
     """
     faults = list(result.get("faults") or ())
     for item in result.get("results") or ():
         if isinstance(item, Mapping) and (item.get("failed") or item.get("unreachable")):
-            inner = explanation(item)
+            inner = explanation({"hostname": result.get("hostname"), **item}, host)
             own = {"message": inner["msg"], "hint": inner["hint"], "log": inner["log"]}
             faults += inner["faults"] or [own]
     notes = [note if isinstance(note, Mapping) else {"message": note} for note in result.get("notes") or ()]
     log = result.get("log") or result.get("stderr_lines") or result.get("stdout_lines") or ()
+
+    def renamed(message: object) -> str:
+        if not (host and (hostname := result.get("hostname"))):
+            return str(message)
+        # Only the first: the application's own error may follow.
+        own = re.compile(rf"\b(on|host) {re.escape(str(hostname))}(?![\w-]|\.\w)")
+        return own.sub(lambda found: f"{found[1]} {host}", str(message), count=1)
+
     return {
-        "msg": str(result.get("msg") or result.get("censored") or ""),
+        "msg": renamed(result.get("msg") or result.get("censored") or ""),
         "hint": str(result.get("hint") or ""),
         "log": [str(line) for line in ([log] if isinstance(log, str) else log)][-200:],
-        "faults": faults,
-        "notes": notes,
-        **({"remarks": list(result["remarks"])} if result.get("remarks") else {}),
+        "faults": [{**fault, "message": renamed(fault.get("message", ""))} for fault in faults],
+        "notes": [{**note, "message": renamed(note.get("message", ""))} for note in notes],
+        **({"remarks": [*map(renamed, result["remarks"])]} if result.get("remarks") else {}),
     }
 
 

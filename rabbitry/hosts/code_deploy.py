@@ -269,7 +269,7 @@ class _Steps:
 
     def _event(self, host: str, task: str, result: StepResult, seconds: float) -> Result:
         """A host's result as the playbook would report it."""
-        explained, packages = explanation(result), self.change.source.packages
+        explained, packages = explanation(result, host), self.change.source.packages
         explained["hint"] = groups.hint_for(
             result.get("missing", ""), explained["hint"], packages.offered, packages.origin
         )

@@ -42,6 +42,12 @@ class Deployment(Recorded):
 
     kept: bool
 
+    @property
+    def title(self) -> str:
+        """Its release in a sentence: `release 5b36c0d3 (main@0c1f7e22)`."""
+        commit = version(self.origin)
+        return f"release {self.release[:SHORT]}" + (f" ({commit})" if commit else "")
+
 
 @dataclass(frozen=True)
 class ReleaseHistory:
@@ -261,10 +267,10 @@ def where_each_runs(environment: Environment, stack: Stack) -> list[str]:
     try:
         for host, history in histories(environment, stack).items():
             for use in history.running:
-                names.setdefault(use.release[:SHORT], []).append(host)
+                names.setdefault(use.title, []).append(host)
     except StackError as error:
         return [f"it is not known which release runs: {error.message}"]
-    return [f"release {release} runs on {', '.join(its)}" for release, its in names.items()]
+    return [f"{release} runs on {', '.join(its)}" for release, its in names.items()]
 
 
 def ignored_changes(before: Mapping[str, ReleaseHistory], after: Mapping[str, ReleaseHistory]) -> list[str]:

@@ -92,9 +92,11 @@ def drop_messages(environment: Environment, stack: Stack, run: str) -> list[Faul
     return []
 
 
-def kept_messages(environment: Environment, stack: Stack, run: str) -> list[Fault]:
-    """End the watch on the deployment `run`, which was rolled back. Returns a list with one fault that says
-    how to resend the tasks that failed or did not end under it; [] if there are none.
+def kept_messages(environment: Environment, stack: Stack, run: str, failed: int) -> list[Fault]:
+    """End the watch on the deployment `run`, which was rolled back after at least so many tasks had `failed`.
+
+    Returns a list with one fault that says how to resend the tasks that failed or did not end under it; [] if
+    none are kept.
     """
     if not stack.app.task_outcomes:
         return []
@@ -109,7 +111,10 @@ def kept_messages(environment: Environment, stack: Stack, run: str) -> list[Faul
     unfinished = sum(message.exception == UNFINISHED for message in messages)
     counts = (len(messages) - unfinished, "that failed"), (unfinished, "that did not end")
     what = " and ".join(f"{counted(number, 'task')} {how}" for number, how in counts if number)
-    return [Fault(f"kept from the new release, and not sent again yet: {what}", command)]
+    missing = failed - (len(messages) - unfinished)
+    others = f"; not kept: {missing:,}" if missing > 0 else ""
+    message = f"kept from the whole deployment, and not run again yet: {what}{others}"
+    return [Fault(message, f"{command}   # runs them again")]
 
 
 @contextlib.contextmanager

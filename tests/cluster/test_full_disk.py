@@ -91,7 +91,7 @@ def test_all_hosts_go_back_and_the_command_says_so(site: ssh.Site) -> None:
     web2.run(["systemd-run", "--unit=filler", "--collect", "python3", "-c", WHEN_ASKED])
     site.write("shop/shop.py", CODE.format(number=2))
     said = inv(site, "deploy", code=1)
-    assert "No space left" in said and "what ran before runs again on web1" in said
+    assert "No space left" in said and "was rolled back" in said
     assert f"release {old} runs on web1, web2" in said
     assert [linked(site, host) for host in site.targets] == [old, old]
 

@@ -97,9 +97,11 @@ class Shop:
         before = self.releases()
         self.write(**constants)
         said = self.inv("deploy")
-        assert said.rc == 1 and "was taken back" in said.text and self.releases() == before
+        assert said.rc == 1 and "was rolled back" in said.text and self.releases() == before
         command = re.findall(r"(?m)^hint: \./inv (.*)", said.err)[-1].replace(f" --env {ENV}", "")
-        assert re.search(r"sent again: ([\d,]+) of \1 ", self.inv(*shlex.split(command), "--yes").out)
+        assert re.search(
+            r"sent again: ([\d,]+) of \1 ", self.inv(*shlex.split(command, comments=True), "--yes").out
+        )
         return said.text
 
 
@@ -124,7 +126,7 @@ def test_a_release_whose_tasks_hang_is_taken_back(shop):
 
 def test_a_release_that_fails_on_the_last_host_only_is_taken_back(shop):
     said = shop.is_taken_back(BROKEN_ON=["w3"])
-    assert re.search(r"`shop.order` failed in .* on w3 ", said) and "runs again on w1, w2" in said
+    assert re.search(r"`shop.order` failed in .* on w3 ", said) and "runs on w1, w2, w3" in said
 
 
 def test_a_slower_release_stays_with_a_warning_and_a_rollback_fits_the_stack_without_the_source(shop):

@@ -194,11 +194,12 @@ def test_a_release_that_does_not_work_is_taken_back(live: Live, kind: str) -> No
     done = live.inv("deploy", check=False)
     assert done.rc == 1
     assert re.search(
-        rf"release `(\w+)` was taken back and release `{before}` runs again: .*{reason}", done.text
+        rf"error: release \w+ failed on localhost, and was rolled back\n\n  .*{reason}", done.text
     )
-    assert "hint: sudo journalctl -u stack-worker-default" in done.text
+    assert f"release {before[:8]} runs on localhost" in done.text and done.text.count("error:") == 1
+    assert re.search(r"hint: (sudo journalctl -u stack-worker-default|.* --again)", done.text)
     # The end of its log.
-    assert re.search(r"\n\n  .*\n\nhint:", done.text, re.S)
+    assert re.search(r"\n    .*\n\nhint:", done.text, re.S)
     assert live.release() == before
     # Nobody else was touched: the first worker that does not work ends it.
     assert live.pids(*OTHERS, *OURS[1:]) == others
@@ -207,7 +208,7 @@ def test_a_release_that_does_not_work_is_taken_back(live: Live, kind: str) -> No
 
 def test_up_leaves_it_at_what_works(live: Live) -> None:
     pids, release = live.pids(*OURS, *OTHERS), live.release()
-    assert f"stays at release `{release}` until the source changes" in live.inv("up").text
+    assert f"stays at release {release[:8]} until the source changes" in live.inv("up").text
     assert live.pids(*OURS, *OTHERS) == pids and live.release() == release
 
 
@@ -222,7 +223,7 @@ def test_rolling_back_leads_to_the_version_before_and_up_leaves_it_at_that(live:
     pids = live.pids(*OURS)
     said = live.inv("up").text
     assert live.checkout.changed() == 0
-    assert f"since `{fifth}` was rolled back" in said and "./inv deploy" in said
+    assert f"since {fifth[:8]} was rolled back" in said and "./inv deploy" in said
     live.inv("up", "--full")
     assert live.checkout.changed() == 0
     assert live.pids(*OURS, *OTHERS) == {**pids, **others}

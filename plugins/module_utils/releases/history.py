@@ -17,7 +17,7 @@ from .. import current_run, files
 from ..ledger import Entry, Ledger
 from . import repair, sharing, transfer
 from .error import DeploymentError
-from .origin import Origin, git_state, origin_of, store, stored
+from .origin import SHORT, Origin, git_state, origin_of, store, stored
 from .side_by_side import VersionedDirectory, switch, target
 from .store import Store
 
@@ -251,7 +251,7 @@ def put(history: History, pair: Release, ledger: Ledger, by: str = "up", run: st
         link({name: path for name, path in old.items() if path != target(home, name)})
         with suppress(OSError):  # then it has the old links still
             ledger.save()
-        message = f"host {socket.gethostname()} cannot switch to release `{pair.release}`: {error}"
+        message = f"host {socket.gethostname()} cannot switch to release {pair.release[:SHORT]}: {error}"
         raise DeploymentError(message, f"df -h {home} {ledger.root}   # on that host") from error
 
 
@@ -381,8 +381,8 @@ def rollback_notices(entries: Iterable[Entry]) -> list[str]:
         reason = "did not work" if deployment.failed not in ("", ELSEWHERE) else "was rolled back"
         where = f"{path.parent} on {socket.gethostname()}"
         sentences.append(
-            f"{where} stays at release `{history.current.release}` until the source changes, "
-            f"since `{pair.release}` {reason} on {when}"
+            f"{where} stays at release {history.current.release[:SHORT]} until the source changes, "
+            f"since {pair.release[:SHORT]} {reason} on {when}"
         )
     return sentences
 

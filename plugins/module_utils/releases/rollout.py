@@ -8,14 +8,17 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from .. import seal
+from ..errors import Fault
 from ..ledger import ROOT, Ledger, unseal
 from ..services import resting, supervisor
 from ..services.description import Service
+from ..services.readiness import ServiceFault
 from . import history, manifest, privacy, restore
 from .error import DeploymentError
 from .handover import temporary_of
 from .history import History, Release
 from .import_check import account, import_check
+from .origin import SHORT
 from .rolling import Failed, Rolling, alone_in
 from .side_by_side import VersionedDirectory
 from .trial import TasksFail, Trial
@@ -24,6 +27,19 @@ from .worker_check import Application, is_program, is_worker
 WORKERS, OTHERS, ALL = "workers", "others", "all"
 # `up` does not roll back: a release that fails stays in use, and the next `up` continues with it.
 UP = "up"
+
+
+class TakenBack(DeploymentError):
+    """A release has failed with `fault`, and the one before runs again. `harm` counts its failed tasks."""
+
+    def __init__(self, outcome: str, fault: ServiceFault, harm: Fault | None) -> None:
+        message = f"{outcome}: {fault.message}" + (f"; {harm.message}" if harm else "")
+        super().__init__(message, fault.hint, fault.log)
+        self.fault, self.harm = fault, harm
+
+
+class NoWayBack(DeploymentError):
+    """A release has failed, and the host has no earlier one that works."""
 
 
 @dataclass
@@ -79,10 +95,8 @@ class Rollout:
     def _put(self, pair: Release, part: str) -> bool:
         before = Release.linked(self.home)
         if pair != before and not pair.is_there(self.home):
-            raise DeploymentError(
-                f"release `{pair.release}` with environment `{pair.venv}` is not on {socket.gethostname()}",
-                "./inv deploy --list",
-            )
+            missing = f"release {pair.release[:SHORT]} with environment {pair.venv[:SHORT]}"
+            raise DeploymentError(f"{missing} is not on {socket.gethostname()}", "./inv deploy --list")
         sealed = seal.current(self.ledgers)
         if before != pair:
             if self.by == "rollback":
@@ -104,7 +118,7 @@ class Rollout:
     def _undo_changes(self, digest: str) -> list[dict[str, str]]:
         """Undo edits by hand in the release of a rollback, whose files later ones share; returns notes."""
         releases, ids = VersionedDirectory(self.home, "release"), account(self.application.user)
-        where = f"release `{digest}` on {socket.gethostname()}"
+        where = f"release {digest[:SHORT]} on {socket.gethostname()}"
         try:
             differences, notes = restore.restore(
                 releases, digest, ids.get("group", -1), Ledger(self.owner, self.ledgers)
@@ -204,19 +218,21 @@ class Rollout:
         deployments.fail(failed.reason or fault.message)
         previous = deployments.current.pair if deployments.current else Release("", "")
         is_other_release = previous.release != pair.release
-        new = f"release `{pair.release}`" if is_other_release else f"environment `{pair.venv}`"
+        new = f"release {pair.release[:SHORT]}" if is_other_release else f"environment {pair.venv[:SHORT]}"
         if not previous.is_there(self.home):
-            raise DeploymentError(f"{new} is the only one, and {fault.message}", fault.hint, fault.log)
+            raise NoWayBack(f"{new} is the only one, and {fault.message}", fault.hint, fault.log)
         if second_failure := self._replace_bad(failed, previous, deployments):
             second = second_failure.fault
             message = f"{new} does not work: {fault.message}; nor does the one before: {second.message}"
-            raise DeploymentError(message, second.hint, second.log)
+            raise NoWayBack(message, second.hint, second.log)
         self._seal(sealed)
-        old = f"release `{previous.release}`" if is_other_release else f"environment `{previous.venv}`"
-        message = f"{new} was taken back and {old} runs again: {fault.message}"
-        if self.trial and (harm := self.trial.harm()):
-            message += f"; {harm}"
-        raise DeploymentError(message, fault.hint, fault.log)
+        old = (
+            f"release {previous.release[:SHORT]}"
+            if is_other_release
+            else f"environment {previous.venv[:SHORT]}"
+        )
+        harm = self.trial.harm() if self.trial else None
+        raise TakenBack(f"{new} was taken back and {old} runs again", fault, harm)
 
     def _replace_bad(self, failed: Failed, previous: Release, deployments: History) -> Failed | None:
         """Stop the workers of the bad release from beginning tasks, and restart all services with the

@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from typing import TypedDict
 
+from ..errors import Fault
 from ..in_application.worker import SmokeEnd
 from ..masking import masked
 from ..model_settings import SmokeTask
@@ -282,16 +283,22 @@ class Trial:
             return f"it waits behind other tasks in queue {queue}"
         return "" if consumed else f"it has not begun in queue {queue}, and no worker says why"
 
-    def harm(self) -> str:
-        """A sentence on how many tasks have failed under the new release; "" for none. Call it after that
-        release's workers have ended.
+    def harm(self) -> Fault | None:
+        """How many tasks have failed under the new release, with that number as `subject`; None for none.
+
+        Call it after that release's workers have ended.
         """
         with self._reading():
             if self.compares and self.new.release:
                 counts = sum(self._counts_since_begin(self.new, self._rows()).values(), Counts())
                 if counts.failed:
-                    return f"{counts.failed:,} of {counts.ended:,} tasks failed under it in all"
-        return ""
+                    message = (
+                        f"{counts.failed:,} of {counts.ended:,} tasks failed under the new release in all"
+                    )
+                    return Fault(
+                        message, "./inv tasks --failed", subject=str(counts.failed), kind="failed_runs"
+                    )
+        return None
 
     def _rows(self, days: int = record.KEPT[record.DAY]) -> list[Row]:
         buckets = record.buckets(self.remote, record.DAY, time.time(), days)

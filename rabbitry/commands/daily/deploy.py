@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import replace
-from functools import partial
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import (
     IN_DOUBT,
@@ -18,18 +18,23 @@ from rabbitry.ansible import playbooks
 from rabbitry.commands.daily.rollback import KILLED
 from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
-from rabbitry.hosts import code_deploy, releases, unchanged, way_back
+from rabbitry.events import unprinted
+from rabbitry.hosts import code_deploy, failed_deploy, releases, unchanged, way_back
 from rabbitry.hosts.releases import new_run
 from rabbitry.messages import trial
 from rabbitry.report import Progress
 from rabbitry.servers.clients import import_meanwhile
-from rabbitry.smoke.proof import prove
-from rabbitry.stack import absent, changes, dev_lock, proofs
+from rabbitry.smoke.proof import Result, prove
+from rabbitry.stack import changes, dev_lock, proofs
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
 # The exit code when the release is in use, and neither its smoke task nor any other has succeeded.
 NO_SUCCESS = 4
+NOT_PROVEN = Fault(
+    "the release is in use, but not proven: a smoke task has not run, and no task has succeeded",
+    "./inv smoke   # later; or go back: ./inv rollback",
+)
 UNFINISHED = Fault(
     "the deployment was interrupted during long tasks, and some services still have the old release",
     "./inv deploy   # finishes it; when these tasks have ended, `./inv rollback` takes it back",
@@ -44,6 +49,7 @@ def deploy(
     as_json: bool = False,
     despite_failures: bool = False,
     any_commit: bool = False,
+    verbose: bool = False,
 ) -> None:
     """Build a release, check it, put it in use and run tasks on it.
 
@@ -56,6 +62,7 @@ def deploy(
     --json: print the list of releases as JSON
     --despite-failures: keep the release even if its tasks fail, and skip `stack_app_smoke_tasks`
     --any-commit: do not ask if the running commit is not in the history of your source
+    --verbose: print each step, hint and changed setting
     """
     stack = releases.choose(environment, app)
     if list or as_json:
@@ -63,100 +70,133 @@ def deploy(
         return
     dev_lock.refuse(environment, "deploy", stack.app.name)
     releases.enter(environment, stack)
-    run, began, judged = new_run(), time.time(), dict[str, Judged]()
-    with report.progress() as progress:
+
+    with report.progress(verbose) as progress:
+        attempt = _Attempt(environment, stack, new_run(), progress, despite_failures, verbose)
+        with attempt.roll_back_on_failure():
+            attempt.build_and_switch(any_commit=any_commit)
+            result = attempt.send_test_tasks()
+    attempt.keep_release()
+    attempt.print_summary()
+    attempt.give_verdict(result)
+
+
+@dataclass
+class _Attempt:
+    """The steps of the deployment `run`; `notes` and `judged` are what its hosts have reported."""
+
+    environment: Environment
+    stack: Stack
+    run: str
+    progress: Progress
+    despite_failures: bool
+    verbose: bool
+    began: float = field(default_factory=time.time)
+    notes: list[Fault] = field(default_factory=list)
+    judged: dict[str, Judged] = field(default_factory=dict)
+
+    @contextmanager
+    def roll_back_on_failure(self) -> Iterator[None]:
+        """Give all hosts their former release if the block fails, and raise a StackError that says so."""
         try:
-            put = partial(_put_in_use, environment, stack, run, progress, despite_failures=despite_failures)
-            outcome = _after_asking(put, progress, any_commit=any_commit)
-            judged = trial.judged(outcome.judged)
-            # The release may have brought other queues or another serializer.
-            stack = Stack.load(environment.stack).only(stack.app.name)
-            excused = {task for task, runs in judged.items() if runs["is_excused"]}
-            result = prove(
-                environment,
-                stack,
-                progress,
-                trusts_long_tasks=not _overdue(judged),
-                is_excused=lambda task: despite_failures or task in excused,
-            )
+            yield
         except StackError as error:
             is_interrupted = error.exit_code == playbooks.INTERRUPTED
             # To roll back would wait for the same tasks that the user did not want to wait for.
-            if is_interrupted and releases.has_temporary_worker(environment, stack):
-                raise StackError.of([UNFINISHED, *progress.faults], error.exit_code) from error
+            if is_interrupted and releases.has_temporary_worker(self.environment, self.stack):
+                raise StackError.of([UNFINISHED, *self.progress.faults], error.exit_code) from error
             if is_interrupted:
                 report.note("interrupted: hosts with the new release get the one before again")
-            faults = [*error.faults, *_overdue(judged)]
-            raise StackError.of(
-                _roll_back_after(environment, stack, run, faults, progress), error.exit_code
-            ) from error
-    unchanged.remember(environment, began, unchanged.ALL_BUT_SOURCES)
-    notes = (*outcome.notes, *trial.drop_messages(environment, stack, run))
-    after = releases.histories(environment, stack)
-    before = {
-        host: replace(history, uses=tuple(use for use in history.uses if use.run != run), digests=())
-        for host, history in after.items()
-    }
-    releases.print_change(before, after)
-    trial.print_judged(judged, trial.app_option(environment, stack))
-    changes.show_new(environment, Stack.load(environment.stack))
-    report.line("\nback   ./inv rollback")
-    # Warnings that ask for a deployment were about the time before this one.
-    report.warnings(trial.once_for_each_task(note for note in notes if note.kind != "needs_deploy"))
-    report.warnings(application_warnings.warnings(environment, Stack.load(environment.stack), stack.app.name))
-    result.doubts += ["a task looks worse than before" for note in notes if note.kind == IN_DOUBT]
-    lacks_success = result.has_succeeded is False and any(note.kind == SMOKE_WAITS for note in notes)
-    proofs.remember(environment, run, is_proven=not (result.doubts or lacks_success))
-    if lacks_success:
-        message = "the release is in use, but not proven: a smoke task has not run, and no task has succeeded"
-        hint = "./inv smoke   # later; or go back: ./inv rollback"
-        raise StackError.of(
-            [*progress.faults, Fault(message, hint, tuple(dict.fromkeys(result.doubts)))], NO_SUCCESS
+            back = way_back.WayBack(self.environment, self.stack, self.run, self.progress)
+            faults = failed_deploy.roll_back(
+                back, [*error.faults, *_overdue(self.judged)], verbose=self.verbose
+            )
+            unprinted.add(_still_true(unprinted.take()))
+            raise StackError.of(faults, error.exit_code) from error
+
+    def build_and_switch(self, *, any_commit: bool) -> None:
+        """Build the release and restart the services; ask first if the source lacks the running commit."""
+        try:
+            outcome = self._put_in_use(any_commit=any_commit)
+        except StackError as error:
+            if not report.can_confirm() or any(fault.kind != "other_commit" for fault in error.faults):
+                raise
+            self.progress.end()
+            report.note(terminal_text.one_line(error.message))
+            if not report.confirm("Replace that release?"):
+                raise StackError("nothing was changed", error.hint) from error
+            outcome = self._put_in_use(any_commit=True)
+        self.notes, self.judged = [*outcome.notes], trial.judged(outcome.judged)
+        # The release may have brought other queues or another serializer.
+        self.stack = Stack.load(self.environment.stack).only(self.stack.app.name)
+
+    def send_test_tasks(self) -> Result:
+        """Send a task through each queue, and judge busy workers by the application's own tasks."""
+        excused = {task for task, runs in self.judged.items() if runs["is_excused"]}
+        return prove(
+            self.environment,
+            self.stack,
+            self.progress,
+            trusts_long_tasks=not _overdue(self.judged),
+            is_excused=lambda task: self.despite_failures or task in excused,
         )
-    result.print_if_unproven()
-    if progress.faults:
-        raise StackError.of(progress.faults, KILLED)
+
+    def keep_release(self) -> None:
+        """Record the release for the next command, and drop the messages that were saved for a rollback."""
+        unchanged.remember(self.environment, self.began, unchanged.ALL_BUT_SOURCES)
+        self.notes += trial.drop_messages(self.environment, self.stack, self.run)
+
+    def print_summary(self) -> None:
+        """Print each host's release, the tasks that were judged, the changed settings and the warnings."""
+        environment, whole = self.environment, Stack.load(self.environment.stack)
+        after = releases.histories(environment, self.stack)
+        before = {
+            host: replace(history, uses=tuple(use for use in history.uses if use.run != self.run), digests=())
+            for host, history in after.items()
+        }
+        releases.print_change(before, after)
+        trial.print_judged(self.judged, trial.app_option(environment, self.stack))
+        changes.show_new(environment, whole, verbose=self.verbose)
+        report.line("\nback   ./inv rollback")
+        report.warnings(trial.once_for_each_task(_still_true(self.notes)))
+        report.warnings(application_warnings.warnings(environment, whole, self.stack.app.name))
+
+    def give_verdict(self, result: Result) -> None:
+        """Record whether the release is proven. StackError if no task has succeeded, or one was killed."""
+        kinds, killed = [note.kind for note in self.notes], self.progress.faults
+        result.doubts += ["a task looks worse than before"] if IN_DOUBT in kinds else []
+        lacks_success = result.has_succeeded is False and SMOKE_WAITS in kinds
+        proofs.remember(self.environment, self.run, is_proven=not (result.doubts or lacks_success))
+        if lacks_success:
+            doubts = tuple(dict.fromkeys(result.doubts))
+            raise StackError.of([*killed, replace(NOT_PROVEN, log=doubts)], NO_SUCCESS)
+        result.print_if_unproven()
+        if killed:
+            raise StackError.of(killed, KILLED)
+
+    def _put_in_use(self, *, any_commit: bool) -> code_deploy.Outcome:
+        """Deploy without Ansible if only code has changed, and else by the playbook."""
+        outcome = code_deploy.deploy(
+            self.environment,
+            self.stack,
+            self.run,
+            self.progress,
+            despite_failures=self.despite_failures,
+            any_commit=any_commit,
+        )
+        if outcome.is_done:
+            return outcome
+        extra = {"rabbitry_app": self.stack.app.name, "rabbitry_run": self.run}
+        extra |= {"rabbitry_despite_failures": "yes"} if self.despite_failures else {}
+        extra |= {"rabbitry_any_commit": "yes"} if any_commit else {}
+        import_meanwhile()
+        played = playbooks.run("deploy", self.environment, extra=extra, listen=self.progress.hear)
+        return code_deploy.Outcome(is_done=True, notes=[*outcome.notes, *played.notes], judged=played.answers)
 
 
-def _after_asking(
-    put: Callable[..., code_deploy.Outcome], progress: Progress, *, any_commit: bool
-) -> code_deploy.Outcome:
-    """Call `put`. If it refuses only because the source lacks the running commit, ask and call it again."""
-    try:
-        return put(any_commit=any_commit)
-    except StackError as error:
-        if not report.can_confirm() or any(fault.kind != "other_commit" for fault in error.faults):
-            raise
-        progress.end()
-        report.note(terminal_text.one_line(error.message))
-        if not report.confirm("Replace that release?"):
-            raise StackError("nothing was changed", error.hint) from error
-    return put(any_commit=True)
-
-
-def _put_in_use(
-    environment: Environment,
-    stack: Stack,
-    run: str,
-    progress: Progress,
-    *,
-    despite_failures: bool,
-    any_commit: bool,
-) -> code_deploy.Outcome:
-    """Build the release and restart the services: without Ansible if only code has changed, else by the
-    playbook.
-    """
-    outcome = code_deploy.deploy(
-        environment, stack, run, progress, despite_failures=despite_failures, any_commit=any_commit
-    )
-    if outcome.is_done:
-        return outcome
-    extra = {"rabbitry_app": stack.app.name, "rabbitry_run": run}
-    extra |= {"rabbitry_despite_failures": "yes"} if despite_failures else {}
-    extra |= {"rabbitry_any_commit": "yes"} if any_commit else {}
-    import_meanwhile()
-    played = playbooks.run("deploy", environment, extra=extra, listen=progress.hear)
-    return code_deploy.Outcome(is_done=True, notes=[*outcome.notes, *played.notes], judged=played.answers)
+def _still_true(warnings: Iterable[Fault]) -> list[Fault]:
+    """Leave out the warnings that ask for a deployment, which were about the time before this one."""
+    return [warning for warning in warnings if warning.kind != "needs_deploy"]
 
 
 def _overdue(judged: Mapping[str, Judged]) -> list[Fault]:
@@ -171,38 +211,3 @@ def _overdue(judged: Mapping[str, Judged]) -> list[Fault]:
         for task, runs in judged.items()
         if 2 * runs["overdue"] > (begun := runs["ended"] + runs["running"])
     ]
-
-
-def _roll_back_after(
-    environment: Environment, stack: Stack, run: str, faults: Sequence[Fault], progress: Progress
-) -> list[Fault]:
-    """After the deployment `run` has failed with `faults`, roll back the hosts that already use its release.
-    Returns all faults to report, including those of the rollback.
-    """
-    if not absent.has_begun_change(environment):
-        return list(faults)
-    back, last = way_back.WayBack(environment, stack, run, progress), list[Fault]()
-    faults = back.without_lost(faults)
-    try:
-        now = releases.histories(environment, stack)
-        pairs = {
-            host: history.before
-            for host, history in now.items()
-            if history.current and history.current.run == run and history.before
-        }
-        tried = {use.release for history in now.values() for use in history.uses if use.run == run}
-        last += back.commands_that_stay(tried) if tried else []
-        if tried:
-            back.go(pairs, now)
-        outcome = (
-            f"what ran before runs again on {', '.join(pairs)}" if pairs else "the deployment is not done"
-        )
-    except StackError as worse:
-        faults += worse.faults
-        outcome = "the rollback is not done"
-    if not back.lost:
-        faults.append(
-            Fault(outcome, "./inv deploy --list", tuple(releases.where_each_runs(environment, stack)))
-        )
-    last += trial.kept_messages(environment, stack, run)
-    return list(dict.fromkeys([*back.lost_hosts(), *faults, *progress.faults, *last]))

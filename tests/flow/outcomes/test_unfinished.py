@@ -152,7 +152,7 @@ def test_a_release_that_hangs_begins_no_task_after_the_verdict(shop):
             wait_until(all_have_begun, 60, "the reserved tasks run while the first two hang", every=1)
         finally:
             shop.host.run(["touch", f"{DATA}/go", "/srv/enough"])
-    assert deploy.result().rc == 1 and "was taken back" in deploy.result().text, deploy.result()
+    assert deploy.result().rc == 1 and "was rolled back" in deploy.result().text, deploy.result()
     assert Counter(version for _, version in notes())[2] == 2
     assert set(Counter(number for number, _ in notes()).values()) == {1}
 

@@ -103,7 +103,7 @@ def test_a_release_that_does_not_answer_is_taken_back(served: Checkout, asked: l
     second = pids(served)[WEB[1]]
     served.host.run(["rm", HEALTH])
     refused = served.inv("deploy", seconds=300, check=False)
-    assert refused.rc == 1 and "was taken back" in refused.err and "answers 404 " in refused.err
+    assert refused.rc == 1 and "was rolled back" in refused.err and "answers 404 " in refused.err
     assert page(served) == "two\n" and pids(served)[WEB[1]] == second
     served.host.write(HEALTH, "two\n")
 

@@ -45,3 +45,21 @@ def test_a_missing_package_crosses_an_image_build_and_a_step(
         import_check.read_result(ended, "shop", tmp_path, "app", "")
     result = deploy_steps._as_result(lambda: error.raise_refusal(error.refusal(caught.value)))
     assert result["missing"] == missing
+
+
+@pytest.mark.parametrize(
+    ("said", "shown"),
+    [
+        ("`w` on srv failed: no database on srv", "`w` on web1 failed: no database on srv"),
+        ("host srv is full", "host web1 is full"),
+        (
+            "rabbit@srv waits on srv-2 and on srv.example.org",
+            "rabbit@srv waits on srv-2 and on srv.example.org",
+        ),
+    ],
+)
+def test_a_host_has_the_name_that_the_inventory_gives_it(said: str, shown: str) -> None:
+    told = explanation(
+        {"hostname": "srv", "msg": said, "faults": [{"message": said}], "notes": [said]}, "web1"
+    )
+    assert (told["msg"], told["faults"][0]["message"], told["notes"][0]["message"]) == (shown,) * 3

@@ -7,7 +7,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.tracebacks import e
 
 from rabbitry import events, report, terminal_text
 from rabbitry.dev.processes import with_short_banner
-from rabbitry.errors import Fault, paging
+from rabbitry.errors import Fault
 
 BUILD = f"""\
 error: Failed to build `python-ldap==3.4.4`
@@ -58,7 +58,7 @@ def test_in_a_pipe_a_note_is_wrapped_and_a_warning_is_not(capsys):
 def test_a_failed_build_shows_its_error_and_names_the_log():
     assert events.beside_log(Fault("failed", "hint", tuple(BUILD)), Path("up.log")).log == (
         "p.c:1:10: fatal error: lber.h: No such file or directory",
-        f"and 7 more: {paging('up.log')}",
+        "all 8 lines are in up.log",
     )
 
 

@@ -6,6 +6,7 @@ The functions import what they need: each call is a process of its own.
 from __future__ import annotations
 
 import base64
+import socket
 import tempfile
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
@@ -25,6 +26,7 @@ class StepResult(TypedDict, total=False):
     """The keys that `deploy` reads of the results of the modules `release` and `rollout`."""
 
     changed: bool
+    hostname: str
     notes: Sequence[Mapping[str, object]]
     faults: Sequence[Mapping[str, object]]
     # Of a failure.
@@ -98,6 +100,7 @@ def _as_result(step: Callable[[], Mapping[str, object]]) -> StepResult:
     except REPORTED as caught:
         error = as_hinted(caught)
         more: StepResult = {
+            "hostname": socket.gethostname(),
             "faults": error.result.get("faults", []),
             "missing": error.result.get("missing", ""),
         }

@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
+import socket
 from pathlib import Path
 from typing import TypedDict
 
 from ...arguments.rollout import RolloutArguments
 from ...changes import removal
-from ...errors import HintedError
+from ...errors import Fault, HintedError, Kind
 from ...model_settings import SmokeTask
 from ...services import supervisor
 from ..error import DeploymentError
 from ..handover import Handover
 from ..history import Release
 from ..rolling import Rolling
-from ..rollout import UP, Rollout
+from ..rollout import UP, NoWayBack, Rollout, TakenBack
 from ..trial import Judged, Trial
 from ..worker_check import Application, Remote
 
@@ -23,6 +24,7 @@ class Switched(TypedDict):
     """The result of the module `rollout`, whose documentation describes it."""
 
     changed: bool
+    hostname: str
     release: str
     venv: str
     replaced: list[str]
@@ -44,12 +46,23 @@ def switch_services(params: RolloutArguments, check: bool = False) -> Switched:
         result = _switch(params, application, rolling, check)
     except DeploymentError as error:
         remote.end()
-        fault = {"message": str(error), "hint": error.hint, "log": error.log}
-        faults = [fault, *(worker.fault() for worker in handover.killed), *_not_restarted(params["later"])]
+        faults = [fault.as_dict() for fault in _faults_of(error, params["by"])]
+        faults += [*(worker.fault() for worker in handover.killed), *_not_restarted(params["later"])]
         raise HintedError(str(error), faults=faults, notes=rolling.notes) from error
     # After any other error the process goes on, so that no worker is left without its queues.
     remote.end()
     return result
+
+
+def _faults_of(error: DeploymentError, by: str) -> list[Fault]:
+    """The error as faults for the command `by`. `deploy` itself says what runs, once all hosts are back."""
+    if isinstance(error, TakenBack) and by == "deploy":
+        return [
+            Fault(error.fault.message, error.hint, tuple(error.log)),
+            *([error.harm] if error.harm else []),
+        ]
+    kind: Kind = "no_way_back" if isinstance(error, NoWayBack) else ""
+    return [Fault(error.message, error.hint, tuple(error.log), kind=kind)]
 
 
 def _not_restarted(later: list[str]) -> list[dict[str, str]]:
@@ -86,6 +99,7 @@ def _switch(params: RolloutArguments, application: Application, rolling: Rolling
     killed = [worker.fault() for worker in handover.killed]
     return {
         "changed": changed,
+        "hostname": socket.gethostname(),
         "release": release.release,
         "venv": release.venv,
         "replaced": rollout.replaced,

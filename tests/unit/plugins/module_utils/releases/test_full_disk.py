@@ -40,7 +40,7 @@ def test_a_switch_that_cannot_be_recorded_goes_back(tmp_path: Path, fill, file: 
     home.told("A")
     home.build(new := home.pair("B/w"))
     fill(file)
-    with pytest.raises(DeploymentError, match=r"cannot switch to release `B`.*No space left"):
+    with pytest.raises(DeploymentError, match=r"cannot switch to release B.*No space left"):
         history.put(History(home.path), new, home.ledger, "deploy")
     assert [Release.linked(home.path)] == [use.pair for use in History(home.path).uses] == [home.pair("A")]
     recorded = ledger.Ledger("celery_app", home.ledger.root).find("link", f"{home.path}/current")

@@ -118,10 +118,10 @@ def test_what_stays_away_is_said_in_one_sentence(home: Home) -> None:
     assert history.rollback_notices(entry) == []
     home.told("<A")
     (said,) = history.rollback_notices(entry)
-    assert "stays at release `A` until the source changes, since `B` was rolled back on 2" in said
+    assert "stays at release A until the source changes, since B was rolled back on 2" in said
     home.told("!C")
     (said,) = history.rollback_notices(entry)
-    assert "since `C` did not work on 2" in said
+    assert "since C did not work on 2" in said
 
 
 def test_links_that_others_moved_are_believed(home: Home) -> None:

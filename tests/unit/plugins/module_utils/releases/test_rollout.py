@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import rolling, rollout
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls import switch_services
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import History, Release
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.rolling import Rolling
@@ -83,7 +84,7 @@ def test_the_first_that_does_not_work_ends_it_and_what_ran_before_runs_again(mac
     error = refused(machine.rollout(), B)
     assert machine.starts() == ["one", "one"] and machine.ended == ["one"]
     assert Release.linked(machine.home) == A
-    assert str(error).startswith("release `b` was taken back and release `a` runs again: service `one` on ")
+    assert str(error).startswith("release b was taken back and release a runs again: service `one` on ")
     assert str(error).endswith(" does not answer within 5 s")
     assert error.hint == "tail one.log" and error.log[-1] == "it ends"
     past = History(machine.home)
@@ -117,13 +118,13 @@ def test_an_environment_that_does_not_work_is_named(machine: Machine) -> None:
         Lack("is ill") if Release.linked(machine.home).venv == "w" else None
     )
     error = refused(machine.rollout(), Release("a", "w"))
-    assert str(error).startswith("environment `w` was taken back and environment `v` runs again")
+    assert str(error).startswith("environment w was taken back and environment v runs again")
 
 
 def test_both_that_do_not_work_are_said_and_the_seal_is_broken(machine: Machine) -> None:
     machine.lacks = lambda service, release: Lack("is ill")
     error = refused(machine.rollout(), B)
-    assert "release `b` does not work: " in str(error) and "; nor does the one before: " in str(error)
+    assert "release b does not work: " in str(error) and "; nor does the one before: " in str(error)
     assert seal.current(machine.ledgers) == {}
 
 
@@ -162,7 +163,7 @@ def test_up_takes_nothing_back_and_goes_on_from_there(machine: Machine) -> None:
 
 def test_a_pair_that_is_not_there_is_refused_before_anything(machine: Machine) -> None:
     error = refused(machine.rollout(), Release("nowhere", "v"))
-    assert "release `nowhere` with environment `v` is not on " in str(error)
+    assert "release nowhere with environment v is not on " in str(error)
     assert machine.hand.calls == [] and Release.linked(machine.home) == A
 
 
@@ -218,3 +219,19 @@ def test_a_worker_that_rests_for_dev_is_not_started(
     monkeypatch.setattr(rollout.resting, "services", lambda: {"one": "`dev` of ann runs in its place"})
     machine.rollout(by="up").put(B, "workers")
     assert machine.starts() == ["two"]
+
+
+@pytest.mark.parametrize(
+    ("ill", "by", "begins", "kind"),
+    [
+        ("b", "deploy", "service `one` on ", ""),
+        ("b", "rollback", "release b was taken back", ""),
+        ("ab", "deploy", "release b does not work", "no_way_back"),
+    ],
+)
+def test_deploy_gets_the_cause_alone_and_learns_if_nothing_works(
+    machine: Machine, ill, by, begins, kind
+) -> None:
+    machine.lacks = lambda service, release: Lack("is ill") if release in ill else None
+    (fault,) = switch_services._faults_of(refused(machine.rollout(), B), by)
+    assert fault.message.startswith(begins) and fault.kind == kind

@@ -145,17 +145,18 @@ def test_what_works_on_one_host_goes_back_when_it_does_not_on_another(
     environment: Environment, site: Site
 ) -> None:
     site.breaks = "web2"
-    first, second = refused(environment, deploy.deploy)
-    assert first == Fault("release does not work", "journalctl", ("last line",))
-    assert second.message == "what ran before runs again on web1"
+    (fault,) = refused(environment, deploy.deploy)
+    lines = ("release does not work", "", "  last line", "", "release aaaaaaaa runs on web1, web2")
+    assert fault == Fault("release bbbbbbbb was rolled back", "journalctl", lines)
     assert site.ran[1] == ("rollback", {**MINE, "rabbitry_pairs": {"web1": OLD}})
     assert (site.release("web1"), site.release("web2")) == ("a", "a")
 
 
 def test_what_never_was_in_use_is_not_taken_back(environment: Environment, site: Site) -> None:
     site.breaks = "web1"
-    first, second = refused(environment, deploy.deploy)
-    assert (first.message, second.log) == ("release does not work", ("release aaaaaaaa runs on web1, web2",))
+    (fault,) = refused(environment, deploy.deploy)
+    lines = ("last line", "", "release aaaaaaaa runs on web1, web2")
+    assert fault == Fault("release does not work", "journalctl", lines)
     assert [playbook for playbook, _ in site.ran] == ["deploy"]
 
 
@@ -164,14 +165,14 @@ def test_an_earlier_deployment_is_not_taken_back_for_a_later_one(
 ) -> None:
     site.told["web1"] = told(use(OLD, "up"), use(NEW, run="run-0"), before=OLD)
     site.breaks = "web1"
-    runs = refused(environment, deploy.deploy)[1].log
+    runs = refused(environment, deploy.deploy)[0].log[-2:]
     assert runs == ("release bbbbbbbb runs on web1", "release aaaaaaaa runs on web2") and len(site.ran) == 1
 
 
 def test_a_release_without_proof_goes_back_everywhere(environment: Environment, site: Site) -> None:
     site.unproven = True
-    first, second = refused(environment, deploy.deploy)
-    assert (first.message, second.message) == ("no answer", "what ran before runs again on web1, web2")
+    (fault,) = refused(environment, deploy.deploy)
+    assert fault.log == ("no answer", "", "release aaaaaaaa runs on web1, web2")
     assert site.ran[1][1]["rabbitry_pairs"] == {"web1": OLD, "web2": OLD}
 
 
@@ -325,7 +326,7 @@ def test_changed_tasks_come_first_among_the_unseen_with_a_call(environment, site
 def test_a_queue_behind_overdue_tasks_does_not_excuse_the_test_task(environment, site):
     site.unproven, site.ready = True, {"math": 400}
     site.judged = {"web1": {"shop.work": runs(running=1, overdue=1)}}
-    assert "`shop.work` has not ended" in refused(environment, deploy.deploy)[1].message
+    assert "`shop.work` has not ended" in refused(environment, deploy.deploy)[0].log[1]
     assert site.release("web1") == "a"
 
 
@@ -337,12 +338,11 @@ def test_kept_messages_are_dropped_if_the_release_stays_and_else_the_last_hint_s
     site.failing, site.breaks = [earlier, kept.Kept("shop.work", "KeyError", "2", "2", "run-1")], breaks
     site.commands = {NEW["release"]: ["python manage.py migrate"], OLD["release"]: ["other"]}
     if breaks:
-        *_, commands, last = refused(environment, deploy.deploy)
-        assert commands.message.endswith(
-            "bbbbbbbb have run, and what they did stays: `python manage.py migrate`"
-        )
-        assert (
-            last.message.endswith("1 task that failed") and last.hint == "./inv tasks --failed run-1 --again"
+        (fault,) = refused(environment, deploy.deploy)
+        *_, commands, last = fault.log
+        assert commands.endswith("bbbbbbbb have run, and what they did stays: `python manage.py migrate`")
+        assert last.endswith("1 task that failed") and fault.hint.startswith(
+            "./inv tasks --failed run-1 --again "
         )
     else:
         deploy.deploy(environment)

@@ -1,0 +1,93 @@
+"""Rolls the hosts back after a deployment has failed, and makes the error that says what happened."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+
+from rabbitry import report, terminal_text
+from rabbitry.errors import Fault, StackError
+from rabbitry.hosts import releases
+from rabbitry.hosts.releases import Deployment, ReleaseHistory
+from rabbitry.hosts.way_back import WayBack
+from rabbitry.messages import trial
+from rabbitry.stack import absent
+
+# The columns that an error puts before each line of its log.
+INDENT = 2
+
+
+def roll_back(back: WayBack, faults: Sequence[Fault], *, verbose: bool = False) -> list[Fault]:
+    """After a deployment has failed with `faults`, roll back the hosts that already use its release.
+
+    Returns the faults to report: one if the rollback has succeeded, else also those of the rollback.
+    """
+    environment, stack = back.environment, back.stack
+    if not absent.has_begun_change(environment):
+        return list(faults)
+    counts = [fault for fault in faults if fault.kind == "failed_runs"]
+    causes = back.without_lost(fault for fault in faults if fault not in counts)
+    is_back = not any(fault.kind == "no_way_back" for fault in causes)
+    tried, before, staying = dict[str, Deployment](), dict[str, ReleaseHistory](), list[Fault]()
+    try:
+        before = releases.histories(environment, stack)
+        tried = {host: use for host, history in before.items() for use in history.uses if use.run == back.run}
+        if tried:
+            staying = back.commands_that_stay({use.release for use in tried.values()})
+            in_use = {host: before[host].before for host, use in tried.items() if use is before[host].current}
+            back.go({host: pair for host, pair in in_use.items() if pair}, before)
+            is_back &= all(in_use.values())
+    except StackError as worse:
+        causes, is_back = [*causes, *worse.faults], False
+    kept = trial.kept_messages(
+        environment, stack, back.run, max((int(one.subject) for one in counts), default=0)
+    )
+    # A host counts the failed tasks before the others are back, so two numbers would seem to disagree.
+    tasks = [*counts[-1:], *kept] if verbose else kept or counts[-1:]
+    causes, left = _once(causes), _once([*back.progress.faults, *staying, *tasks])
+    if back.lost:
+        return [*back.lost_hosts(), *causes, *left]
+    running = releases.where_each_runs(environment, stack)
+    if not is_back:
+        return [*causes, Fault("the rollback is not done", "./inv deploy --list", tuple(running)), *left]
+    if not tried:
+        *first, last = causes
+        return [*first, replace(last, log=(*last.log, *[""][: len(last.log)], *running)), *left]
+    hint = kept[0].hint if kept else causes[0].hint
+    lines = [*_describe(causes, verbose=verbose), "", *_wrapped(running), *_describe(left, verbose=verbose)]
+    return [Fault(_verdict(tried, before), hint, tuple(lines))]
+
+
+def _once(faults: Iterable[Fault]) -> list[Fault]:
+    return list(dict.fromkeys(faults))
+
+
+def _verdict(tried: Mapping[str, Deployment], histories: Mapping[str, ReleaseHistory]) -> str:
+    """The error's sentence; `tried` has the deployment's entry in each of the `histories` that has one."""
+    host, new = next(iter(tried.items()))
+    earlier = [use for use in histories[host].uses if use is not new and not use.failed]
+    packages = " with its new packages" if earlier and earlier[-1].release == new.release else ""
+    failing = some(host for host, use in tried.items() if use.failed)
+    return f"{new.title}{packages} {f'failed on {failing}, and ' if failing else ''}was rolled back"
+
+
+def _describe(faults: Sequence[Fault], *, verbose: bool) -> list[str]:
+    """The faults as lines of one error, each with its log unless another has the same."""
+    lines, logs = list[str](), set[tuple[str, ...]]()
+    for fault in faults:
+        lines += _wrapped([fault.message])
+        if fault.log and fault.log not in logs:
+            lines += ["", *(f"  {line}" for line in fault.log)]
+        lines += [f"  hint: {fault.hint}"] if verbose and fault.hint else []
+        logs.add(fault.log)
+    return lines
+
+
+def _wrapped(sentences: Iterable[str]) -> list[str]:
+    """The sentences as lines of a terminal; in a pipe each stays one line, for `grep`."""
+    width = report.width() - INDENT if sys.stderr.isatty() else sys.maxsize
+    lines = (line for sentence in sentences for line in sentence.splitlines())
+    return [part for line in lines for part in terminal_text.wrapped(line, width)]
