@@ -31,7 +31,7 @@ def is_wanted(environment: Environment) -> bool:
 
 
 @contextmanager
-def ended(environment: Environment, *, when: bool) -> Iterator[None]:
+def allow_rabbitmq(environment: Environment, *, when: bool) -> Iterator[None]:
     """Remove the line `when` asked to, so that the playbook `site` in the block installs RabbitMQ. If that
     run fails before it has described a stack with RabbitMQ, the line is back.
     """

@@ -57,8 +57,8 @@ def _run(
     environment: Environment, logins: bool | None, extra: Mapping[str, object], *, verbose: bool
 ) -> playbooks.Run:
     with (
-        redis_only.ended(environment, when=environment.adds_rabbitmq),
-        default_logins.written(environment, logins),
+        redis_only.allow_rabbitmq(environment, when=environment.adds_rabbitmq),
+        default_logins.write_variable(environment, logins),
         last_up.recorded(environment) as begin,
         report.progress(verbose) as progress,
     ):

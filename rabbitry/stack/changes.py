@@ -1,15 +1,16 @@
-"""Prints the table of what the stack changes for each application, beside plain Celery."""
+"""Prints what the stack changes for each application, beside plain Celery: as sentences, or as a table."""
 
 from __future__ import annotations
 
 import json
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import cast
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import DEFAULT_APP
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
 
 from rabbitry import report
 from rabbitry.stack.environment import Environment
@@ -21,12 +22,39 @@ SHOWN = "changes-shown.json"
 HEADINGS = ("setting", "Celery", "here", "why")
 # The settings whose numbers are seconds.
 SECONDS = re.compile(r"(?:timeout|time_limit|expires|interval|heartbeat|delay)$")
-# The rows that `up` and `deploy` print, and the further settings that they name.
-MOST, NAMED = 4, 8
+# {a setting that alters how the user's tasks run: what happens with the stack's value}, the gravest first.
+EFFECTS = {
+    "broker_url": "Tasks go through the stack's broker, and not through the one that your code names",
+    "result_backend": "Results go to the stack's Redis, and not to the backend that your code names",
+    "task_acks_late": "A task that is interrupted runs again, so it may run twice",
+    "broker_transport_options.visibility_timeout": "A task that a worker holds for over {} runs twice",
+    "task_time_limit": "A task without a time limit of its own is killed after {}",
+    "task_soft_time_limit": "A task without a soft time limit of its own gets an exception after {}",
+    "stop timeout": "A stop or `deploy` waits {} for a running task, and then kills it",
+    "delivery limit": "A task that kills its process fails after {} attempts",
+    "task_default_queue": "A task without a route goes to the queue `{}`",
+    "x-queue-type": "Tasks wait in {} queues",
+    "worker_pool": "Tasks run in the pool `{}`",
+    "worker_concurrency": "A worker runs its tasks {} at a time",
+    "worker_prefetch_multiplier": "A worker reserves tasks ahead, {} for each process",
+    "worker_max_tasks_per_child": "A worker replaces a process after its task number {}",
+    "worker_max_memory_per_child": "A worker replaces a process that has grown beyond {} KiB",
+    "beat_scheduler": "Beat takes its schedule from `{}`",
+}
+# These alter nothing for an application that names no server itself.
+ADDRESSES = ("broker_url", "result_backend")
 
 
-def show_new(environment: Environment, stack: Stack) -> None:
-    """Print which Celery settings the stack changes for each application, except those printed before."""
+def shown_name(app: App) -> str:
+    """An application's name on screens: the one that the user gave it, or else its module."""
+    return app.module if app.name == DEFAULT_APP else app.name
+
+
+def show_new(environment: Environment, stack: Stack, *, verbose: bool = False) -> None:
+    """Print what the stack changes for each application's tasks, except what was printed before.
+
+    With `verbose` each changed setting is a row of a table.
+    """
     path = environment.stack.with_name(SHOWN)
     try:
         before = dict(json.loads(path.read_text(encoding="utf-8")))
@@ -38,9 +66,9 @@ def show_new(environment: Environment, stack: Stack) -> None:
     for app in stack.apps:
         rows = zip(app.changes, now[app.name], strict=True)
         if new := tuple(change for change, row in rows if row not in before.get(app.name, ())):
-            _table(app, new, MOST)
+            (_table if verbose else _sentences)(app, new)
     if now != before:
-        # Without the file the table is only printed once more.
+        # Without the file the changes are only printed once more.
         with suppress(OSError):
             path.write_text(json.dumps(now), encoding="utf-8")
 
@@ -48,20 +76,40 @@ def show_new(environment: Environment, stack: Stack) -> None:
 def show(app: App) -> None:
     """Print the table of all Celery settings that the stack changes for an application."""
     if app.servers_only:
-        report.line(f"\n`{app.name}` has only the servers: the stack changes none of its settings.")
+        report.line(f"\n`{shown_name(app)}` has only the servers: the stack changes none of its settings.")
     elif not app.changes:
-        report.line(f"\nWhat the stack changes for `{app.module}` is known after the next `./inv up`.")
+        report.line(f"\nWhat the stack changes for `{shown_name(app)}` is known after the next `./inv up`.")
     else:
-        _table(app, app.changes, len(app.changes))
+        _table(app, app.changes)
 
 
-def _table(app: App, changes: Sequence[Change], most: int) -> None:
-    """Print the first `most` of these changes with their reasons, and the names of the others."""
+def _sentences(app: App, changes: Sequence[Change]) -> None:
+    """Print a sentence for each of these changes that alters how tasks run, and where the others are."""
+    if effects := list(_effects(changes)):
+        heading = (
+            f"What the stack changes for the tasks of `{shown_name(app)}` (all settings: ./inv describe):"
+        )
+    else:
+        number = counted(len({change.setting for change in changes}), "setting")
+        heading = f"The stack changes {number} of `{shown_name(app)}` from now on: ./inv describe"
+    report.line(report.wrapped("\n  ".join([f"\n{heading}", *effects])))
+
+
+def _effects(changes: Sequence[Change]) -> Iterator[str]:
+    """One sentence for each setting of EFFECTS among the `changes`, with the values of all workers."""
+    for setting, effect in EFFECTS.items():
+        rows = [one for one in changes if one.setting == setting and (one.celery or setting not in ADDRESSES)]
+        if rows:
+            values = " or ".join(dict.fromkeys(_cell(setting, one.ours) for one in rows))
+            variables = ", ".join(dict.fromkeys(one.variable for one in rows if one.variable))
+            yield effect.format(values) + (f" ({variables})." if variables else ".")
+
+
+def _table(app: App, changes: Sequence[Change]) -> None:
+    """Print these changes with their values and reasons."""
     scope = "; all else is as under plain Celery" if len(changes) == len(app.changes) else " from now on"
-    report.line(report.wrapped(f"\nWhat the stack changes for `{app.module}`{scope}:"))
-    report.line("\n".join(Table("", HEADINGS, [*map(_row, changes[:most])]).painted(report.width())))
-    if others := dict.fromkeys(change.setting for change in changes[most:]):
-        report.line(report.wrapped(f"also {some(others, NAMED)}: ./inv describe"))
+    report.line(report.wrapped(f"\nWhat the stack changes for `{shown_name(app)}`{scope}:"))
+    report.line("\n".join(Table("", HEADINGS, [*map(_row, changes)]).painted(report.width())))
 
 
 def reason_of(change: Change) -> str:

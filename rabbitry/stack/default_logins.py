@@ -50,7 +50,7 @@ def refusal(stack: Stack, text: str, command: str) -> Fault | None:
 
 
 @contextmanager
-def refusals_named(environment: Environment) -> Iterator[None]:
+def explain_refusals(environment: Environment) -> Iterator[None]:
     """Add a hint about `--default-logins` to a StackError of the block that shows a refused default login."""
     try:
         yield
@@ -82,7 +82,7 @@ def offer(environment: Environment, reason: str) -> bool:
 
 
 @contextmanager
-def written(environment: Environment, is_on: bool | None) -> Iterator[None]:
+def write_variable(environment: Environment, is_on: bool | None) -> Iterator[None]:
     """Write `stack_default_logins` into the environment's group_vars before the block runs a playbook; with
     `is_on` None the file is left alone.
 

@@ -130,7 +130,7 @@ EXCEPTIONS = {
         rabbitry/roster/around.py around
         rabbitry/roster/departed.py in_inventory
         rabbitry/stack/at_work.py marked
-        rabbitry/stack/default_logins.py written
+        rabbitry/stack/default_logins.py write_variable
         rabbitry/stack/dev_lock.py held
         rabbitry/stack/last_up.py recorded
         rabbitry/stack/secrets.py forget

@@ -211,7 +211,12 @@ class ProbedHost:
         unused = unused_roles(target)
         with_work = self._roles_with_work(digest, every=full or bool(upgrades)) if reasons else set()
         in_turn = self._takes_turns(with_work, digest)
-        here = roles.roles_of_host(with_work, target.own_groups, in_turn=in_turn)
+        off = roles.switched_off(self.apps, facts["ours"])
+        here = [
+            role
+            for role in roles.roles_of_host(with_work, target.own_groups, in_turn=in_turn)
+            if role not in off
+        ]
         new_release = wanted.vendor_version or broker.release(upgrades)
         return {
             "stale": bool(reasons),

@@ -13,6 +13,8 @@ from .. import fingerprint
 ALWAYS = {"backup", "watch", "monitoring"}
 # The part of a digest with the `stack_*` variables, which reach a host only as those of roles.
 DECISIONS = "variables"
+# {a role whose service can be switched off: the key of an application that does so}.
+OPTIONAL = {"celery_beat": "beat", "flower": "flower"}
 WORKER, WORKERS = "celery_worker", "celery_worker_workers"
 
 
@@ -81,6 +83,15 @@ def roles_of_host(roles: Collection[str], groups: Collection[str], *, in_turn: b
     application = {APPLICATION, *PROGRAMS}
     wanted = {*roles, *(application if in_turn and application & set(roles) else ())}
     return [role for role, where in ROLES.items() if role in wanted and set(where) & set(groups)]
+
+
+def switched_off(apps: Sequence[Mapping[str, object]], owners: Iterable[str]) -> set[str]:
+    """Return the roles of beat and Flower if none of the `apps` has that service, and none is left to remove.
+
+    `owners` are those of the host's ledgers.
+    """
+    installed = {owner.partition("-")[0] for owner in owners}
+    return {role for role, key in OPTIONAL.items() if all(app[key] is False for app in apps)} - installed
 
 
 def _role_of(part: str) -> str:

@@ -1,4 +1,4 @@
-"""What the stack changes for an application, beside plain Celery: the table of `up` and `describe`.
+"""What the stack changes for an application, beside plain Celery: the table of `describe`.
 
 Its settings are those that the loader has added in the trial import. The other rows are read from the fitted
 application, of which the services and the broker's configuration are made.
@@ -41,7 +41,7 @@ REASONS: dict[str, Reason] = {
     "result_backend": ("the stack's Redis is used", "stack_app_results"),
 }
 NO_GOSSIP = Change("gossip", True, False, "each worker would handle all others' heartbeats", "stack_workers")
-# Before the other rows of their reason, since `up` prints only the first rows.
+# Before the other rows of their reason.
 FIRST = ("task_default_queue", "x-queue-type", "worker_concurrency")
 # {option on a worker's command line: the setting that it overrides}.
 OPTIONS = {

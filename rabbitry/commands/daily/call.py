@@ -55,7 +55,7 @@ def call(
     stack = stack.only(app) if app else _narrow_to_task(environment, stack, words[0]) if words else stack
     for project in (project for project in stack.apps if project.servers_only):
         learn_broker(environment, stack.only(project.name))
-    with default_logins.refusals_named(environment), open_clients(environment, stack) as clients:
+    with default_logins.explain_refusals(environment), open_clients(environment, stack) as clients:
         applications = [Application(environment, client) for client in clients]
         if not words:
             return show_tasks(applications, as_json)

@@ -11,6 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
 from rabbitry import report
 from rabbitry.connections import connect
 from rabbitry.stack import changes, size
+from rabbitry.stack.changes import shown_name
 from rabbitry.stack.default_logins import ON
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Account, App, Endpoint, Stack
@@ -37,7 +38,7 @@ def rows(stack: Stack) -> list[tuple[str, ...]]:
     endpoints, accounts = stack.endpoints, stack.accounts
 
     def with_app_name(what: str, app: App) -> str:
-        return f"{what} of {app.name}" if len(stack.apps) > 1 else what
+        return f"{what} of {shown_name(app)}" if len(stack.apps) > 1 else what
 
     # With replication Celery asks the sentinels for the master.
     scheme = "sentinel" if stack.replication else f"redis{_tls_suffix(endpoints.redis)}"
@@ -112,30 +113,29 @@ def _tls_suffix(endpoint: Endpoint | None) -> str:
     return "s" if endpoint and endpoint.tls else ""
 
 
-def show(environment: Environment, stack: Stack, log: Path | None = None) -> None:
-    """Print the table of servers and the next steps; `log` is that of the run."""
-    this_run = f"; this run: {log}" if log else ""
-    changes.show_new(environment, stack)
+def show(environment: Environment, stack: Stack, log: Path | None = None, *, verbose: bool = False) -> None:
+    """Print the addresses, what changes for the tasks, and the next steps; `log` is that of the run."""
     report.line()
     host_column = ["on"] if connect.names_hosts(stack) else []
     report.table(rows(stack), ("what", "where", *host_column, "user", "password"))
-    report.line()
     for host, command in connect.tunnel_commands(environment, stack):
-        report.line(f"From here the URLs of {host} work while this runs:")
-        report.line(f"  {command}\n")
+        report.line(f"\nFrom here the URLs of {host} work while this runs:")
+        report.line(f"  {command}")
+    changes.show_new(environment, stack, verbose=verbose)
     released = [app for app in stack.apps if not app.servers_only]
-    alerts = "./inv watch" if stack.watched else "off until `stack_watch_notify` has an address"
-    lines = report.aligned(
-        [
-            *(("vhost", f"`{app.vhost}`") for app in stack.apps if stack.has_amqp),
-            *((app.name, f"`{app.module}` in {app.home}") for app in released),
-            *([("default logins", ON)] if stack.default_logins else []),
-            ("logs", f"./inv logs [service] [-f]{this_run}"),
-            *([("alerts", alerts)] if stack.abilities.watcher else []),
-            ("next", "./inv smoke, ./inv status" if released else "./inv dev, or your own `celery worker`"),
-        ]
-    )
-    report.line(report.wrapped("\n".join(lines)))
+    details = [
+        *(("vhost", f"`{app.vhost}`") for app in stack.apps if stack.has_amqp),
+        *((shown_name(app), f"`{app.module}` in {app.home}") for app in released),
+        ("logs", "./inv logs [service] [-f]" + (f"; this run: {log}" if log else "")),
+    ]
+    steps = "./inv smoke, ./inv status" if released else "./inv dev, or your own `celery worker`"
+    if stack.abilities.watcher:
+        steps += (
+            ", ./inv watch" if stack.watched else "; alerts are off until `stack_watch_notify` has an address"
+        )
+    logins = [("default logins", ON)] if stack.default_logins else []
+    lines = report.aligned([*(details if verbose else []), *logins, ("next", steps)])
+    report.line("\n" + report.wrapped("\n".join(lines)))
     workers = sum(len(app.workers) for app in stack.apps)
     files = run_record.read(environment.state).get("files", 0)
     size.note_excess(environment, hosts=len(stack.hosts), workers=workers, files=files)

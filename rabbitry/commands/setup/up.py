@@ -7,46 +7,30 @@ from __future__ import annotations
 
 import json
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 
 from rabbitry import report
 from rabbitry.ansible import playbooks
 from rabbitry.ansible.inventory import abilities
-from rabbitry.commands.setup.addresses import show, show_package_moves
+from rabbitry.commands.setup import addresses
 from rabbitry.dev import redis_only, servers
 from rabbitry.dev.pause_services import refuse_other_hosts
 from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
-from rabbitry.events import Event
+from rabbitry.events import Event, unprinted
 from rabbitry.hosts import unchanged
 from rabbitry.projects import membership, shared_servers
+from rabbitry.report import Progress
 from rabbitry.servers.clients import import_meanwhile
 from rabbitry.smoke.proof import prove
+from rabbitry.stack import default_logins as logins_setting
 from rabbitry.stack import dev_lock, last_up, secrets
-from rabbitry.stack.default_logins import VARIABLE, WHO, refusals_named, written
+from rabbitry.stack.changes import shown_name
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
-
-def _uses_tls(environment: Environment) -> bool:
-    """Whether the services use TLS since the last run that ended."""
-    try:
-        return "stack_tls" in json.loads(environment.in_use.read_text(encoding="utf-8"))
-    except (OSError, ValueError):
-        return False
-
-
-def _play(
-    environment: Environment, extra: dict[str, object], listen: Callable[[Event], None]
-) -> playbooks.Run:
-    """Run the playbook `site`. When TLS is being turned off it runs twice, because the servers keep TLS until
-    no client needs it.
-    """
-    used_tls = _uses_tls(environment)
-    run = playbooks.run("site", environment, extra=extra, listen=listen)
-    if used_tls and not _uses_tls(environment):
-        run = playbooks.run("site", environment, extra=extra, listen=listen)
-    return run
+# The variables that the options give to the playbook.
+Variables = Mapping[str, object]
 
 
 def up(
@@ -73,7 +57,7 @@ def up(
     --upgrade: install newer packages of RabbitMQ and Redis, one host after another
     --new-passwords: replace all generated passwords
     --watch: run `dev` afterwards; with containers, mount your code and restart them when it changes
-    --verbose: print a line for each Ansible task
+    --verbose: print each Ansible task and each changed setting
     --servers-only: set up only RabbitMQ and Redis, so that you can start the workers yourself
     --default-logins: let every user of this machine connect to RabbitMQ as `guest`, and to Redis without a
       password
@@ -81,56 +65,39 @@ def up(
     --yes: with --servers-only, install RabbitMQ and Redis without asking
     --any-commit: replace the running release even if its commit is not in the history of your source
     """
-    if default_logins and no_default_logins:
-        raise StackError("`--default-logins` and `--no-default-logins` exclude each other", "./inv up --help")
-    logins = default_logins if default_logins or no_default_logins else None
-    if not servers_only and (servers_only := _describes_no_release(environment)):
-        report.note("The project's settings describe no release, so this sets up the servers only.")
-    has_mounts = abilities(environment).mounted_code and not servers_only
-    if watch and not has_mounts:
-        refuse_other_hosts(environment)
-    if upgrade and not abilities(environment).package_upgrades:
-        raise StackError(
-            "`--upgrade` is for packages of hosts, not for images", "./inv up --on hosts --upgrade"
-        )
-    options = {
-        "rabbitry_full": full,
-        "rabbitry_live": watch and has_mounts,
-        "rabbitry_only": limit,
-        "rabbitry_upgrade": upgrade,
-        "rabbitry_new_passwords": new_passwords,
-        "rabbitry_any_commit": any_commit,
-    }
-    extra: dict[str, object] = {name: value for name, value in options.items() if value}
-    adds_rabbitmq = (
-        not servers_only and redis_only.is_on(environment) and not redis_only.is_wanted(environment)
+    logins = _choose_logins(on=default_logins, off=no_default_logins)
+    servers_only = servers_only or _falls_back_to_servers(environment)
+    mounts_code = watch and abilities(environment).mounted_code and not servers_only
+    _refuse_options(environment, runs_dev=watch and not mounts_code, upgrade=upgrade)
+    adds_rabbitmq = not servers_only and _must_add_rabbitmq(environment)
+    extra = _given(
+        rabbitry_full=full,
+        rabbitry_live=mounts_code,
+        rabbitry_only=limit,
+        rabbitry_upgrade=upgrade,
+        rabbitry_new_passwords=new_passwords,
+        rabbitry_any_commit=any_commit,
     )
-    if adds_rabbitmq:
-        report.note("`up` also installs RabbitMQ, which no project has needed so far.")
     if check:
-        extra |= {"stack_broker": "rabbitmq"} if adds_rabbitmq else {}
-        extra |= {servers.SERVERS_ONLY: servers_only} | ({} if logins is None else {VARIABLE: logins})
-        _check(environment, extra, verbose=verbose)
+        _show_what_would_change(
+            environment,
+            extra,
+            logins,
+            servers_only=servers_only,
+            adds_rabbitmq=adds_rabbitmq,
+            verbose=verbose,
+        )
         return
+
     servers.refuse_beside_dev(environment, "up", builds=not servers_only)
     if new_passwords:
         secrets.forget(environment)
     if servers_only:
-        _servers_only(environment, extra, logins, verbose=verbose)
+        _set_up_servers(environment, extra, logins, verbose=verbose)
     else:
-        if logins:
-            report.note(WHO)
-        with (
-            redis_only.ended(environment, when=adds_rabbitmq),
-            written(environment, logins),
-            refusals_named(environment),
-        ):
-            _everything(environment, extra, verbose=verbose)
+        _set_up_stack(environment, extra, logins, adds_rabbitmq=adds_rabbitmq, verbose=verbose)
     if watch:
-        from rabbitry.commands.daily.dev import dev
-        from rabbitry.containers.watch import restart_on_change
-
-        (restart_on_change if has_mounts else dev)(environment)
+        _watch_code(environment, is_mounted=mounts_code)
 
 
 def up_without_code(environment: Environment) -> None:
@@ -139,14 +106,109 @@ def up_without_code(environment: Environment) -> None:
         up(environment)
         return
     servers.refuse_beside_dev(environment, "up", builds=True)
-    with refusals_named(environment):
-        _everything(environment, {"rabbitry_keeps_releases": True}, verbose=False)
+    _set_up_stack(environment, {"rabbitry_keeps_releases": True}, None, adds_rabbitmq=False, verbose=False)
+
+
+def _set_up_stack(
+    environment: Environment, extra: Variables, logins: bool | None, *, adds_rabbitmq: bool, verbose: bool
+) -> None:
+    """Change the hosts unless they are as declared, send test tasks, and print the addresses."""
+    if logins:
+        report.note(logins_setting.WHO)
+    with (
+        redis_only.allow_rabbitmq(environment, when=adds_rabbitmq),
+        logins_setting.write_variable(environment, logins),
+        logins_setting.explain_refusals(environment),
+        last_up.recorded(environment) as record_start,
+        report.progress(verbose) as progress,
+    ):
+        if not extra and unchanged.is_unchanged(environment, progress, unchanged.HOST, import_meanwhile):
+            record_start()
+            run = None
+        else:
+            run = _change_hosts(environment, extra, progress, record_start)
+        stack = membership.own_part(environment)
+        warnings = [*run.notes, *_find_application_warnings(environment, stack)] if run else []
+        result = prove(environment, stack, progress)
+
+    addresses.show(environment, stack, run.log if run else None, verbose=verbose)
+    if run and extra.get("rabbitry_upgrade"):
+        addresses.show_package_moves(run.answers)
+    report.warnings(warnings)
+    result.print_if_unproven()
+
+
+def _set_up_servers(
+    environment: Environment, extra: Variables, logins: bool | None, *, verbose: bool
+) -> None:
+    """Set up only RabbitMQ and Redis, and print how the project reaches them."""
+    run = servers.set_up(environment, logins, extra, verbose=verbose)
+    stack, notes = membership.own_part(environment), list(run.notes)
+    line = ""
+    if environment.project and not dev_lock.holder(environment, environment.app()):
+        try:
+            line = _choose_addresses(environment, stack, asks=logins is None)
+        except StackError as error:
+            notes += error.faults
+    addresses.show(environment, membership.own_part(environment), run.log, verbose=verbose)
+    if extra.get("rabbitry_upgrade"):
+        addresses.show_package_moves(run.answers)
+    for app in (app for app in stack.apps if app.services):
+        report.line(
+            f"\n`{shown_name(app)}` is set up: its services run on with their release, and take its tasks"
+        )
+    report.warnings([*notes, *([Fault(line)] if line else [])])
+
+
+def _show_what_would_change(
+    environment: Environment,
+    extra: Variables,
+    logins: bool | None,
+    *,
+    servers_only: bool,
+    adds_rabbitmq: bool,
+    verbose: bool,
+) -> None:
+    """Run the playbook in check mode, with the variables that a real run would write into the inventory."""
+    extra = {
+        **extra,
+        **({"stack_broker": "rabbitmq"} if adds_rabbitmq else {}),
+        servers.SERVERS_ONLY: servers_only,
+        **({} if logins is None else {logins_setting.VARIABLE: logins}),
+    }
+    with report.progress(verbose) as progress:
+        run = playbooks.run("site", environment, check=True, extra=extra, listen=progress.hear)
+        report.line(f"{len(run.changed)} changes would be made; the differences: {run.log}")
+        report.changes(run.changed)
+        if extra.get("rabbitry_upgrade"):
+            addresses.show_package_moves(run.answers)
+        report.warnings(run.notes)
+
+
+def _watch_code(environment: Environment, *, is_mounted: bool) -> None:
+    """Restart the containers, or else the workers of `dev`, whenever the code changes."""
+    from rabbitry.commands.daily.dev import dev
+    from rabbitry.containers.watch import restart_on_change
+
+    (restart_on_change if is_mounted else dev)(environment)
+
+
+def _choose_logins(*, on: bool, off: bool) -> bool | None:
+    """Whether the options turn the default logins on or off; None if they leave them as they are."""
+    if on and off:
+        raise StackError("`--default-logins` and `--no-default-logins` exclude each other", "./inv up --help")
+    return on if on or off else None
+
+
+def _falls_back_to_servers(environment: Environment) -> bool:
+    """Whether only the servers can be set up, which the user is told."""
+    if falls_back := _describes_no_release(environment):
+        report.note("The project's settings describe no release, so this sets up the servers only.")
+    return falls_back
 
 
 def _describes_no_release(environment: Environment) -> bool:
-    """Whether `up` should set up only the servers: the project's settings are just those for `dev`, and no
-    earlier `up` has installed the project.
-    """
+    """Whether the project's settings are just those for `dev`, and no `up` has installed the project."""
     project, stack = environment.project, membership.model(environment)
     if not project or project.inventory or not project.settings_file.exists():
         return False
@@ -157,33 +219,66 @@ def _describes_no_release(environment: Environment) -> bool:
     return not own_settings.describes_release(project.settings_file)
 
 
-def _check(environment: Environment, extra: dict[str, object], *, verbose: bool) -> None:
-    with report.progress(verbose) as progress:
-        run = playbooks.run("site", environment, check=True, extra=extra, listen=progress.hear)
-        report.line(f"{len(run.changed)} changes would be made; the differences: {run.log}")
-        report.changes(run.changed)
-        if extra.get("rabbitry_upgrade"):
-            show_package_moves(run.answers)
-        report.warnings(run.notes)
+def _refuse_options(environment: Environment, *, runs_dev: bool, upgrade: bool) -> None:
+    """Raise StackError for an option that this kind of stack cannot carry out."""
+    if runs_dev:
+        refuse_other_hosts(environment)
+    if upgrade and not abilities(environment).package_upgrades:
+        raise StackError(
+            "`--upgrade` is for packages of hosts, not for images", "./inv up --on hosts --upgrade"
+        )
 
 
-def _servers_only(
-    environment: Environment, extra: dict[str, object], logins: bool | None, *, verbose: bool
-) -> None:
-    run = servers.set_up(environment, logins, extra, verbose=verbose)
-    stack, notes = membership.own_part(environment), list(run.notes)
-    line = ""
-    if environment.project and not dev_lock.holder(environment, environment.app()):
-        try:
-            line = _choose_addresses(environment, stack, asks=logins is None)
-        except StackError as error:
-            notes += error.faults
-    show(environment, membership.own_part(environment), run.log)
-    if extra.get("rabbitry_upgrade"):
-        show_package_moves(run.answers)
-    for app in (app for app in stack.apps if app.services):
-        report.line(f"\n`{app.name}` is set up: its services run on with their release, and take its tasks")
-    report.warnings([*notes, *([Fault(line)] if line else [])])
+def _must_add_rabbitmq(environment: Environment) -> bool:
+    """Whether `dev` has set up only Redis and the project needs RabbitMQ now, which the user is told."""
+    if is_missing := redis_only.is_on(environment) and not redis_only.is_wanted(environment):
+        report.note("`up` also installs RabbitMQ, which no project has needed so far.")
+    return is_missing
+
+
+def _given(**options: object) -> Variables:
+    return {name: value for name, value in options.items() if value}
+
+
+def _change_hosts(
+    environment: Environment, extra: Variables, progress: Progress, record_start: Callable[[], None]
+) -> playbooks.Run:
+    """Bring the hosts to what the inventory declares, and record that for the next `up`."""
+
+    def hear(event: Event) -> None:
+        record_start()
+        import_meanwhile()
+        progress.hear(event)
+
+    began = time.time()
+    with shared_servers.changing(environment, progress), membership.joining(environment):
+        run = _play(environment, {**extra, servers.SERVERS_ONLY: False}, hear)
+    unchanged.remember(environment, began, unchanged.HOST)
+    return run
+
+
+def _play(environment: Environment, extra: Variables, listen: Callable[[Event], None]) -> playbooks.Run:
+    """Run the playbook `site`; twice to turn TLS off, since the servers keep TLS until no client needs it."""
+    used_tls = _uses_tls(environment)
+    run = playbooks.run("site", environment, extra=extra, listen=listen)
+    if used_tls and not _uses_tls(environment):
+        run = playbooks.run("site", environment, extra=extra, listen=listen)
+    return run
+
+
+def _uses_tls(environment: Environment) -> bool:
+    """Whether the services use TLS since the last run that ended."""
+    try:
+        return "stack_tls" in json.loads(environment.in_use.read_text(encoding="utf-8"))
+    except (OSError, ValueError):
+        return False
+
+
+def _find_application_warnings(environment: Environment, stack: Stack) -> list[Fault]:
+    """The warnings about the applications, which a command that fails prints with those of its runs."""
+    found = application_warnings.warnings(environment, stack)
+    unprinted.add(found)
+    return found
 
 
 def _choose_addresses(environment: Environment, stack: Stack, *, asks: bool) -> str:
@@ -199,37 +294,3 @@ def _choose_addresses(environment: Environment, stack: Stack, *, asks: bool) -> 
     if url and servers.offer_default_logins(environment, f"The project connects to {url}."):
         choice = without_dev.choose_addresses(environment, stack)
     return choice.line.replace("./inv dev ", "./inv up --servers-only ") if choice else ""
-
-
-def _everything(environment: Environment, extra: dict[str, object], *, verbose: bool) -> None:
-    with last_up.recorded(environment) as begin, report.progress(verbose) as progress:
-        if not extra and unchanged.is_unchanged(environment, progress, unchanged.HOST, import_meanwhile):
-            begin()
-            stack = membership.own_part(environment)
-            result = prove(environment, stack, progress)
-            show(environment, stack)
-            result.print_if_unproven()
-            return
-        began = time.time()
-
-        def hear(event: Event) -> None:
-            begin()
-            import_meanwhile()
-            progress.hear(event)
-
-        with shared_servers.changing(environment, progress), membership.joining(environment):
-            run = _play(environment, {**extra, servers.SERVERS_ONLY: False}, hear)
-        unchanged.remember(environment, began, unchanged.HOST)
-        stack = membership.own_part(environment)
-        notes = [*run.notes, *application_warnings.warnings(environment, stack)]
-        try:
-            result = prove(environment, stack, progress)
-        except StackError:
-            # The warnings may name the cause.
-            report.warnings(notes)
-            raise
-    show(environment, stack, run.log)
-    if extra.get("rabbitry_upgrade"):
-        show_package_moves(run.answers)
-    report.warnings(notes)
-    result.print_if_unproven()

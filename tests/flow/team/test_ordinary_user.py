@@ -108,6 +108,8 @@ def test_wrong_passwords_end_with_one_error(laptop: Laptop) -> None:
 def test_up_after_another_sudo_asks_once(laptop: Laptop) -> None:
     screen = laptop.with_ticket("invoke up")
     assert screen.asked == 1 and "2 of 2 queues carried a task" in screen.text
+    # Of the 25 lines, two are for the note on read-only code; warnings depend on the machine.
+    assert re.search(r"(?m)^= Preflight .*\n(.*\n){,21}next ", screen.text), screen.text
     assert laptop.echoes()
 
 
@@ -118,7 +120,7 @@ def test_smoke_is_green(laptop: Laptop) -> None:
 
 def test_a_second_up_takes_the_short_way(laptop: Laptop) -> None:
     for typing, asked in ((laptop.without_ticket, 1), (laptop.with_ticket, 0)):
-        screen = typing("invoke up")
+        screen = typing("invoke up --verbose")
         assert screen.asked == asked and "this run:" not in screen.text and laptop.changed() == 0
 
 

@@ -105,7 +105,7 @@ def test_neither_git_nor_the_release_has_a_file_of_rabbitry(laptop: Laptop) -> N
 
 
 def test_a_second_up_takes_the_short_way(laptop: Laptop) -> None:
-    assert "this run:" not in laptop.shell.type("rabbitry up", seconds=UP).text
+    assert "this run:" not in laptop.shell.type("rabbitry up --verbose", seconds=UP).text
 
 
 def test_a_second_project_comes_while_the_first_has_tasks_and_an_unfinished_edit(laptop: Laptop) -> None:

@@ -35,7 +35,7 @@ def ask(stack: Environment, *urls: str, is_agreed: bool = True) -> list[str]:
     question = Question(stack.root, "", places, is_agreed)
     question.ask(stack)
     question.write(stack)
-    with redis_only.ended(stack, when=question.adds_rabbitmq):
+    with redis_only.allow_rabbitmq(stack, when=question.adds_rabbitmq):
         pass
     path = redis_only.path(stack)
     return [line.partition("  #")[0] for line in path.read_text().splitlines()] if path.exists() else []
@@ -79,7 +79,7 @@ def test_the_first_project_that_needs_rabbitmq_is_asked_for_it(stack, capsys) ->
 
 def test_a_run_that_is_refused_leaves_the_stack_without_rabbitmq(stack) -> None:
     ask(stack, "redis://")
-    with pytest.raises(StackError), redis_only.ended(stack, when=True):
+    with pytest.raises(StackError), redis_only.allow_rabbitmq(stack, when=True):
         assert not redis_only.is_on(stack)
         raise StackError("preflight has refused")
     assert redis_only.is_on(stack)

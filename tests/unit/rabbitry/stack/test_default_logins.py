@@ -34,10 +34,10 @@ def test_the_variable_replaces_its_line_and_a_refused_run_takes_it_back(tmp_path
     )
     path.parent.mkdir()
     path.write_text("stack_default_logins: false\nstack_watch: true")
-    with pytest.raises(StackError), default_logins.written(environment, True):
+    with pytest.raises(StackError), default_logins.write_variable(environment, True):
         raise StackError("refused", "")
     assert path.read_text() == "stack_default_logins: false\nstack_watch: true"
-    with default_logins.written(environment, True):
+    with default_logins.write_variable(environment, True):
         pass
     assert path.read_text() == "stack_default_logins: true\nstack_watch: true"
 

@@ -110,3 +110,15 @@ def test_the_workers_of_one_host_take_turns_when_several_may_restart(changed, in
     assert takes_turns(two | changed, "celery_worker-shop") == in_turn
     assert not takes_turns(two | changed, "celery_worker-blog"), "none of its workers runs yet"
     assert not takes_turns(VALUES, "celery_worker"), "it has one worker"
+
+
+@pytest.mark.parametrize(
+    ("beats", "owners", "off"),
+    [
+        ([False], [], {"celery_beat", "flower"}),
+        ([False, True], [], {"flower"}),
+        ([False], ["celery_worker", "flower-shop"], {"celery_beat"}),
+    ],
+)
+def test_beat_and_flower_have_no_step_if_they_are_off_and_gone(beats, owners, off):
+    assert roles.switched_off([{"beat": beat, "flower": False} for beat in beats], owners) == off

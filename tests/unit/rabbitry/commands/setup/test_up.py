@@ -1,15 +1,23 @@
-"""What `up --upgrade` says of the packages that move."""
+"""What `up` prints at its end and before a failure, and how often it runs its playbook."""
 
 from __future__ import annotations
 
 import json
+from contextlib import nullcontext
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from rabbitry.cli.command import warnings_before_failure
 from rabbitry.commands.setup import addresses, up
+from rabbitry.errors import Fault, StackError
+from rabbitry.events import Result
+from rabbitry.smoke import proof
 from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Change
+from tests.unit.stack_document import stack
 
 MOVE = {"role": "redis", "pin": "redis-server=5:8.0.2-4", "before": "5:8.0.2-3"}
 
@@ -49,3 +57,56 @@ def test_servers_end_tls_when_no_client_needs_it(
     monkeypatch.setattr(up.playbooks, "run", run)
     up._play(environment, {}, lambda _: None)
     assert len(ran) == runs
+
+
+# Preflight, Packages, Application, Tools on PATH, RabbitMQ, Redis, Workers, Beat, Flower, Start, Test tasks.
+STEPS = 11
+# The note that the deployed code is read-only, and an empty line.
+NOTE = 2
+OF_THE_SAMPLE = (
+    Change("worker_concurrency", None, 2, "", "stack_workers"),
+    Change("stop timeout", None, 315, "", "stack_longest_task"),
+    *(
+        Change(name, None, 1, "", "")
+        for name in ("include", "limit of open files", "queue that is consumed too")
+    ),
+)
+
+
+@pytest.fixture
+def local(tmp_path):
+    environment = Environment("local", tmp_path / "inventory/local.yml", tmp_path)
+    environment.prepare()
+    return environment
+
+
+def test_the_first_screen_has_25_lines_and_one_name_for_the_application(local, capsys):
+    addresses.show(
+        local, replace(stack(), apps=(replace(stack().app, changes=OF_THE_SAMPLE),)), Path("site.log")
+    )
+    said = capsys.readouterr().out
+    assert STEPS + len(said.splitlines()) + NOTE <= 25 and max(map(len, said.splitlines())) <= 100
+    assert said.startswith("\nwhat  ") and "`sample`" in said and "`app`" not in said
+
+
+@pytest.mark.parametrize("fails", [False, True])
+def test_each_warning_is_printed_once_also_if_the_test_tasks_fail(local, monkeypatch, capsys, fails):
+    of_host, of_application = Fault("a port is open", "close it"), Fault("a queue has no worker", "add one")
+
+    def run(playbook, _, *, listen, **__):
+        listen(Result("web1", "Check", "ok", 0, "", "", (), (), (of_host,)))
+        return up.playbooks.Run(playbook, 0, (), Path("site.log"), (of_host,))
+
+    def prove(*_):
+        if fails:
+            raise StackError("no answer")
+        return proof.Result()
+
+    monkeypatch.setattr(up.playbooks, "run", run)
+    monkeypatch.setattr(up, "prove", prove)
+    monkeypatch.setattr(up.membership, "own_part", lambda _: stack())
+    monkeypatch.setattr(up.application_warnings, "warnings", lambda *_: [of_application])
+    with pytest.raises(StackError, match="no answer") if fails else nullcontext(), warnings_before_failure():
+        up.up_without_code(local)
+    said = capsys.readouterr().err
+    assert [said.count(one.message) for one in (of_host, of_application)] == [1, 1]
