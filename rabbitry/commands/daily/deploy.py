@@ -62,7 +62,7 @@ def deploy(
     --json: print the list of releases as JSON
     --despite-failures: keep the release even if its tasks fail, and skip `stack_app_smoke_tasks`
     --any-commit: do not ask if the running commit is not in the history of your source
-    --verbose: print each step, hint and changed setting
+    --verbose: print each step, hint and setting
     """
     stack = releases.choose(environment, app)
     if list or as_json:
