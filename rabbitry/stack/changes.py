@@ -9,7 +9,7 @@ from contextlib import suppress
 from typing import cast
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import DEFAULT_APP
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
 
 from rabbitry import report
@@ -43,11 +43,6 @@ EFFECTS = {
 }
 # These alter nothing for an application that names no server itself.
 ADDRESSES = ("broker_url", "result_backend")
-
-
-def shown_name(app: App) -> str:
-    """An application's name on screens: the one that the user gave it, or else its module."""
-    return app.module if app.name == DEFAULT_APP else app.name
 
 
 def show_new(environment: Environment, stack: Stack, *, verbose: bool = False) -> None:

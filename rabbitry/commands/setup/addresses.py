@@ -6,12 +6,12 @@ import shlex
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
 
 from rabbitry import report
 from rabbitry.connections import connect
 from rabbitry.stack import changes, size
-from rabbitry.stack.changes import shown_name
 from rabbitry.stack.default_logins import ON
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Account, App, Endpoint, Stack

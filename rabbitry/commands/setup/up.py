@@ -9,6 +9,8 @@ import json
 import time
 from collections.abc import Callable, Mapping
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
+
 from rabbitry import report
 from rabbitry.ansible import playbooks
 from rabbitry.ansible.inventory import abilities
@@ -25,7 +27,6 @@ from rabbitry.servers.clients import import_meanwhile
 from rabbitry.smoke.proof import prove
 from rabbitry.stack import default_logins as logins_setting
 from rabbitry.stack import dev_lock, last_up, secrets
-from rabbitry.stack.changes import shown_name
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
