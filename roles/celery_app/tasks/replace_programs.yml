@@ -1,6 +1,6 @@
 # Entry point: puts the release from tasks/build_release.yml or a given older one in use, and restarts the programs one by one.
 # `site` uses tasks/replace_in_turn.yml instead.
-- name: Release is in use by the {{ __celery_app_part }}
+- name: Restart the services with the release
   rabbitry.stack.rollout:
     owner: "{{ __celery_app_owner }}"
     home: "{{ celery_app_home }}"
