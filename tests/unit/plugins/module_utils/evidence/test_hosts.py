@@ -76,5 +76,5 @@ def test_different_releases_are_one_finding_of_all_hosts_evidence():
 
     assert found("a", "a", "a") == []
     assert found("a", "b", "a") == [
-        "the hosts run different releases of `app`: aaaaaaaa on localhost, w2; bbbbbbbb on w1"
+        "the hosts run different releases of `sample`: aaaaaaaa on localhost, w2; bbbbbbbb on w1"
     ]
