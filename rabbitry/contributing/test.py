@@ -18,7 +18,7 @@ PLAIN = ("unit", "repo")
 STACK = "flow/team/test_ordinary_user.py"
 NO_TESTS_RAN = 5
 OPENING = """\
-On two cores this takes about 5 minutes, or 2 to 3 without Docker. The first run also builds the image
+On two cores this takes 4 to 8 minutes, or 2 to 4 without Docker. The first run also builds the image
 of the test host, whose set-up prints nothing for a minute or two.
 Left out: further hosts, older releases, molecule and other slow tests (./inv test --shard ci),
 and the long tests of each suite (./inv test --shard list).
