@@ -130,4 +130,4 @@ class TestRelease130(Steps):
 @pytest.mark.long
 class TestRelease140(Steps):
     commit = RELEASES[4]
-    restarted: ClassVar[dict[str, str]] = {}
+    restarted = dict.fromkeys(CLIENTS, "the library that counts each message, which it loads, has changed")
