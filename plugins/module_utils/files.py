@@ -165,6 +165,25 @@ def write(
         os.close(directory)
 
 
+def rewrite(path: Path, content: bytes) -> None:
+    """Give somebody's file new content, and keep its owner, mode, ACL and hard links. Raises OSError.
+
+    That is one atomic step where a new file can have all these. A file that may not be written is refused.
+    """
+    descriptor = os.open(path, os.O_RDWR | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC)
+    with os.fdopen(descriptor, "r+b") as stream:
+        status = os.fstat(descriptor)
+        if status.st_nlink == 1 and hasattr(os, "listxattr"):  # Python reads no ACL on macOS
+            # The file may be a colleague's, a mount, or in a directory that takes no new file.
+            with suppress(OSError):
+                attributes = {name: os.getxattr(descriptor, name) for name in os.listxattr(descriptor)}
+                write(path, content, stat.S_IMODE(status.st_mode), status.st_uid, status.st_gid, attributes)
+                return
+        stream.write(content)
+        stream.truncate()
+        flush_descriptor(descriptor)
+
+
 def link(path: Path, target: str) -> None:
     """Make `path` a symbolic link to `target` atomically. Raises Refused if it exists and is no link."""
     found = status(path)

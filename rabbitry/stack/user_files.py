@@ -5,7 +5,6 @@ from __future__ import annotations
 import codecs
 import os
 import shlex
-import stat
 import sys
 from contextlib import suppress
 from pathlib import Path
@@ -44,23 +43,16 @@ def text_to_rewrite(path: Path, addition: str) -> str:
 
 
 def write(path: Path, content: bytes) -> None:
-    """Write a user's file so that a power cut leaves the old or the new content. Raises OSError.
+    """Write a user's file by `files.rewrite`, or make it with the user's umask. Raises OSError.
 
-    A link is followed, and a file keeps its mode and owner.
+    A link is followed.
     """
     path = path.resolve()
-    if (status := files.status(path)) is None:
+    if files.status(path):
+        files.rewrite(path, content)
+    else:
         os.umask(umask := os.umask(0o077))
         files.write(path, content, 0o666 & ~umask)
-        return
-    with path.open("r+b") as stream:  # a read-only file is refused
-        try:
-            files.write(path, content, stat.S_IMODE(status.st_mode), status.st_uid, status.st_gid)
-        except PermissionError:
-            # A colleague's file, or one in a colleague's folder, can only be written in place.
-            stream.write(content)
-            stream.truncate()
-            files.flush_descriptor(stream.fileno())
 
 
 def text_of(path: Path) -> str:

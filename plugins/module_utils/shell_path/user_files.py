@@ -96,7 +96,7 @@ def write(path: Path, content: bytes, user: User) -> None:
         if files.status(target) is None:
             files.write(target, content)
         else:
-            _replace(target, content)
+            files.rewrite(target, content)
     except OSError as error:
         raise _unusable("written", target, user, error) from None
 
@@ -114,25 +114,3 @@ def _unusable(action: str, path: Path, user: User, error: OSError) -> Refused:
     shown = shlex.quote(str(path))
     message = f"`{path}` cannot be {action} by `{user.name}`: {error.strerror}"
     return Refused(message, f"ls -ld {shlex.quote(str(path.parent))} {shown}")
-
-
-def _replace(path: Path, content: bytes) -> None:
-    """Replace the file in one atomic step if that keeps all its attributes, otherwise overwrite it."""
-    with os.fdopen(os.open(path, os.O_RDWR | FLAGS), "r+b") as stream:
-        if not _exchange(path, content, stream.fileno()):
-            stream.write(content)
-            stream.truncate()
-
-
-def _exchange(path: Path, content: bytes, old: int) -> bool:
-    """Replace the open file `old` by a new one; False when that would lose a hard link or an attribute."""
-    status = os.fstat(old)
-    if status.st_nlink > 1 or not hasattr(os, "listxattr"):  # Python reads no ACL on macOS
-        return False
-    try:
-        attributes = {name: os.getxattr(old, name) for name in os.listxattr(old)}
-        mode = stat.S_IMODE(status.st_mode)
-        files.write(path, content, mode, status.st_uid, status.st_gid, attributes)
-    except OSError:
-        return False  # for example when the user may write the file, but not its directory
-    return True
