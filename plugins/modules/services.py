@@ -113,7 +113,7 @@ options:
         default: []
       first_start:
         description: Names that the service makes at its first start. If the service has never been ready and
-          does not start with them, they are moved into a folder C(unfinished-TIME).
+          starts only without them, they are moved into a folder C(unfinished-TIME).
         type: list
         elements: str
         default: []

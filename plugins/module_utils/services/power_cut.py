@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from .. import files
+from ..host import trees
 from .converge import Converge, DataOptions
 from .description import Service
 
@@ -69,12 +70,11 @@ def _length_without_zeros(path: Path) -> int | None:
 
 
 def _finish_first_start(run: Converge, service: Service, made: Sequence[Path]) -> None:
-    """Wait for a server that has never been ready. If it fails, start it without the files that it `made`."""
-    run.wait([service])
-    if not run.outcome.faults:
+    """Wait for a server that was never seen ready. If it starts only without the files that it `made`, these
+    stay aside.
+    """
+    if _is_ready(run, service):
         return
-    run.outcome.faults.clear()
-    run.control.stop([service])
     folder = made[0].with_name(time.strftime("unfinished-%Y%m%d-%H%M%S"))
     folder.mkdir(mode=0o750)
     owner = folder.parent.stat()
@@ -82,8 +82,28 @@ def _finish_first_start(run: Converge, service: Service, made: Sequence[Path]) -
     for path in filter(os.path.lexists, made):
         path.rename(folder / path.name)
     files.flush(folder, folder.parent)
-    run.outcome.notes.append(
-        f"`{service.name}` on {socket.gethostname()} never finished its first start, and begins anew:"
-        f" the files of that start are now in `{folder}`"
-    )
     run.launch([service], run.control.states([service]))
+    if _is_ready(run, service):
+        run.outcome.notes.append(
+            f"`{service.name}` on {socket.gethostname()} never finished its first start, and begins anew:"
+            f" the files of that start are now in `{folder}`"
+        )
+        return
+    # The cause is another one, such as a taken port, and the files may have messages.
+    for path in made:
+        trees.delete(path)
+        if os.path.lexists(folder / path.name):
+            (folder / path.name).rename(path)
+    folder.rmdir()
+    files.flush(folder.parent)
+    run.launch([service], run.control.states([service]))
+
+
+def _is_ready(run: Converge, service: Service) -> bool:
+    """Wait for the service, and stop it if it fails."""
+    run.wait([service])
+    if not run.outcome.faults:
+        return True
+    run.outcome.faults.clear()
+    run.control.stop([service])
+    return False

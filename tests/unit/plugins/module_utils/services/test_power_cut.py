@@ -20,6 +20,8 @@ class Server:
 
     def look(self):
         schema = self.data / "node/schema"
+        if self.is_broken and not schema.exists():
+            self.write("node/begun", b"")
         if self.is_broken or (schema.exists() and not schema.read_text()):
             self.machine.hand.set("server", state="failed", pid=0)
 
@@ -98,8 +100,10 @@ def test_data_from_before_the_first_start_stays(server):
     assert server.up().faults and server.up().faults and not server.set_aside
 
 
-def test_a_server_that_fails_without_its_files_too_is_reported(server):
+def test_a_server_that_fails_without_its_files_too_keeps_them(server):
     server.up(wait=False)
-    server.write("node/schema", b"whole")
+    schema = server.write("node/schema", b"whole")
     server.is_broken = True
-    assert [fault.service for fault in server.up().faults] == ["server"]
+    outcome = server.up()
+    assert [fault.service for fault in outcome.faults] == ["server"] and not outcome.notes
+    assert sorted(server.data.rglob("*")) == [schema.parent, schema] and schema.read_bytes() == b"whole"
