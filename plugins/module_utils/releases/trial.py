@@ -16,7 +16,7 @@ from ..model_settings import SmokeTask
 from ..outcomes import kept, proof, record, workers
 from ..outcomes.baseline import RECENT, Baseline
 from ..outcomes.counts import Bucket, Counts, Row, by_task, rows_of
-from ..outcomes.verdict import OVERDUE, Look, Verdict, Worse, wanted_runs
+from ..outcomes.verdict import OVERDUE, WRITTEN, Look, Verdict, Worse, wanted_runs
 from ..outcomes.workers import FOREIGN, Runs, Worker
 from ..phrases import some_names
 from ..services.description import Service
@@ -85,6 +85,7 @@ class Trial:
         self.totals: dict[str, record.Total] = {}
         self.rates: dict[str, float] = {}
         self.began = 0.0
+        self._temporary: tuple[Service, Verdict, float] | None = None
 
     def begin(self, old: Release, new: Release, refused: Collection[Release] = ()) -> None:
         """Read the earlier task outcomes to compare with, before the first worker of the `new` release
@@ -126,29 +127,38 @@ class Trial:
                 counts = recent.get(task, Counts())
                 self.rates[task] = (counts.ended + counts.retried) / seconds / sharing
 
-    def watch(self, service: Service) -> None:
+    def watch(self, service: Service, *, is_temporary: bool = False) -> None:
         """Watch a new worker's tasks for a short time, and raise TasksFail if they fail more often than
-        before. Returns at once when no tasks are expected.
+        before. Returns at once when no tasks are expected; a temporary worker may find some waiting.
         """
         with self._reading():
             if not self.compares:
                 return
-            node, wanted = (
-                self.remote.node(service),
-                wanted_runs(self.rates, _own(self.remote.begun(service) or ())),
-            )
+            wanted = wanted_runs(self.rates, _own(self.remote.begun(service) or ()))
             verdict = Verdict(self._baselines(), wanted, sum(self.rates.values()))
-            began = time.monotonic()
+            node, began = self.remote.node(service), time.monotonic()
             while True:
                 look = self._read_look(node, time.monotonic() - began)
                 if worse := verdict.judge(look):
                     raise self._error_for(service, worse, verdict, look)
-                if verdict.is_over and not self._awaits_success(
-                    service, look.new, verdict.excused, look.seconds
-                ):
-                    self._note(service, verdict, look)
-                    return
+                is_over = verdict.is_over and (not is_temporary or look.seconds >= WRITTEN)
+                if is_over and not self._awaits_success(service, look.new, verdict.excused, look.seconds):
+                    break
                 time.sleep(POLL)
+            if is_temporary:
+                self._temporary = service, verdict, began
+            else:
+                self._note(service, verdict, look)
+
+    def note_temporary(self) -> None:
+        """Count all runs of the watched temporary worker, before its end. Late failures only raise a doubt,
+        since no old worker can show any more whether they came from an outage.
+        """
+        with self._reading():
+            if self._temporary:
+                (service, verdict, began), self._temporary = self._temporary, None
+                verdict.judge(look := self._read_look(self.remote.node(service), time.monotonic() - began))
+                self._note(service, verdict, look)
 
     def _awaits_success(
         self, service: Service, tasks: Mapping[str, Runs], excused: Collection[str], waited: float

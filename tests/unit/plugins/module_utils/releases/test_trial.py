@@ -205,6 +205,27 @@ def test_nothing_is_awaited_where_no_task_flows_through_the_worker(stream, ago, 
     assert stream.now == START
 
 
+def test_a_temporary_worker_that_discards_the_waiting_tasks_at_once_is_seen(stream):
+    stream.count(A, 20, succeeded=1000)
+    stream.machine.holds["one"] = [[Task("1", "shop.work", began=1.0)], []]
+    stream.tasks = set()  # a discarded task has never begun
+    stream.each = lambda: {"failed": 20} if stream.now == START + 1 else {}
+    assert "failed in 20 of 20 runs in `one.temporary`" in str(stream.refusal())
+
+
+@pytest.mark.parametrize(("fate", "kinds"), [("succeeded", []), ("failed", [trial.IN_DOUBT])])
+def test_the_late_runs_of_a_temporary_worker_count(stream, fate, kinds):
+    def check(service, release):
+        if service == "one":
+            stream.write(B, "one.temporary", {fate: 20}, [])
+
+    stream.count(A, 20, succeeded=1000)
+    stream.machine.holds["one"], stream.machine.lacks = [[Task("1", "shop.work", began=1.0)], []], check
+    stream.deploy()
+    assert stream.trial.judged["shop.work"]["ended"] == 20
+    assert [note["kind"] for note in stream.trial.notes] == kinds
+
+
 def test_a_slow_stream_is_watched_longer_after_a_first_failure(stream):
     stream.count(A, 3600, succeeded=1000)
     stream.count(A, succeeded=10)
