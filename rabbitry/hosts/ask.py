@@ -26,6 +26,7 @@ DEADLINE = 20.0
 COLLECTORS = {
     "evidence.collect": ("evidence.collect", "collect"),
     "evidence.status": ("evidence.status", "take"),
+    "evidence.services": ("evidence.status", "without_servers"),
     "evidence.tasks": ("evidence.tasks", "history"),
     "watch.report": ("watch.report", "report"),
     "watch.trial": ("watch.report", "try_targets"),
@@ -77,11 +78,12 @@ def all_hosts(
 ACCOUNTS = ("monitor", "redis", "app")
 
 
-def host_states(environment: Environment, stack: Stack) -> dict[str, Status]:
-    """Ask every host for the state of its services and servers, and return the answers by host name. The
+def host_states(environment: Environment, stack: Stack, *, servers: bool = True) -> dict[str, Status]:
+    """Ask every host for the state of its services and `servers`, and return the answers by host name. The
     faults of unreachable hosts are printed.
     """
-    answers, faults = all_hosts(environment, stack, "evidence.status", ACCOUNTS)
+    collector, roles = ("evidence.status", ACCOUNTS) if servers else ("evidence.services", ())
+    answers, faults = all_hosts(environment, stack, collector, roles)
     absent.name(environment, filter(absent.host_of, faults))
     for fault in (one for one in faults if not absent.host_of(one)):
         report.note(report.block(fault) + "\n")

@@ -165,8 +165,8 @@ def histories(environment: Environment, stack: Stack) -> dict[str, ReleaseHistor
     """Ask the hosts for the application's deployments, and return them by host name. Raises StackError if no
     host has the application.
     """
-    application = stack.app.name
-    releases = {host: state["releases"] for host, state in host_states(environment, stack).items()}
+    application, states = stack.app.name, host_states(environment, stack, servers=False)
+    releases = {host: state["releases"] for host, state in states.items()}
     found = {
         host: ReleaseHistory.read(release[application])
         for host, release in releases.items()

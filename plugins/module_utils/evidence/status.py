@@ -186,9 +186,15 @@ def releases_running(question: Question, states: Mapping[str, ServiceState]) -> 
 
 def take(question: Question) -> Status:
     """Collect everything that `status` shows of this host."""
+    found = without_servers(question)
+    return {**found, **servers(question, states=found["services"])}
+
+
+def without_servers(question: Question) -> Status:
+    """Collect this host's services and releases, for which no server is asked."""
     apps = question.stack.apps
     if question.stack.found:
-        return {"host": question.host, "services": {}, **servers(question)}
+        return {"host": question.host, "services": {}}
     states = question.docker["services"] if question.docker else services(question.services)
     histories = releases({app.name: Path(app.home) for app in apps})
     for name, running in releases_running(question, states).items():
@@ -199,7 +205,6 @@ def take(question: Question) -> Status:
         "versions": {app.name: versions(Path(app.home)) for app in apps},
         "releases": histories,
         "run": {} if question.docker else cast(RunMark, current_run.last()),
-        **servers(question, states=states),
     }
 
 

@@ -76,7 +76,7 @@ class Site:
     def ask(self, call: Any, names: Any) -> dict[str, Any]:
         return {"web1": self.commands} if call.function == "commands_run" else self.reports
 
-    def host_states(self, *_: Any) -> dict[str, Any]:
+    def host_states(self, *_: Any, servers: bool) -> dict[str, Any]:
         queues = [{"vhost": "app", "name": name, "ready": ready} for name, ready in self.ready.items()]
         return {
             name: {"releases": {"app": one}, "broker": {"queues": queues}} for name, one in self.told.items()
