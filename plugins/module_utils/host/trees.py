@@ -6,11 +6,10 @@ import errno
 import os
 import re
 import shutil
-import sys
 from collections.abc import Collection
 from pathlib import Path
 
-from .. import files
+from .. import files, layout
 from . import processes
 
 MOUNTS = Path("/proc/self/mountinfo")
@@ -69,7 +68,7 @@ def refuse(path: Path, mounted: Collection[Path]) -> None:
 
 def mounts(path: Path) -> list[Path]:
     """The mount points at and below `path`, bind mounts included; no link is followed. Raises OSError."""
-    if sys.platform != "linux":  # macOS has no bind mounts, so each mount is another device
+    if layout.is_darwin():  # macOS has no bind mounts, so each mount is another device
         if is_mount(path):
             return [path]
         return [one for child in path.iterdir() for one in mounts(child)] if is_directory(path) else []
@@ -82,7 +81,7 @@ def mounts(path: Path) -> list[Path]:
 
 def is_mount(path: Path) -> bool:
     """Whether something is mounted at `path`. Raises OSError."""
-    return path in mounts(path) if sys.platform == "linux" else os.path.ismount(path)
+    return os.path.ismount(path) if layout.is_darwin() else path in mounts(path)
 
 
 def without(path: Path, mounted: Collection[Path]) -> list[Path]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import subprocess
-import sys
 from dataclasses import replace
 from pathlib import Path
 
@@ -28,7 +27,7 @@ def mount(tmp_path_factory, monkeypatch):
     table = tmp_path_factory.mktemp("proc") / "mountinfo"
     table.write_text("21 1 8:1 / / rw - ext4 /dev/sda1 rw\n")
     monkeypatch.setattr(trees, "MOUNTS", table)
-    monkeypatch.setattr(sys, "platform", "linux")
+    monkeypatch.setattr(trees.layout, "is_darwin", lambda: False)
 
     def add(point: Path) -> None:
         point.mkdir(parents=True, exist_ok=True)
@@ -72,7 +71,7 @@ def test_without_the_table_of_mounts_nothing_goes(tmp_path: Path, mount) -> None
 
 def test_a_mac_finds_a_mount_by_its_device(tmp_path: Path, monkeypatch) -> None:
     (tmp_path / "media/share/inner").mkdir(parents=True)
-    monkeypatch.setattr(sys, "platform", "darwin")
+    monkeypatch.setattr(trees.layout, "is_darwin", lambda: True)
     monkeypatch.setattr(os.path, "ismount", lambda path: Path(path).name == "share")
     assert trees.mounts(tmp_path) == [tmp_path / "media/share"]
 
