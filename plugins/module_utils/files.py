@@ -18,6 +18,8 @@ from .errors import HintedError
 
 # SYNC_VOLUME_FULLSYNC and SYNC_VOLUME_WAIT of macOS.
 FULL_AND_WAIT = 3
+# After these errors a write in place could fail too, and leave half a file.
+DISK_ERRORS = (errno.ENOSPC, errno.EDQUOT, errno.EFBIG, errno.EIO)
 
 
 class Refused(HintedError):
@@ -174,11 +176,14 @@ def rewrite(path: Path, content: bytes) -> None:
     with os.fdopen(descriptor, "r+b") as stream:
         status = os.fstat(descriptor)
         if status.st_nlink == 1 and hasattr(os, "listxattr"):  # Python reads no ACL on macOS
-            # The file may be a colleague's, a mount, or in a directory that takes no new file.
-            with suppress(OSError):
+            try:
                 attributes = {name: os.getxattr(descriptor, name) for name in os.listxattr(descriptor)}
                 write(path, content, stat.S_IMODE(status.st_mode), status.st_uid, status.st_gid, attributes)
                 return
+            except OSError as error:
+                # The file may be a colleague's, a mount, or in a directory that takes no new file.
+                if error.errno in DISK_ERRORS:
+                    raise
         stream.write(content)
         stream.truncate()
         flush_descriptor(descriptor)

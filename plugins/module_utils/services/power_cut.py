@@ -73,7 +73,7 @@ def _finish_first_start(run: Converge, service: Service, made: Sequence[Path]) -
     """Wait for a server that was never seen ready. If it starts only without the files that it `made`, these
     stay aside.
     """
-    if _is_ready(run, service):
+    if _wait_or_stop(run, service):
         return
     folder = made[0].with_name(time.strftime("unfinished-%Y%m%d-%H%M%S"))
     folder.mkdir(mode=0o750)
@@ -83,7 +83,7 @@ def _finish_first_start(run: Converge, service: Service, made: Sequence[Path]) -
         path.rename(folder / path.name)
     files.flush(folder, folder.parent)
     run.launch([service], run.control.states([service]))
-    if _is_ready(run, service):
+    if _wait_or_stop(run, service):
         run.outcome.notes.append(
             f"`{service.name}` on {socket.gethostname()} never finished its first start, and begins anew:"
             f" the files of that start are now in `{folder}`"
@@ -99,8 +99,8 @@ def _finish_first_start(run: Converge, service: Service, made: Sequence[Path]) -
     run.launch([service], run.control.states([service]))
 
 
-def _is_ready(run: Converge, service: Service) -> bool:
-    """Wait for the service, and stop it if it fails."""
+def _wait_or_stop(run: Converge, service: Service) -> bool:
+    """Return whether the service becomes ready; one that fails is stopped."""
     run.wait([service])
     if not run.outcome.faults:
         return True
