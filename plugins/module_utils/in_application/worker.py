@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import Any, TypedDict
 
 from ..masking import mask_exception_text
+from ..outcomes.record_format import REFUSED
 from ..redis.keys import CALL, CALL_KEPT, CALL_MARK
 
 INTERNAL = ("celery.", "rabbitry.")
@@ -209,9 +210,9 @@ class Workers:
             return sum(channel.queue_declare(queue, passive=passive).message_count for queue in queues)
 
     def begun(self, name: str) -> list[str] | None:
-        """The names of the tasks that a worker has begun since its start; None if it does not answer."""
+        """The tasks that a worker has begun or refused since its start; None if it does not answer."""
         stats = self._ask(name, "stats")
-        return None if stats is None else [*(stats.get("total") or {})]
+        return None if stats is None else [*(stats.get("total") or {}), *stats.get(REFUSED, ())]
 
     def redis(self, *words: str) -> Any:
         """Run a command in the application's Redis database; returns a string, a dictionary or None."""

@@ -48,6 +48,8 @@ EXPIRED, WAS_REVOKED, DUPLICATE, UNEXPLAINED = "Expired", "Revoked", "Duplicate"
 ON_PURPOSE = (WAS_REVOKED, DUPLICATE)
 # The name under which messages without a task's name are counted.
 NO_TASK = "(no task)"
+# The key in a worker's answer to `inspect stats` with the names of the tasks that it has refused.
+REFUSED = "rabbitry_refused"
 # The counter in `total` of a task's successes since its last bad end.
 IN_A_ROW = "succeeded in a row"
 # The beginning of the key of a task's result, if the application keeps its results in the same database.

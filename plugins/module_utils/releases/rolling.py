@@ -110,7 +110,7 @@ class Rolling:
             stop_and_start()
         if not (failed := self.prove(service)):
             if self.trial:
-                self.trial.note_temporary()
+                self.trial.count_temporary_worker()
             self.handover.remove_temporary(service)
         return failed
 
@@ -147,7 +147,7 @@ class Rolling:
                 message = f"new tasks waited while `{service.name}` finished its own: {failed.fault.message}"
                 self.notes.append({"message": message, "hint": "add a second worker for its queues"})
             elif self.trial:
-                self.trial.watch(temporary, is_temporary=True)
+                self.trial.watch(temporary)
 
     def confirm(self, service: Service) -> Failed | None:
         """Check a service whose process was not checked since its start, as after an interrupted run. Returns

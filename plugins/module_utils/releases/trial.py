@@ -16,9 +16,10 @@ from ..model_settings import SmokeTask
 from ..outcomes import kept, proof, record, workers
 from ..outcomes.baseline import RECENT, Baseline
 from ..outcomes.counts import Bucket, Counts, Row, by_task, rows_of
-from ..outcomes.verdict import OVERDUE, WRITTEN, Look, Verdict, Worse, wanted_runs
+from ..outcomes.verdict import OVERDUE, Look, Verdict, Worse, wanted_runs
 from ..outcomes.workers import FOREIGN, Runs, Worker
 from ..phrases import some_names
+from ..services.control import TEMPORARY
 from ..services.description import Service
 from ..services.readiness import ServiceFault
 from .history import Release
@@ -127,9 +128,9 @@ class Trial:
                 counts = recent.get(task, Counts())
                 self.rates[task] = (counts.ended + counts.retried) / seconds / sharing
 
-    def watch(self, service: Service, *, is_temporary: bool = False) -> None:
+    def watch(self, service: Service) -> None:
         """Watch a new worker's tasks for a short time, and raise TasksFail if they fail more often than
-        before. Returns at once when no tasks are expected; a temporary worker may find some waiting.
+        before. Returns at once when no tasks are expected, and the worker has found none waiting.
         """
         with self._reading():
             if not self.compares:
@@ -141,16 +142,17 @@ class Trial:
                 look = self._read_look(node, time.monotonic() - began)
                 if worse := verdict.judge(look):
                     raise self._error_for(service, worse, verdict, look)
-                is_over = verdict.is_over and (not is_temporary or look.seconds >= WRITTEN)
-                if is_over and not self._awaits_success(service, look.new, verdict.excused, look.seconds):
+                if verdict.is_over and not self._awaits_success(
+                    service, look.new, verdict.excused, look.seconds
+                ):
                     break
                 time.sleep(POLL)
-            if is_temporary:
+            if service.name.endswith(TEMPORARY):
                 self._temporary = service, verdict, began
             else:
                 self._note(service, verdict, look)
 
-    def note_temporary(self) -> None:
+    def count_temporary_worker(self) -> None:
         """Count all runs of the watched temporary worker, before its end. Late failures only raise a doubt,
         since no old worker can show any more whether they came from an outage.
         """

@@ -150,7 +150,7 @@ class Remote:
         return None if is_busy else found
 
     def begun(self, service: Service) -> set[str] | None:
-        """The names of the tasks that a worker has begun since its start; None if it does not answer."""
+        """The tasks that a worker has begun or refused since its start; None if it does not answer."""
         with suppress(Unanswered, TimeoutError):
             answer = self._call("begun", option_value(service, "-n"))
             return None if answer is None else set(answer)

@@ -1,6 +1,6 @@
-"""Deploys good and bad code under each kind of traffic, and prints a line of JSON for each deployment.
+"""Deploys good and bad code under one kind of traffic, and prints a line of JSON for each deployment.
 
-It runs in a test host, in a clone of any release. Arguments: the kinds of traffic.
+It runs in a test host, in a clone of any release. Arguments: a kind of traffic, and the kinds of code.
 """
 
 import json
@@ -48,8 +48,11 @@ def short():
 def long():
     work(30)
 """
-TRAFFIC = {"idle": ("short", 0), "backlog": ("short", 1200), "long": ("long", 30)}
-CODES = ("good", "failing", "discarding", "hanging")
+AN_HOUR_AGO = (
+    "import rabbitry_call; c = rabbitry_call.client(shop.app); key, = c.keys('*outcomes:total');"
+    " [c.hincrby(key, field, -3600) for field in c.hkeys(key) if field.endswith(b'last')]"
+)
+TRAFFIC = {"idle": ("short", 0), "backlog": ("short", 1200), "long": ("long", 30), "stopped": ("short", 20)}
 
 
 def inv(*words):
@@ -68,6 +71,9 @@ def write(code):
 
 def deploy(code, traffic):
     task, number = TRAFFIC[traffic]
+    if traffic == "stopped":
+        subprocess.run(["systemctl", "stop", "stack-worker-default"], check=True)
+        in_application(AN_HOUR_AGO)
     in_application(f"[shop.{task}.delay() for _ in range({number})]")
     HOLD.touch()
     text, began, was_in_use = write(code), time.time(), False
@@ -99,16 +105,15 @@ def deploy(code, traffic):
         inv("rollback")
 
 
-def main(kinds):
+def main(traffic, *codes):
     SOURCE.mkdir(exist_ok=True)
     write("good")
     Path("inventory/group_vars/local.yml").write_text(json.dumps(SETTINGS))
     inv("up")
     in_application("[one.get() for one in [task.delay() for task in [shop.long] * 2 + [shop.short] * 40]]")
-    for traffic in kinds:
-        for code in CODES:
-            deploy(code, traffic)
+    for code in codes:
+        deploy(code, traffic)
 
 
 if __name__ == "__main__":
-    main(sys.argv[1:] or TRAFFIC)
+    main(*sys.argv[1:])

@@ -20,11 +20,12 @@ from typing import Any
 import rabbitry_call
 import rabbitry_revoked
 from celery import signals, states
+from celery.bootsteps import StartStopStep
 from celery.exceptions import InvalidTaskError, Reject
 from rabbitry_collector import PROBES, WRITING, Channel, Collector
 from rabbitry_loader import SENT, records_outcomes
 from rabbitry_patches import switched_off
-from rabbitry_record_format import EXPIRED, NO_TASK, WAS_REVOKED
+from rabbitry_record_format import EXPIRED, NO_TASK, REFUSED, WAS_REVOKED
 from rabbitry_tally import DISCARDED, OTHER, Held, cause_named
 from rabbitry_unfinished import is_redelivered, message_mark
 
@@ -41,6 +42,8 @@ collector: Collector | None = None
 channel = Channel()
 # {(task, exception): when its traceback was last noted}.
 described: dict[tuple[str, str], float] = {}
+# The tasks of which this worker has refused a message, as unknown or unreadable.
+refused: set[str] = set()
 
 
 def post(*event: Any) -> None:
@@ -208,6 +211,7 @@ def refuse(name: str, id: str, message: Any, **_: object) -> None:
     """Record a failure for a task name that this worker does not know; a receiver of `task_unknown`."""
     if collector:
         name = collector.tally.unknown(str(name))
+        refused.add(name)
         hold(collector, name, id, 0, message)
         text = "the release has no task of this name" if name != OTHER else "the release has no such tasks"
         post(name, id, None, states.FAILURE, None, None, cause_named("NotRegistered", text))
@@ -221,6 +225,7 @@ def discard(message: Any, exc: BaseException | None, **_: object) -> None:
         return
     if name != NO_TASK and name not in collector.app.tasks:
         name = collector.tally.unknown(name)
+    refused.add(name)
     # The exception's text may have the task's arguments.
     text = f"the worker did not accept a message of the type {message.content_type}"
     post_discarded(name, identifier, headers, cause_named(type(exc).__name__ if exc else "NotATask", text))
@@ -256,6 +261,17 @@ def count_decode_errors(consumer: Any) -> None:
     consumer.on_decode_error = on_decode_error
 
 
+class ReportRefused(StartStopStep):
+    """Adds the refused tasks to `inspect stats`, so that `deploy` waits for their record."""
+
+    def info(self, worker: object) -> dict[str, list[str]]:
+        return {REFUSED: sorted(refused)} if refused else {}
+
+
+def add_step(sender: Any, **_: object) -> None:
+    sender.app.steps["worker"].add(ReportRefused)
+
+
 def prepare(sender: str, instance: Any, **_: object) -> None:
     global collector
     collector = Collector(instance.app, sender, instance)
@@ -281,6 +297,7 @@ def stop(**_: object) -> None:
 
 
 RECEIVERS = {
+    signals.worker_init: add_step,
     signals.celeryd_after_setup: prepare,
     signals.worker_ready: start,
     signals.worker_shutdown: stop,

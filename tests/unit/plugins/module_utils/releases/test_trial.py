@@ -205,12 +205,14 @@ def test_nothing_is_awaited_where_no_task_flows_through_the_worker(stream, ago, 
     assert stream.now == START
 
 
-def test_a_temporary_worker_that_discards_the_waiting_tasks_at_once_is_seen(stream):
+@pytest.mark.parametrize("worker", ["one", "one.temporary"])
+def test_a_worker_that_discards_the_waiting_tasks_at_once_is_seen(stream, worker):
     stream.count(A, 20, succeeded=1000)
-    stream.machine.holds["one"] = [[Task("1", "shop.work", began=1.0)], []]
-    stream.tasks = set()  # a discarded task has never begun
+    if worker != "one":
+        stream.machine.holds["one"] = [[Task("1", "shop.work", began=1.0)], []]
+    stream.begun = lambda service: {"shop.work"} if service.name == worker else set()
     stream.each = lambda: {"failed": 20} if stream.now == START + 1 else {}
-    assert "failed in 20 of 20 runs in `one.temporary`" in str(stream.refusal())
+    assert f"failed in 20 of 20 runs in `{worker}`" in str(stream.refusal())
 
 
 @pytest.mark.parametrize(("fate", "kinds"), [("succeeded", []), ("failed", [trial.IN_DOUBT])])

@@ -134,6 +134,11 @@ def test_the_program_judges_a_workers_answers(
     assert (said and said.after(1)) == found
 
 
+def test_a_refused_task_counts_as_begun(remote):
+    stats = {"total": {"shop.sell": 1}, "rabbitry_refused": ["shop.gone"]}
+    assert remote(stats=[stats]).begun(WORKER) == {"shop.sell", "shop.gone"}
+
+
 def test_an_application_that_cannot_be_imported_is_said(
     remote: Callable[..., Remote], tmp_path: Path
 ) -> None:
