@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator
 
 import pytest
@@ -92,7 +93,7 @@ def test_all_hosts_go_back_and_the_command_says_so(site: ssh.Site) -> None:
     site.write("shop/shop.py", CODE.format(number=2))
     said = inv(site, "deploy", code=1)
     assert "No space left" in said and "was rolled back" in said
-    assert f"release {old} runs on web1, web2" in said
+    assert re.search(rf"release {old} \([^)]+\) runs on web1, web2", said)
     assert [linked(site, host) for host in site.targets] == [old, old]
 
 

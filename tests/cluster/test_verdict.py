@@ -187,4 +187,4 @@ def test_a_host_that_dies_is_one_error_which_says_what_runs_where(shop):
         docker("kill", shop.site.targets["w3"].name)
     said = deployment.result()
     assert said.rc == 1 and said.text.count("error:") == 1 and "host w3 cannot be reached" in said.text
-    assert re.search(r"release \w+ runs on w1, w2", said.text) and shop.releases(NAMES[:2]) == before
+    assert re.search(r"release \w+ \(.+\) runs on w1, w2", said.text) and shop.releases(NAMES[:2]) == before
