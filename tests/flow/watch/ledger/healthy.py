@@ -25,7 +25,9 @@ for step in range(20):
     project.pause(began + 30 * step + 20 - time.monotonic())
     done = deployed.run("./inv", "status")
     print(first_line := done.stdout.partition("\n")[0], flush=True)
-    assert "nothing wrong" in first_line, done.stdout
+    # After a minute a long run is overdue, since the task usually takes 50 ms. That is said, and no finding.
+    is_long = any(1 <= step - start <= seconds / 30 + 1 for start, seconds in LONG.items())
+    assert ("no findings" if is_long and "overdue)" in first_line else "nothing wrong") in first_line, done
 assert project.until(lambda: len(project.lines("effects")) == len(project.sent), 120)
 assert not project.faults(time.time())
 assert not (told := Path("/var/lib/rabbitry/watch/told.json")).exists(), told.read_text()
