@@ -60,7 +60,7 @@ class TestFirstCommand:
     def test_the_daily_commands_call_nothing_missing(self, laptop: Laptop) -> None:
         assert "often" in laptop.type("rabbitry schedule")
         status = laptop.type("rabbitry status")
-        assert "nothing wrong" in status and "`dev` runs its workers" in status
+        assert "no findings" in status and ", 1 failed" in status and "`dev` runs its workers" in status
         assert "default logins" not in status
         assert "tasks.visit" in laptop.type("rabbitry tasks --failed | head -n 3")
         assert "tasks.dead" not in laptop.type("rabbitry tasks tasks.greet", check=False)
