@@ -192,11 +192,14 @@ def units() -> Facts:
     """Map units to their state when they run or failed; nothing on a host without systemd.
 
     A unit that did its work and ended is left out: systemd forgets those at its next reload.
+    So is one that is at work for its timer, as several are at midnight.
     """
     if not shutil.which("systemctl") or not Path("/run/systemd/system").is_dir():
         return {}
     kinds = "--type=service,timer,socket,path"
     rows = [line.split(None, 4) for line in output("systemctl", *LIST_UNITS, kinds).splitlines()]
+    timed = {row[0].removesuffix("timer") + "service" for row in rows if row[0].endswith(".timer")}
+    rows = [row for row in rows if not (row[0] in timed and row[2] == "activating")]
     return {row[0]: f"{row[1]} {row[2]}" for row in rows if row[2] in RUNNING and row[3] != "exited"}
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.support.docker import CommandFailed, run
+from tests.support.lived_in import host_facts
 from tests.support.snapshot import Parts, Snapshot, ports_of
 from tests.support.wait import wait_until
 
@@ -42,3 +43,17 @@ def test_snapshots_tell_what_came_went_and_changed() -> None:
     assert before.changes_to(after) == ["files: - /etc/a", "files: ~ /etc/b: 1 -> 2", "files: + /etc/c (1)"]
     assert before.changes_to(after, "ports") == []
     assert ports_of(after) == {22}
+
+
+def test_a_service_at_work_for_its_timer_is_no_change_of_a_host(monkeypatch):
+    listed = """\
+rotate.timer loaded active running
+rotate.service loaded activating start
+backup.timer loaded active waiting
+backup.service loaded failed failed
+worker.service loaded activating start
+"""
+    monkeypatch.setattr(host_facts, "output", lambda *_: listed)
+    monkeypatch.setattr(host_facts.shutil, "which", str)
+    monkeypatch.setattr(host_facts.Path, "is_dir", lambda _: True)
+    assert list(host_facts.units()) == ["rotate.timer", "backup.timer", "backup.service", "worker.service"]
