@@ -27,6 +27,7 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
         f"{COLLECTION}.plugins.module_utils.masking",
         f"{COLLECTION}.plugins.module_utils.database_login",
         f"{COLLECTION}.plugins.module_utils.redis.keys",
+        f"{COLLECTION}.plugins.module_utils.outcomes.record_format",
         *("billiard", "celery", "django", "kombu", "redis", "stack_settings", "rabbitry_redbeat"),
     ),
     # They come with Ansible: they know what a package's requirement means, make certificates, and read YAML.
