@@ -16,7 +16,7 @@ from ..model_settings import SmokeTask
 from ..outcomes import kept, proof, record, workers
 from ..outcomes.baseline import RECENT, Baseline
 from ..outcomes.counts import Bucket, Counts, Row, by_task, rows_of
-from ..outcomes.verdict import OVERDUE, Look, Verdict, Worse, wanted_runs
+from ..outcomes.verdict import OVERDUE, WRITTEN, Look, Verdict, Worse, wanted_runs
 from ..outcomes.workers import FOREIGN, Runs, Worker
 from ..phrases import some_names
 from ..services.control import TEMPORARY
@@ -135,16 +135,17 @@ class Trial:
         with self._reading():
             if not self.compares:
                 return
-            wanted = wanted_runs(self.rates, _own(self.remote.begun(service) or ()))
+            begun = self.remote.begun(service)
+            wanted = wanted_runs(self.rates, _own(begun or ()))
             verdict = Verdict(self._baselines(), wanted, sum(self.rates.values()))
             node, began = self.remote.node(service), time.monotonic()
             while True:
                 look = self._read_look(node, time.monotonic() - began)
                 if worse := verdict.judge(look):
                     raise self._error_for(service, worse, verdict, look)
-                if verdict.is_over and not self._awaits_success(
-                    service, look.new, verdict.excused, look.seconds
-                ):
+                # If the worker does not answer, only its first record shows whether it has found tasks.
+                is_over = verdict.is_over and (begun is not None or look.seconds >= WRITTEN)
+                if is_over and not self._awaits_success(service, look.new, verdict.excused, look.seconds):
                     break
                 time.sleep(POLL)
             if service.name.endswith(TEMPORARY):

@@ -206,11 +206,12 @@ def test_nothing_is_awaited_where_no_task_flows_through_the_worker(stream, ago, 
 
 
 @pytest.mark.parametrize("worker", ["one", "one.temporary"])
-def test_a_worker_that_discards_the_waiting_tasks_at_once_is_seen(stream, worker):
+@pytest.mark.parametrize("answer", [{"shop.work"}, None])
+def test_a_worker_that_discards_the_waiting_tasks_at_once_is_seen(stream, worker, answer):
     stream.count(A, 20, succeeded=1000)
     if worker != "one":
         stream.machine.holds["one"] = [[Task("1", "shop.work", began=1.0)], []]
-    stream.begun = lambda service: {"shop.work"} if service.name == worker else set()
+    stream.begun = lambda service: answer if service.name == worker else set()
     stream.each = lambda: {"failed": 20} if stream.now == START + 1 else {}
     assert f"failed in 20 of 20 runs in `{worker}`" in str(stream.refusal())
 
