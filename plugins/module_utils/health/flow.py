@@ -109,6 +109,15 @@ class Flow:
         """The queues of tasks that the user has not told Rabbitry to ignore."""
         return {one.name: one for one in self.task_queues if not self.stack.alerts.ignores(one.name)}
 
+    def _running_workers(self, queue: Queue) -> set[str]:
+        """The names of this host's workers that list a queue, and whose services run."""
+        here = (one for one in self.stack.app.workers if one.host == self.evidence.host)
+        return {one.name for one in here if queue.name in one.queues and self.evidence.runs(one.service)}
+
+    def has_worker(self, queue: Queue) -> bool:
+        """Whether a queue has a consumer, or a worker that was started to become one."""
+        return bool(queue.consumers or self.record["is_starting"] or self._running_workers(queue))
+
     @property
     def delayed(self) -> int:
         """How many tasks the broker holds back for a countdown."""
@@ -133,7 +142,12 @@ class Flow:
         seconds = max((one["held"].get(name) or one["held"].get("", 0.0) for one in own), default=0.0)
         if not queue.ready:
             return Age(seconds)
-        own = own or (list(backlogs.values()) if self.record["is_starting"] else [])
+        # Of a worker that starts, only the process before it has a record.
+        own = own or [
+            backlog
+            for node, backlog in backlogs.items()
+            if self.record["is_starting"] or node.partition("@")[0] in self._running_workers(queue)
+        ]
         heads = [head for one in own if (head := one["heads"].get(name) or one["heads"].get(""))]
         # The tasks in the queue are younger than the youngest that has left it.
         then, now = min(heads, key=lambda head: head[1], default=(0.0, math.inf))
@@ -202,7 +216,7 @@ class Flow:
         return {
             queue.name: f"{queue.ready:,} waiting, and neither its consumers nor a watcher tell since when"
             for queue in waiting
-            if queue.consumers and self.ages[queue.name].at_most >= limit
+            if self.has_worker(queue) and self.ages[queue.name].at_most >= limit
         }
 
     @property

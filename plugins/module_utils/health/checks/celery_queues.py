@@ -119,7 +119,7 @@ def _running_ids(wait: Wait, work: Work) -> list[str]:
 
 
 def tasks_waiting(stack: Stack, evidence: Evidence) -> list[Finding]:
-    """The oldest task of a queue has waited too long, although the queue has a consumer."""
+    """The oldest task of a queue has waited too long, although the queue has a worker."""
     flow, found = Flow(stack, evidence), []
     stalled = {name for wait in flow.stalled for name in wait.worker["queues"]}
     for name, oldest in sorted(flow.ages.items()) if evidence.speaks_for(stack) else ():
@@ -129,7 +129,7 @@ def tasks_waiting(stack: Stack, evidence: Evidence) -> list[Finding]:
         if reason := flow.unknown.get(name):
             unknown = not_checked(f"the wait in the queue `{name}`", reason, "./inv tasks")
             found.append(replace(unknown, unless=(BACKEND, *services)))
-        elif (queue.consumers or flow.record["is_starting"]) and oldest.seconds >= stack.alerts.wait_seconds:
+        elif flow.has_worker(queue) and oldest.seconds >= stack.alerts.wait_seconds:
             since = age(oldest.seconds // SHORT * SHORT or oldest.seconds)
             count = f"{queue.ready:,} waiting" if queue.ready else "workers have reserved them"
             found.append(
@@ -253,11 +253,9 @@ def _idle_workers(stack: Stack, evidence: Evidence) -> Iterator[Finding]:
 def _queues_without_consumer(stack: Stack, evidence: Evidence) -> set[str]:
     """Queues in which tasks wait without a consumer, declared or not, except those of local workers."""
     flow = Flow(stack, evidence)
-    if not evidence.speaks_for(stack) or flow.record["is_starting"]:
+    if not evidence.speaks_for(stack):
         return set()
-    running = [worker for worker in workers(stack, evidence) if evidence.runs(worker.service)]
-    excepted = {queue for worker in running for queue in worker.queues}
-    return {queue.name for queue in flow.task_queues if queue.ready and not queue.consumers} - excepted
+    return {queue.name for queue in flow.task_queues if queue.ready and not flow.has_worker(queue)}
 
 
 def _not_consumed(stack: Stack, evidence: Evidence) -> set[str]:

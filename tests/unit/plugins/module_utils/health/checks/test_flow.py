@@ -226,6 +226,25 @@ def test_the_oldest_task_of_a_queue_that_moves_is_judged_without_the_watcher(app
     assert {finding.slug for finding in overview.findings} <= {"celery/tasks_waiting"}
 
 
+BACKLOG = behind(full_for=400, received=4000)
+
+
+@pytest.mark.parametrize(
+    ("age", "flow", "found", "unseen"),
+    [
+        (2, BACKLOG, ["celery/tasks_waiting"], 0),
+        (2, behind(full_for=40, received=400), [], 0),
+        (2, {}, [], 1),
+        (2, {"backlogs": {"other@web1": BACKLOG["backlogs"]["default@web1"]}}, [], 1),
+        (900, BACKLOG, [UNCONSUMED], 0),
+        (900, {}, [UNCONSUMED], 0),
+    ],
+)
+def test_the_record_of_its_last_process_tells_what_waits_for_a_starting_worker(age, flow, found, unseen):
+    overview = seen(answer=broker(99828, 0), flow=flow, services={WORKER: {"since": NOW - age}})
+    assert ([finding.slug for finding in overview.findings], len(overview.unseen)) == (found, unseen)
+
+
 @pytest.mark.parametrize("app", [{}, DEV], ids=["on servers", "under dev"])
 @pytest.mark.parametrize(
     ("key", "slug"), [("send app", "celery/cannot_send"), ("page app/web", "celery/page_failing")]
