@@ -88,7 +88,7 @@ def test_a_queue_that_only_a_call_names_is_consumed_and_the_home_can_be_written(
 
 def test_beat_is_seen_to_send_and_its_ticks_are_in_no_log(shop: Checkout) -> None:
     assert "Beat ticks in time" in shop.inv("smoke", seconds=LONG).text
-    worker, beat = (shop.inv("logs", name, "--lines", "1000").out for name in ("worker", "beat"))
+    worker, beat = (shop.inv("logs", name, "--lines", "100000").out for name in ("worker", "beat"))
     assert "shop sees shop.version" in worker and "beat: Starting" in beat
     assert [
         line for line in (worker + beat).splitlines() if re.search(r"probe\.tick[\[)]|sees .*tick", line)
