@@ -61,7 +61,8 @@ def test_a_new_clone_is_told_what_goes_and_keeps_the_data(running: Checkout) -> 
     asked = running.inv("destroy", check=False)
     assert asked.out.startswith("This removes the stack of the environment `local` on localhost.")
     labels = [line[:14].strip() for line in asked.out.splitlines()[1:]]
-    assert labels == ["messages", "keys", "files", "also goes", *["stays"] * 4, "whole list"]
+    assert labels == ["messages", "keys", "files", "also goes", *["stays"] * 6, "whole list"]
+    assert asked.out.count("gazette-share") == 2, "the data directory and its parent stay for the share"
     assert "unknown" not in asked.out
     said = running.inv("destroy", "--yes", seconds=UP).out
     (kept,) = re.findall(r"are in (/var/backups/rabbitry-data/local-\S+)", said)
