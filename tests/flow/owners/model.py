@@ -30,6 +30,8 @@ FAULTS = (
     ("notes.py", "\nraise ValueError('broken')\n"),
     (".rabbitry/settings.yml", "\nstack_programs: [{name: broken, command: 'false'}]\n"),
 )
+# The findings that `write` causes: a queue without a worker, and a task that always fails.
+PLANTED = re.compile(r"parked|the task `notes\.park` failed")
 TAGS = ("--tags=app", "--tags=workers", "--tags=app,workers,beat", "--skip-tags=workers", "--tags=redis")
 
 
@@ -92,7 +94,7 @@ class Model:
                 continue
             found = json.loads(status.out)
             assert not [other for other in NAMES if other != name and other in status.out], self.done
-            assert [one for one in found["faults"] if "parked" not in one["message"]] == [], self.done
+            assert [one for one in found["faults"] if not PLANTED.search(one["message"])] == [], self.done
             assert [one["app"] for one in found["workers"]] == [name] * (self.phases[name] == "up"), self.done
 
     def init(self, name: str) -> None:
