@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import subprocess
+import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -46,6 +47,11 @@ class State:
     def running(self) -> bool:
         """Whether its process runs; the service may not be ready yet."""
         return self.state == "running"
+
+    def has_run(self, seconds: float) -> bool:
+        """Whether its process has run this long; not if the process ended after the supervisor's answer."""
+        has_ended = self.pid and not self.since
+        return not has_ended and time.time() - self.since >= seconds
 
     def public(self) -> PublicState:
         """The state as a dictionary for modules' results."""

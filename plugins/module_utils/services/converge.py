@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -346,7 +345,7 @@ class Converge:
     def _needs_start(self, service: Service, texts: Mapping[str, str], state: State) -> bool:
         if state.state not in ("running", "starting") or not state.pid:
             return True
-        if state.restarts >= readiness.CRASHES and time.time() - state.since < CRASHING_SECONDS:
+        if state.restarts >= readiness.CRASHES and not state.has_run(CRASHING_SECONDS):
             return True
         return any(path in self.outcome.paths for path in texts) or started_with.outdated(
             service, texts, state, self.records

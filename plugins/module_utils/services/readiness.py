@@ -230,7 +230,7 @@ def _not_ready(service: Service, state: State, old_pid: int) -> str:
     up = state.running or (state.state == "starting" and state.pid and service.ready.file)
     if not up or (old_pid and state.pid == old_pid):
         return f"it is {state.state}" + (f" ({state.reason})" if state.reason else "")
-    if not has_check(service.ready) and time.time() - state.since < UNCHECKED_SECONDS:
+    if not has_check(service.ready) and not state.has_run(UNCHECKED_SECONDS):
         return "it has only just started"
     return why_not_ready(service.ready, service.working_dir)
 

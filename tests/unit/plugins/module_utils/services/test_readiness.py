@@ -116,6 +116,19 @@ def test_what_is_wrong_is_said_in_one_sentence(
     assert not ready and words in fault.message
 
 
+@pytest.mark.parametrize(
+    ("pid", "since", "ready"),
+    [
+        pytest.param(7, 0, [], id="the process ended after the supervisor had answered"),
+        pytest.param(7, 1, ["app"], id="the process is old"),
+        pytest.param(0, 0, ["app"], id="the unit is active without a main process"),
+    ],
+)
+def test_a_service_without_a_check_is_ready_unless_its_process_is_gone(hand, pid, since, ready) -> None:
+    hand.set("app", state="running", pid=pid, since=since)
+    assert wait(hand, service({"timeout": 0.01}))[0] == ready
+
+
 def test_one_service_that_fails_does_not_hide_another(hand: FakeSupervisor) -> None:
     hand.set("app", state="failed")
     hand.set("two", state="running", pid=9, since=time.time() - 60)
