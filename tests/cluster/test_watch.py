@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections import Counter
 
 import pytest
 
@@ -49,7 +50,8 @@ def different_releases(three: Three) -> None:
 def host_that_is_gone(three: Three) -> None:
     """The first host dies, whose watcher has judged the stack until then."""
     dead, alive = three.site.targets[NAMES[0]], NAMES[1:]
-    before = len(alerts(three, "new", alive))
+    earlier = Counter(alerts(three, "new", alive))
+    before = earlier.total()
     docker("kill", dead.name)
     try:
         wait_until(lambda: alerts(three, "new", alive)[before:], SENT_WITHIN, "the alert is sent", every=5)
@@ -58,7 +60,8 @@ def host_that_is_gone(three: Three) -> None:
     finally:
         docker("start", dead.name)
     wait_until(lambda: alerts(three, "over", alive)[before:], OVER_WITHIN, "the alert is over", every=5)
-    ((slug, sentence),) = alerts(three, "new", alive)[before:]
+    # The alerts are in the order of their hosts, so the newest need not be the last.
+    ((slug, sentence),) = (Counter(alerts(three, "new", alive)) - earlier).elements()
     assert slug == "host/gone" and sentence.startswith(f"the host {NAMES[0]} is gone, with rabbitmq-server")
 
 
