@@ -159,7 +159,6 @@ def test_a_process_that_was_started_after_the_change_is_not_restarted(machine: M
         ({"state": "stopped", "pid": 0}, "started"),
         ({"state": "failed", "pid": 0}, "started"),
         ({"state": "crashing", "pid": 0}, "started"),
-        ({"restarts": 3, "pid": 4711, "since": time.time() + 5}, "restarted"),
         ({"stale": True}, ""),
         ({"enabled": False}, ""),
     ],
@@ -171,6 +170,21 @@ def test_what_does_not_run_well_is_put_right(machine: Machine, state: dict[str, 
     assert {"started": outcome.started, "restarted": outcome.restarted}.get(due, ["a"]) == ["a"]
     assert ("start a" in machine.hand.calls) == bool(due)
     assert ("reload" in machine.hand.calls) == bool(state.keys() & {"stale", "enabled"})
+
+
+@pytest.mark.parametrize(
+    ("crashes", "age", "restarted"),
+    [(3, 1, ["a"]), (3, None, ["a"]), (3, 7200, []), (0, 1, [])],
+    ids=["crashing", "ended again", "recovered", "never crashed"],
+)
+def test_a_service_that_crashed_is_restarted_unless_it_has_run_since(
+    machine, monkeypatch, crashes, age, restarted
+):
+    machine.up(machine.service("a"))
+    monkeypatch.setattr(converge, "CRASHING_SECONDS", 3600)
+    monkeypatch.setattr(converge.started_with, "outdated", lambda *_: False)
+    machine.hand.set("a", restarts=crashes, since=time.time() - age if age else 0)
+    assert machine.up(machine.service("a")).restarted == restarted
 
 
 def test_services_that_are_no_longer_described_are_removed(
