@@ -40,8 +40,12 @@ def pairs() -> list[pytest.param]:  # type: ignore[valid-type]
 
 def _stops(one: Entry, other: Entry) -> bool:
     """Whether one problem stops the service in which the other problem shows."""
-    ended = problems_caused_by(one.slug, entries()) & DOWN.keys()
-    return any(other.slug.startswith(DOWN[slug]) for slug in ended)
+    return any(other.slug.startswith(DOWN[slug]) for slug in _ended_by(one))
+
+
+def _ended_by(entry: Entry) -> set[str]:
+    """The slugs of the services that are down because of a problem."""
+    return problems_caused_by(entry.slug, entries()) & DOWN.keys()
 
 
 def _order(entry: Entry) -> tuple[bool, bool]:
@@ -61,8 +65,11 @@ def test_both_are_named(wards: dict[str, Ward], first: Entry, second: Entry) -> 
         for entry in (first, second):
             ward.play(f"troubleshooting/{entry.slug}/break.yml", BREAK)
         ward.names([first.slug, second.slug])
-        for entry in sorted((first, second), key=_order):
-            ward.play(f"{entry.playbook}.yml", FIX)
+        earlier, later = sorted((first, second), key=_order)
+        # A fix that starts services rightly fails while the other problem keeps one of them down.
+        attempt = ward.play(f"{earlier.playbook}.yml", FIX, check=not _ended_by(later))
+        assert not attempt.rc or "keeps ending" in " ".join(attempt.text.split()), attempt.text[-2000:]
+        ward.play(f"{later.playbook}.yml", FIX)
         ward.names([])
     except BaseException:
         ward.give_up()
