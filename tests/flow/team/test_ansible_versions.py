@@ -63,7 +63,8 @@ def test_a_series_changes_a_setting(checkout: Checkout, wanted: str) -> None:
     assert re.search(rf"^SERIES=\W?{wanted}\b", checkout.host.read("/etc/rabbitry/celery.env"), re.M)
     assert complaints(checkout) == ""
     tests = [f"tests/unit/{name}" for name in UNIT_TESTS]
-    checkout.host.run([".venv/bin/pytest", "--quiet", "--noconftest", *tests], cwd=CLONE, seconds=UP)
+    options = ["--quiet", "--noconftest", "--override-ini=markers=ci"]
+    checkout.host.run([".venv/bin/pytest", *options, *tests], cwd=CLONE, seconds=UP)
 
 
 def test_the_oldest_celery_is_a_client_of_the_stack(checkout: Checkout) -> None:
@@ -82,6 +83,10 @@ def test_a_machine_with_only_python_3_15(checkout: Checkout, tmp_path: Path) -> 
     checkout.host.run("mkdir /opt/others && cp -s /usr/bin/* /opt/others 2>/dev/null; rm /opt/others/python*")
     checkout.host.run(["rm", "-r", ".venv"], cwd=CLONE)
     only = {"PATH": "/opt/others:/usr/sbin:/opt/python/bin"}
+    # `./inv` always looks in /usr/bin. Without its wheel of pip, the system's Python makes no environment.
+    checkout.host.run("mv /usr/share/python-wheels /opt")
+    checkout.inv("--version", seconds=UP, env=only)
+    checkout.host.run("mv /opt/python-wheels /usr/share")
     checkout.inv("up", "--check", seconds=UP, env=only)
     assert checkout.host.run(".venv/bin/python -V", cwd=CLONE).out.startswith("Python 3.15")
     checkout.inv("up", seconds=UP, env=only)
