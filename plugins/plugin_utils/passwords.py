@@ -17,6 +17,8 @@ from ..module_utils.probe.answer import HostFacts
 from .fault import Fault
 
 SECRETS = "secrets"
+# Below SECRETS.
+CERTIFICATES = "certificates"
 # What the services have had since the last `up`.
 IN_USE = "in-use.json"
 # What this checkout has had: the digests of all sets, and the names of the files.
@@ -51,9 +53,12 @@ def flush(state: Path) -> None:
 def drop_emptied(state: Path) -> None:
     """Remove the passwords that a power cut has emptied, and Ansible's locks of them. Raises OSError.
 
-    The run then takes them from the hosts, or makes new ones.
+    The run then takes them from the hosts, or makes new ones. Certificates stay: an empty one was given up
+    on purpose, and must not come back from a host.
     """
     for path in (state / SECRETS).rglob("*"):
+        if path.is_relative_to(state / SECRETS / CERTIFICATES):
+            continue
         if not path.is_symlink() and path.is_file() and not path.stat().st_size:
             path.unlink(missing_ok=True)
 

@@ -271,6 +271,21 @@ class TestChangeOver:
 
         wait_until(lambda: served() == {new}, 150, "every server shows the new certificate")
 
+    def test_three_runs_replace_the_ca(self, changed: Changed) -> None:
+        checkout = changed.checkout
+        former = checkout.inv("certificates", "--ca").out.strip()
+        for step in (1, 2):
+            assert f"Step {step} of 3" in checkout.inv("certificates", "--new-ca", seconds=UP).text
+            assert former in checkout.inv("certificates", "--ca").out
+        wait_until(
+            lambda: "Step 3 of 3" in checkout.inv("certificates", "--new-ca", seconds=UP, check=False).text,
+            UP,
+            "every server shows a certificate of the new CA",
+        )
+        trusted = checkout.host.read(CERTIFICATE.replace(".crt", "-ca.crt"))
+        assert trusted.count("BEGIN CERTIFICATE") == 1
+        assert former not in trusted
+
     def test_smoke_is_green(self, changed: Changed) -> None:
         changed.checkout.inv("smoke", seconds=SMOKE)
 

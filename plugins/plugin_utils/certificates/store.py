@@ -12,11 +12,10 @@ from pathlib import Path
 
 from ...module_utils import files
 from ..locked_folder import locked
+from ..passwords import CERTIFICATES
 from . import authority, reading
 from .authority import Pair
 
-# Below the environment's secrets.
-FOLDER = "certificates"
 # The CA that signs; the one that will, once every client trusts it; the one that did.
 CA, NEXT, FORMER = "ca", "next-ca", "former-ca"
 HOSTS = "hosts"
@@ -86,4 +85,4 @@ def _is_still_valid(pair: Pair, ca: Pair, names: Sequence[str]) -> bool:
 
 def of(secrets: str) -> Store:
     """Return the store of certificates in an environment's folder of secrets."""
-    return Store(Path(secrets) / FOLDER)
+    return Store(Path(secrets) / CERTIFICATES)

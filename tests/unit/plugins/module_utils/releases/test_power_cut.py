@@ -51,6 +51,17 @@ def test_only_emptied_passwords_are_dropped(tmp_path):
     assert passwords.read_generated(tmp_path) == {"redis": "x"}
 
 
+@pytest.mark.parametrize("name", ["hosts/one.crt", "next-ca.crt", "former-ca.key"])
+def test_a_certificate_that_was_given_up_is_not_taken_from_the_hosts(tmp_path, name):
+    path = tmp_path / "secrets/certificates" / name
+    path.parent.mkdir(parents=True)
+    path.write_text("old")
+    passwords.remember(tmp_path)
+    path.write_text("")
+    passwords.drop_emptied(tmp_path)
+    assert not passwords.is_lacking(tmp_path)
+
+
 @dataclass
 class Uv:
     environment: dict = field(default_factory=dict)

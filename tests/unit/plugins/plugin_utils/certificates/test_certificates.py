@@ -94,7 +94,7 @@ def test_it_is_renewed_with_a_third_of_its_time_left(tmp_path: Path, days: int, 
 
 def test_a_pair_whose_writing_was_interrupted_is_made_anew(tmp_path: Path) -> None:
     first = host_certificate(str(tmp_path), "web-1", NAMES)
-    (tmp_path / store.FOLDER / "hosts/web-1.key").write_text(authority.new_ca().key)
+    (tmp_path / "certificates/hosts/web-1.key").write_text(authority.new_ca().key)
     second = host_certificate(str(tmp_path), "web-1", NAMES)
     assert second["certificate"] != first["certificate"]
     assert reading.fault(second["certificate"], second["key"], second["ca"], NAMES) == ""
@@ -102,14 +102,14 @@ def test_a_pair_whose_writing_was_interrupted_is_made_anew(tmp_path: Path) -> No
 
 def test_a_ca_that_clients_trust_is_never_replaced_because_its_key_is_gone(tmp_path: Path) -> None:
     host_certificate(str(tmp_path), "web-1", NAMES)
-    (tmp_path / store.FOLDER / "ca.key").unlink()
+    (tmp_path / "certificates/ca.key").unlink()
     with pytest.raises(ValueError, match=r"has no key: copy ca\.key back"):
         host_certificate(str(tmp_path), "web-1", NAMES)
 
 
 def test_a_new_ca_is_trusted_before_it_signs(tmp_path: Path) -> None:
     first = host_certificate(str(tmp_path), "web-1", NAMES)
-    (tmp_path / store.FOLDER / "next-ca.key").write_bytes(store.WANTED)
+    (tmp_path / "certificates/next-ca.key").write_bytes(store.WANTED)
     second = host_certificate(str(tmp_path), "web-1", NAMES)
     assert second["certificate"] == first["certificate"]
     assert second["ca"].startswith(first["ca"]) and second["ca"].count("BEGIN") == 2
