@@ -54,7 +54,7 @@ def each_task_runs_once(host, drain_seconds=120):
     streams = [Stream(host, app["name"]) for app in APPS]
     for stream in streams:
         stream.flows()
-    yield
+    yield streams
     for stream in streams:
         stream.flows()
     for stream in streams:
