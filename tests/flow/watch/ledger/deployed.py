@@ -124,3 +124,9 @@ class Developed(Deployed):
         super().start()
         self.code.with_name(".venv").symlink_to(f"/opt/rabbitry/apps/{self.folder.name}/venv")
         self.run("dev", ["./inv", "dev", self.folder.name], " ready.", len(self.situation.workers), CLONE)
+
+    def stop(self):
+        # As `down` does. The end of `dev` would start the services, and they would rest until they are ready.
+        units = Path("/etc/systemd/system").glob(f"stack-*{self.folder.name}*.service")
+        run("systemctl", "disable", *(unit.name for unit in units))
+        super().stop()
