@@ -131,3 +131,9 @@ class TestRelease130(Steps):
 class TestRelease140(Steps):
     commit = RELEASES[4]
     restarted = dict.fromkeys(CLIENTS, "the library that counts each message, which it loads, has changed")
+
+
+@pytest.mark.long
+class TestRelease150(Steps):
+    commit = RELEASES[5]
+    restarted: ClassVar[dict[str, str]] = {}
