@@ -97,6 +97,8 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/hosts/": ("rabbitry", *PURE),
     # It tells the number of files that preflight has recorded.
     "rabbitry/commands/setup/addresses.py": ("rabbitry", *PURE),
+    # It replaces the CA in the store that the playbooks read.
+    "rabbitry/commands/servers/certificates.py": ("rabbitry", *PURE),
     # It names its run as the playbooks do.
     "rabbitry/maintenance/turn.py": ("rabbitry", *PURE),
     # It describes a project on found servers as the playbooks would.

@@ -152,7 +152,6 @@ EXCEPTIONS = {
         rabbitmq/renewal.py _delete_when_empty carry_out end
         rabbitry/backup/controller_files.py unpack
         rabbitry/commands/diagnosis/tasks.py empty_queue
-        rabbitry/commands/servers/certificates.py _write
         roles/rabbitmq/tasks/move_data_aside.yml
     """,
     "it only has the name of a deletion": """

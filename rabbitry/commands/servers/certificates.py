@@ -8,7 +8,10 @@ from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.certificates import time_left
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import store
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates.store import CA, FORMER, NEXT
 
 from rabbitry import report
 from rabbitry.ansible.current_model import current
@@ -19,12 +22,6 @@ from rabbitry.servers import reach
 from rabbitry.servers.certificates import Served, served
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Encryption, Stack
-
-# The CA that signs, the one that will, and the one that did; ENVIRONMENT/secrets/certificates has them.
-CA, NEXT, FORMER = "ca", "next-ca", "former-ca"
-ENDINGS = ("crt", "key")
-# In the key's file of the next CA it asks for a new one; plugin_utils/certificates/store.py makes it.
-WANTED = "wanted"
 
 
 def certificates(
@@ -52,14 +49,14 @@ def certificates(
     if ca:
         report.line(stack.tls.trusted.rstrip())
         return 0
-    folder = environment.state / "secrets" / "certificates"
+    folder = store.of(str(environment.state / "secrets")).folder
     if new_ca and not _is_there(folder, CA):
         raise StackError(
             f"the certificates of `{environment.name}` come from `stack_tls_source`: renew them there",
             "./inv certificates --renew   # brings renewed ones to the hosts",
         )
     if renew:
-        for path in (folder / "hosts").glob("*.crt"):
+        for path in (folder / store.HOSTS).glob("*.crt"):
             path.write_text("")
         up_without_code(environment)
         stack = current(environment)
@@ -113,7 +110,8 @@ def _next_step(environment: Environment, stack: Stack, folder: Path) -> None:
     former one. Raises StackError when the step before has not reached every host.
     """
     again = "./inv certificates --new-ca"
-    if _is_there(folder, FORMER):
+    # Both exist only after an interrupted second step.
+    if _is_there(folder, FORMER) and not _is_there(folder, NEXT):
         _refuse_former(environment, stack, Encryption(_read(folder, CA)[0], ()), again)
         _write(folder, FORMER, "", "")
         up_without_code(environment)
@@ -121,13 +119,14 @@ def _next_step(environment: Environment, stack: Stack, folder: Path) -> None:
     elif _is_there(folder, NEXT):
         if stack.tls is None or _read(folder, NEXT)[0] not in stack.tls.trusted:
             raise StackError("not every host trusts the new CA yet", "./inv up")
-        _write(folder, FORMER, *_read(folder, CA))
+        if not _is_there(folder, FORMER):
+            _write(folder, FORMER, *_read(folder, CA))
         _write(folder, CA, *_read(folder, NEXT))
         _write(folder, NEXT, "", "")
         up_without_code(environment)
         report.line(f"\nStep 2 of 3: the new CA has signed all certificates. In a few minutes: {again}\n")
     else:
-        _write(folder, NEXT, "", WANTED)
+        _write(folder, NEXT, "", store.WANTED.decode())
         up_without_code(environment)
         report.line(
             "\nStep 1 of 3: every client of the stack trusts the former and the new CA.\n"
@@ -144,17 +143,18 @@ def _is_there(folder: Path, name: str) -> bool:
 
 def _read(folder: Path, name: str) -> tuple[str, str]:
     """The certificate of a CA and its key."""
-    certificate, key = ((folder / f"{name}.{ending}").read_text(encoding="ascii") for ending in ENDINGS)
+    certificate, key = (
+        (folder / f"{name}.{ending}").read_text(encoding="ascii") for ending in ("crt", "key")
+    )
     return certificate, key
 
 
-def _write(folder: Path, name: str, *texts: str) -> None:
+def _write(folder: Path, name: str, certificate: str, key: str) -> None:
     """Replace a CA's certificate and key, for nobody else to read."""
-    for ending, text in zip(ENDINGS, texts, strict=True):
-        part = folder / f".{name}.{ending}"
-        part.touch(mode=0o600)
-        part.write_text(text, encoding="ascii")
-        part.replace(folder / f"{name}.{ending}")
+    # The certificate says that the CA exists, so it is written last and emptied first.
+    texts = [("key", key), ("crt", certificate)]
+    for ending, text in texts if certificate else reversed(texts):
+        files.write(folder / f"{name}.{ending}", text.encode(), 0o600)
 
 
 def _refuse_former(environment: Environment, stack: Stack, signer: Encryption, again: str) -> None:

@@ -8,8 +8,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import passwords
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import reading
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates.wiring import host_certificate
@@ -84,6 +86,21 @@ def test_three_steps_replace_the_ca(site: Site, capsys: pytest.CaptureFixture[st
     # The next one comes in the same way.
     certificates.certificates(environment(site), new_ca=True)
     assert "Step 1 of 3" in capsys.readouterr().out and site.trusted.count("BEGIN") == 2
+
+
+@pytest.mark.parametrize("written", range(5))
+def test_the_second_step_goes_on_after_a_cut(site, monkeypatch, capsys, written):
+    first = site.trusted
+    certificates.certificates(environment(site), new_ca=True)
+    with monkeypatch.context() as patch, pytest.raises(KeyboardInterrupt):
+        # Each write flushes its file, then the folder.
+        patch.setattr(files, "flush_descriptor", Mock(side_effect=[None] * 2 * written + [KeyboardInterrupt]))
+        patch.setattr(certificates, "up_without_code", Mock())
+        certificates.certificates(environment(site), new_ca=True)
+    for step in (2, 3):
+        assert certificates.certificates(environment(site), new_ca=True) == 0
+        assert f"Step {step} of 3" in capsys.readouterr().out
+    assert first not in site.trusted and site.trusted.count("BEGIN") == 1
 
 
 def test_a_server_that_still_shows_the_former_ca_holds_up_the_last_step(site: Site) -> None:
