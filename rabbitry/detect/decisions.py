@@ -13,6 +13,7 @@ from rabbitry.detect.yaml_text import printable, scalar, sequence
 
 LIKE = 'app = Celery("shop")', 'celery_app = create_app().extensions["celery"]'
 PORT = 8000
+NO_RESULTS = "stack_app_results: settings  # your code names no result backend; `redis` stores results"
 
 
 def decisions(project: Project, source: str, requirements: str) -> dict[str, str]:
@@ -38,6 +39,8 @@ def decisions(project: Project, source: str, requirements: str) -> dict[str, str
     ):
         if listed:
             decide(name, sequence(listed), *listed.values())
+    if project.stores_no_results:
+        variables["stack_app_results"] = NO_RESULTS
     if project.database:
         decide("stack_app_database_url", f'"{project.database.text}://"', project.database.file)
     blocks = {

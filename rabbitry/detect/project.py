@@ -20,6 +20,7 @@ from rabbitry.detect import (
     installation,
     left_out,
     packages,
+    results,
     steps,
     values,
     web,
@@ -78,6 +79,7 @@ class Project:
     left_out: Sequence[LeftOut] = ()
     differences: list[str] = field(default_factory=list)
     obstacle: Fault | None = None
+    stores_no_results: bool = False
 
 
 @dataclass(frozen=True)
@@ -285,6 +287,9 @@ def _add_environment(
     # Celery prefers this variable, so the backend in the code was never in use.
     if (backend := deployed.get(differences.BACKEND)) and "://" in backend.text:
         project.others["stack_app_results"] = Stated("redis", backend.file, backend.line)
+    # An application that a package creates may get its backend there.
+    elif layout.guessed and results.has_no_backend(files, [*stated, *before]):
+        project.stores_no_results = True
     project.directories = django.directories(files, loaded)
     if with_redis := [name for name in loaded if REDIS_AT_BROKER.search(files.text(name))]:
         project.others["stack_broker"] = Stated("redis", with_redis[0])

@@ -83,6 +83,8 @@ class SiteFolder:
         # Django's own commands would skip the package's start-up.
         lines.pop("stack_app_release_commands", None)
         lines.pop("stack_app_django_settings", None)
+        # The site's settings, which the user has yet to write, may name a result backend.
+        lines.pop("stack_app_results", None)
         if self.settings.variables:
             _, _, others = decided.get("stack_app_environment", "").partition("\n")
             own = [f"  {name}: {value}" for name, value in self.settings.variables.items()]

@@ -26,6 +26,7 @@ SECONDS = re.compile(r"(?:timeout|time_limit|expires|interval|heartbeat|delay)$"
 EFFECTS = {
     "broker_url": "Tasks go through the stack's broker, and not through the one that your code names",
     "result_backend": "Results go to the stack's Redis, and not to the backend that your code names",
+    "stored results": "Redis stores results {}, though your code names no backend; `settings` ends that",
     "task_acks_late": "A task that is interrupted runs again, so it may run twice",
     "broker_transport_options.visibility_timeout": "A task that a worker holds for over {} runs twice",
     "task_time_limit": "A task without a time limit of its own is killed after {}",

@@ -71,6 +71,8 @@ def untrue(plain: Processes, stack: Processes, table: Table) -> list[str]:
     rows = [row for row in table if row["setting"].partition(".")[0] in known]
     # The plain run has on its command line what a worker's entry in the inventory says.
     rows = [row for row in rows if row.get("variable") != "stack_workers"]
+    # And it has in its environment the addresses that the application does not name.
+    rows = [row for row in rows if row["celery"] or row["setting"] not in ("broker_url", "result_backend")]
     return [row["setting"] for row in rows if not any(_is_about(row, one.setting) for one in found)]
 
 

@@ -15,7 +15,8 @@ from tests.support.released.tool import local, wheel
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long, pytest.mark.steps]
 
-TASKS = 'from celery import Celery\napp = Celery("tasks")\n@app.task\ndef whose():\n    return "NAME"\n'
+TASKS = 'from celery import Celery\napp = Celery("tasks", backend="redis://")\n'
+TASKS += '@app.task\ndef whose():\n    return "NAME"\n'
 CALL = "from tasks import whose; print(whose.delay().get(60))"
 
 

@@ -1,7 +1,7 @@
 """What the stack changes for an application, beside plain Celery: the table of `describe`.
 
 Its settings are those that the loader has added in the trial import. The other rows are read from the fitted
-application, of which the services and the broker's configuration are made.
+application, of which the services, their environment and the broker's configuration are made.
 """
 
 from __future__ import annotations
@@ -40,6 +40,14 @@ REASONS: dict[str, Reason] = {
     "broker_url": ("the stack's broker is used", "stack_broker_url"),
     "result_backend": ("the stack's Redis is used", "stack_app_results"),
 }
+# {setting: the variable that Celery heeds more than any setting}.
+ADDRESSES = {"broker_url": "CELERY_BROKER_URL", "result_backend": "CELERY_RESULT_BACKEND"}
+# The other variables that the services get, and that mean something to Python or to a library.
+VARIABLES = (
+    *("HOME", "PATH", "PYTHONDONTWRITEBYTECODE", "PYTHONPATH", "PYTHONUNBUFFERED", "VIRTUAL_ENV"),
+    "OBJC_DISABLE_INITIALIZE_FORK_SAFETY",
+)
+DEDUPLICATES = "worker_deduplicate_successful_tasks"
 NO_GOSSIP = Change("gossip", True, False, "each worker would handle all others' heartbeats", "stack_workers")
 # Before the other rows of their reason.
 FIRST = ("task_default_queue", "x-queue-type", "worker_concurrency")
@@ -67,6 +75,7 @@ def changes(app: App, asked: DeclaredApp, report: Report, around: Surroundings) 
         *_workers(app, asked, report),
         *_broker(app, asked, around),
         *_services(app, report, around),
+        *_environment(app, report),
     ):
         if not any((row.setting, row.ours) == (other.setting, other.ours) for other in rows):
             rows.append(row)
@@ -77,13 +86,46 @@ def changes(app: App, asked: DeclaredApp, report: Report, around: Surroundings) 
 
 def _settings(app: App, report: Report) -> Iterator[Change]:
     for name, values in report.added.items():
-        yield Change(name, values["celery"], values["ours"], *_reason(name, app))
+        # Without a result backend the loader turns it off again when a worker starts.
+        if name != DEDUPLICATES or report.settings.get("result_backend"):
+            yield Change(name, values["celery"], values["ours"], *_reason(name, app))
+
+
+def _environment(app: App, report: Report) -> Iterator[Change]:
+    """Yield what the services' environment changes, beside the settings that the loader adds."""
+    for name in ADDRESSES:
+        if (used := report.settings.get(name)) and name not in (*report.own, *report.added):
+            yield Change(name, None, used, *_reason(name, app))
+    if _stores_unasked(app, report):
+        expires = report.settings.get("result_expires")
+        kept = f"for {age(expires)}" if isinstance(expires, int | float) and expires else "for ever"
+        yield Change("stored results", None, kept, "with `settings` none are stored", "stack_app_results")
+    why = "it adds settings, and applies the patches"
+    yield Change("loader", "app", "rabbitry_loader", why, "")
+    yield Change("patches", None, "for known bugs", "docs/reference/celery-patches.md lists them", "")
+    django = ["DJANGO_SETTINGS_MODULE", "SECRET_KEY"] if app["django_settings"] else []
+    names = [*VARIABLES, *django, *(["DATABASE_URL"] if app["database_url"] else [])]
+    yield Change("environment variables", None, names, "docs/reference/releases.md has their values", "")
+
+
+def _stores_unasked(app: App, report: Report) -> bool:
+    """Whether the stack's Redis gets results that neither the user's code nor the inventory has asked for."""
+    is_asked = (
+        not (app["own_results"] and app["source"])
+        or "result_backend" in (*report.own, *report.added)
+        or ADDRESSES["result_backend"] in (app["environment"] or {})
+    )
+    options = [*report.tasks.values()] or [{}]
+    ignored = (task.get("ignore_result", report.settings.get("task_ignore_result")) for task in options)
+    return app["results"] == "redis" and not is_asked and not all(ignored)
 
 
 def _reason(name: str, app: App) -> Reason:
+    if ADDRESSES.get(name) in (app["environment"] or {}):
+        return "the inventory says so", "stack_app_environment"
     if name in REASONS:
         return REASONS[name]
-    if app["acknowledge"] == "late" and name in (CONFIRMS, "worker_deduplicate_successful_tasks"):
+    if app["acknowledge"] == "late" and name in (CONFIRMS, DEDUPLICATES):
         return TWICE
     if app["defaults"] == STACK:
         return KEPT

@@ -21,7 +21,7 @@ TASKS = """\
 from threading import Event
 from celery import Celery
 
-app = Celery("tasks")
+app = Celery("tasks", backend="redis://")
 
 
 @app.task

@@ -193,3 +193,28 @@ def test_an_application_of_its_own_settings_checks_the_broker_s_certificate() ->
 
 def test_without_tls_there_is_none_for_it(found: Found) -> None:
     assert found["nothing"]["tls"] == [False, None]
+
+
+REDELIVERED = """
+import sys
+from celery import Celery
+from celery.app.trace import build_tracer
+
+app = Celery("shop", backend=sys.argv[1] or None)
+@app.task(name="sell")
+def sell():
+    print("ran", app.conf.worker_deduplicate_successful_tasks)
+app.loader.init_worker()
+request = {"id": "1", "delivery_info": {"redelivered": True}}
+build_tracer("sell", app.tasks["sell"], app=app)("1", (), {}, request)
+"""
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(("backend", "deduplicates"), [("", False), ("cache+memory://", True)])
+def test_a_redelivered_task_runs_with_and_without_a_result_backend(backend, deduplicates):
+    late = json.dumps({"task_acks_late": True, "worker_deduplicate_successful_tasks": True})
+    variables = {**os.environ, **STACK, "PYTHONPATH": str(LIB), "RABBITRY_SETTINGS": late}
+    command = [sys.executable, "-c", REDELIVERED, backend]
+    ran = subprocess.run(command, env=variables, capture_output=True, text=True, check=False)
+    assert ran.stdout == f"ran {deduplicates}\n", ran.stderr

@@ -109,7 +109,13 @@ class Loader(AppLoader):
         return given
 
     def on_worker_init(self) -> None:
-        """Turn off Celery's INFO log lines for each task if RABBITRY_TASK_LOG is `no`."""
+        """Turn off what needs a result backend if there is none, and the task log if that is asked for."""
+        from celery.backends.base import DisabledBackend
+
+        conf = self.app.conf
+        if conf.get("worker_deduplicate_successful_tasks") and isinstance(self.app.backend, DisabledBackend):
+            # Celery would ask the missing backend about each redelivered task, and fail it.
+            conf.worker_deduplicate_successful_tasks = False
         if os.environ.get("RABBITRY_TASK_LOG") == "no":
             for name in ("celery.worker.strategy", "celery.app.trace"):
                 logging.getLogger(name).setLevel(logging.WARNING)

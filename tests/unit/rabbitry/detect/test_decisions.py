@@ -145,7 +145,8 @@ def test_a_project_without_a_package_of_its_name_is_not_built(tmp_path):
         '[project]\nname = "a"\ndependencies = ["celery"]\n[build-system]\nbuild-backend = "poetry.core"\n'
     )
     given = {"service/jobs.py": JOBS["jobs/base.py"], "pyproject.toml": project}
-    assert written(tmp_path, given) == {"stack_app_source": "source", "stack_app_module": "service.jobs"}
+    decided = {"stack_app_source": "source", "stack_app_module": "service.jobs"}
+    assert written(tmp_path, given) == decided | {"stack_app_results": "settings"}
     values = written(tmp_path, {"service/Procfile": "worker: celery -A jobs worker"})
     assert (values["stack_app_module"], values["stack_app_install"]) == ("jobs", "copy")
     assert values["stack_app_environment"] == {"PYTHONPATH": "service"}

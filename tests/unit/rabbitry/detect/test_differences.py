@@ -92,3 +92,22 @@ def test_a_backend_that_the_deployment_has_replaced_stays_replaced(tmp_path, url
     given = {**PINNED, "Procfile": f"w: CELERY_RESULT_BACKEND={url} {WORKER}"}
     assert written(tmp_path, given)["stack_app_results"] == "redis"
     assert len(said(tmp_path, given, "differs")[:-1]) == rows
+
+
+@pytest.mark.parametrize(
+    ("more", "results"),
+    [
+        ({}, "settings"),
+        ({"views.py": "def order(request):\n    return send.delay(request.GET.get('id')).id\n"}, "settings"),
+        ({"login.py": "login(user, backend='ldap')\n", "README.md": "no result_backend"}, "settings"),
+        ({"jobs/base.py": 'from celery import Celery\napp = Celery("jobs", backend="redis://")\n'}, None),
+        ({"conf.py": "CELERY_RESULT_BACKEND = 'redis://'\n"}, None),
+        ({"conf.py": "from stack_settings import *\n"}, None),
+        ({"config/celery.yml": "result_backend: redis://\n"}, None),
+        ({".env.example": "CELERY_RESULT_BACKEND=\n"}, None),
+        ({"views.py": "result = send.delay()\nprint(result.get(timeout=3))\n"}, None),
+        ({"flows.py": "from celery import chord\n"}, None),
+    ],
+)
+def test_a_project_without_a_sign_of_a_result_backend_stores_no_results(tmp_path, more, results):
+    assert written(tmp_path, {**JOBS, **more}).get("stack_app_results") == results

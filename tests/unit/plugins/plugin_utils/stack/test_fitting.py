@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import sys
 from dataclasses import asdict
@@ -12,6 +13,9 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import definitions, objects
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import installed
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import import_check
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shell_environment import (
+    process_environment,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import environment_file
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import apps_topology
@@ -23,6 +27,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.loader_variab
 )
 
 from tests.support.celery_faults.library import LIB
+from tests.support.checkout import REPOSITORY
 from tests.unit.plans import ALONE, CLUSTER, planned
 
 pytestmark = pytest.mark.ci
@@ -338,3 +343,31 @@ def test_a_result_backend_of_its_own_is_kept_unless_the_inventory_says_redis(
 ):
     fit = Fit(tmp_path, f"app.conf.result_backend = {backend!r}", stack_app_results=asked)
     assert fit.app["results"] == results
+
+
+@pytest.mark.parametrize(
+    ("settings", "options", "asked", "kept"),
+    [
+        ("", "{}", "auto", "for 1 d"),
+        ("app.conf.result_expires = None", "{}", "auto", "for ever"),
+        ("app.conf.task_ignore_result = True", "{'ignore_result': False}", "auto", "for 1 d"),
+        ("app.conf.task_ignore_result = True", "{}", "auto", None),
+        ("", "{}", "redis", None),
+        ("app.conf.result_backend = 'redis://localhost'", "{}", "auto", None),
+        ("import os; app.conf.result_backend = os.environ['CELERY_RESULT_BACKEND']", "{}", "auto", None),
+    ],
+)
+def test_results_that_nobody_asked_for_are_a_change(tmp_path, settings, options, asked, kept):
+    changes = Fit(tmp_path, settings, options, stack_app_results=asked).changes
+    assert changes.get("stored results", {}).get("ours") == kept
+    assert ("result_backend" in changes) == ("environ" not in settings)
+    assert (changes["broker_url"]["celery"], changes["broker_url"]["ours"]) == (None, "amqp://")
+
+
+def test_each_variable_that_the_role_sets_is_among_the_changes(tmp_path):
+    source = (REPOSITORY / "roles/celery_app/vars/main.yml").read_text()
+    given = {*re.findall(r"(?:^  |\{')([A-Z_]{4,})\b", source, re.M), *process_environment({}, "/venv")}
+    django = {"stack_app_django_settings": "shop.settings", "stack_app_database_url": "sqlite://"}
+    listed = Fit(tmp_path, **django).changes["environment variables"]["ours"]
+    with_own_row = {"CELERY_BROKER_URL", "CELERY_RESULT_BACKEND"}
+    assert {name for name in given if not name.startswith("RABBITRY_")} - with_own_row == set(listed)

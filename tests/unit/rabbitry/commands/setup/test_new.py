@@ -157,6 +157,7 @@ def decided(root: Path, given: dict[str, str], capsys: pytest.CaptureFixture[str
     assert (values.pop("stack_vhost"), values.pop("stack_user")) == ("shop", "shop")
     assert values.pop("stack_acknowledge") == "early"
     assert values.pop("stack_app_source") == str(root / "project")
+    assert values.pop("stack_app_results", None) == ("settings" if "stack_app_module" in values else None)
     said = capsys.readouterr().out.splitlines()
     said = [line for line in said if not line.startswith("differs")]
     assert said[-1] == "next     ./inv up --env shop"
