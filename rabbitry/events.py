@@ -90,7 +90,15 @@ class Logins:
     hosts: Sequence[Mapping[str, Any]] = field(repr=False)
 
 
-Event = Play | Task | Result | Answers | Logins
+@dataclass(frozen=True)
+class Waiting:
+    """A host says what it is waiting for. This event comes from another thread, while a task runs."""
+
+    host: str
+    text: str
+
+
+Event = Play | Task | Result | Answers | Logins | Waiting
 
 
 def parse(line: str) -> Event | None:

@@ -22,7 +22,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 
 from rabbitry import terminal_text
 from rabbitry.errors import Fault, StackError
-from rabbitry.events import Event, Play, Result, Task, unprinted
+from rabbitry.events import Event, Play, Result, Task, Waiting, unprinted
 from rabbitry.installation import as_typed, for_this_installation
 
 Clock = Callable[[], float]
@@ -279,6 +279,7 @@ class Progress:
         self._phase: Phase | None = None
         self._remarks: list[str] = []
         self._printed = 0
+        self._waits: set[Waiting] = set()
         self.faults: list[Fault] = []
         """Those of tasks that succeeded all the same, such as a worker that had to be killed."""
 
@@ -288,6 +289,11 @@ class Progress:
         return time.monotonic() - self._began
 
     def hear(self, event: Event) -> None:
+        if isinstance(event, Waiting):
+            if event not in self._waits:
+                self._waits.add(event)
+                note(f"  {event.host}: {terminal_text.one_line(event.text)}")
+            return
         unprinted.hear(event)
         if isinstance(event, Play):
             self._begin_play(event)

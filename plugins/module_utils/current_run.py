@@ -24,6 +24,8 @@ OWNER = "site"
 RENEWAL, LEASE = 25.0, 90.0
 # The lease of a playbook that was started without a command: only its records in a ledger renew its note.
 PATIENCE = 1800.0
+# Says what a task is waiting for. The task writes it again and again, so an older one no longer holds.
+WAITING, WAITING_SECONDS = Path("/run/rabbitry-waiting"), 10
 
 DEPLOY = "deploy"
 KEYS = ("at_work", "unfinished", "deploying")
@@ -100,12 +102,24 @@ def refuse_other(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:
         raise Busy(there)
 
 
-def renew(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:
-    """Extend the time for which the run `who` counts as active, unless it has ended or was taken over."""
+def renew(who: Mapping[str, Any], root: Path = ledger.ROOT) -> str:
+    """Extend the time for which the run `who` counts as active, unless it has ended or was taken over.
+
+    Returns what this host is waiting for, in words for the user; "" if it is not waiting.
+    """
     at_work = _read(root).get("at_work")
     if at_work and _is_own(at_work, who):
         with suppress(FileNotFoundError):
             os.utime(root / ledger.RUN)
+    return awaited()
+
+
+def awaited(note: Path = WAITING) -> str:
+    """What a task on this host is waiting for, in words; "" if none is waiting."""
+    with suppress(OSError):
+        if time.time() - note.stat().st_mtime < WAITING_SECONDS:
+            return note.read_text(encoding="utf-8")
+    return ""
 
 
 def done(who: Mapping[str, Any], root: Path = ledger.ROOT) -> None:

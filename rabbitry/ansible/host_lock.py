@@ -7,10 +7,12 @@ import threading
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
+from itertools import chain, repeat
 from typing import Literal
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import current_run
 from ansible_collections.rabbitry.stack.plugins.module_utils.current_run import LEASE, RENEWAL
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_owner
 
@@ -25,21 +27,29 @@ State = Literal["renewed", "free"]
 
 def mark(
     environment: Environment, hosts: Sequence[str], state: State, secret: str | None, *, is_here: bool
-) -> None:
+) -> dict[str, str]:
     """Update the mark of this command on `hosts`. On a host that does not answer, the mark expires.
 
+    Returns {host: what it is waiting for}, since a running task cannot tell that.
     `is_here` says that the stack is on this machine alone; `secret` is the password that the user has typed.
     """
     # No verb: the mark of a deployment that has failed stays for the next one.
     who = {"verb": "", **run_owner.of_this_run(environment.state)}
     call = Call.of(current_run.renew if state == "renewed" else current_run.leave, who=who)
+    waiting: dict[str, str] = {}
+
+    def hear(name: str, answer: programs.Answer) -> None:
+        with suppress(HintedError):
+            if text := call.result(answer.output, answer.errors):
+                waiting[name] = text
+
     if is_here:
         for login in logins.known(environment).values():
             sudo.offer(login.password)
         words, stdin = call.local()
         argv, password = sudo.unattended([sys.executable, *words])
-        programs.run(argv, stdin=password + stdin, timeout=LEASE)
-        return
+        hear(hosts[0], programs.run(argv, stdin=password + stdin, timeout=LEASE))
+        return waiting
     by_ansible = []
 
     def mark_host(name: str) -> None:
@@ -49,29 +59,33 @@ def mark(
                 by_ansible.append(name)
             else:
                 words, stdin = call.packed()
-                programs.run(way.command([*way.python, *words]), stdin=way.stdin + stdin, timeout=LEASE)
+                argv = way.command([*way.python, *words])
+                hear(name, programs.run(argv, stdin=way.stdin + stdin, timeout=LEASE))
 
     with ThreadPoolExecutor(ssh_login.LOGINS_AT_ONCE) as pool:
         list(pool.map(mark_host, hosts))
     if by_ansible:
         options = ["--module-name=rabbitry.stack.seal", f"--args=state={state}"]
         process.ad_hoc(environment, by_ansible, options, secret, LEASE)
+    return waiting
 
 
 @contextmanager
 def renewing(renew: Callable[[], object]) -> Iterator[None]:
     """Call `renew` at intervals until the block ends, which waits for a call in progress.
 
-    A call that fails is made up for by the next.
+    A call that fails is made up for by the next. The first ones come sooner, so that the user soon hears of a
+    host that is waiting.
     """
     ended = threading.Event()
+    pauses = chain([RENEWAL / 3] * 3, repeat(RENEWAL))
 
-    def repeat() -> None:
-        while not ended.wait(RENEWAL):
+    def keep_renewing() -> None:
+        while not ended.wait(next(pauses)):
             with suppress(StackError):
                 renew()
 
-    thread = threading.Thread(target=repeat, daemon=True)
+    thread = threading.Thread(target=keep_renewing, daemon=True)
     thread.start()
     try:
         yield

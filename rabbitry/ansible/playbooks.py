@@ -16,7 +16,7 @@ from rabbitry.ansible.process import INTERRUPTED as INTERRUPTED
 from rabbitry.ansible.process import Request
 from rabbitry.controller import sudo
 from rabbitry.errors import Fault, StackError
-from rabbitry.events import Answers, Event, Logins, Play, Result, notes
+from rabbitry.events import Answers, Event, Logins, Play, Result, Waiting, notes
 from rabbitry.stack import absent
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import COMPOSE
@@ -149,9 +149,13 @@ def _play(
 
     def mark(state: host_lock.State) -> None:
         unreachable = {result.host for result in results if result.status == "unreachable"}
-        hosts = sorted({result.host for result in results if _begins_change(result)} - unreachable)
+        # For an upgrade, preflight fetches the package lists, so hosts may wait before they are marked.
+        asks_all = state == "renewed" and request.extra.get("rabbitry_upgrade")
+        hosts = sorted({one.host for one in results if asks_all or _begins_change(one)} - unreachable)
         if hosts and not request.check:
-            host_lock.mark(environment, hosts, state, request.secret, is_here=is_here)
+            waiting = host_lock.mark(environment, hosts, state, request.secret, is_here=is_here)
+            for host, text in waiting.items():
+                listen(Waiting(host, text))
 
     opened = run_log.reading if request.check or playbook == GUARD else run_log.new
     with opened(environment, playbook.replace("/", "-")) as (log, lock):

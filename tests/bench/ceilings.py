@@ -10,8 +10,8 @@ from tests.support import ssh
 from tests.support.checkout import CLONE, Checkout
 
 FIRST_UP, UNCHANGED = Counts(starts=1, tasks=71, ssh=0), Counts(starts=0, tasks=0, ssh=0)
-# A run that lasts longer renews its lock, by one call in 25 seconds.
-RENEWALS = 8
+# A run that lasts longer renews its lock, by three calls in the first 25 seconds, then by one in each 25.
+RENEWALS = 10
 OVER_SSH = {
     "first up": Counts(starts=1, tasks=72, ssh=42 + RENEWALS),
     "unchanged up": Counts(starts=0, tasks=0, ssh=7),

@@ -80,6 +80,7 @@ EXCEPTIONS = {
         evidence/queue_history.py update
         in_application/dev_loader.py announced_broker
         ledger.py unseal
+        packages/apt_locks.py when_free
         packages/hold_units.py release
         packages/transaction.py _create_lock _remove
         playbooks/steps/lock.yml

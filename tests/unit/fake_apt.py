@@ -63,7 +63,7 @@ class FakeApt:
 
     def __init__(self, root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         self.root = root
-        for name in ("bin", "var/lib/apt/lists", "etc", "var/lib/dpkg/info", "runtime"):
+        for name in ("bin", "var/lib/apt/lists", "etc", "var/lib/dpkg/info", "runtime", "run"):
             (root / name).mkdir(parents=True)
         for tool in ("apt-get", "apt-cache", "dpkg", "systemctl"):
             path = root / "bin" / tool

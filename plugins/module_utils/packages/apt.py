@@ -6,8 +6,9 @@ import re
 from collections.abc import Sequence
 from pathlib import Path
 
+from ..current_run import WAITING
 from ..host import downloads
-from . import errors, pins
+from . import apt_locks, errors, pins
 from .base_manager import NO_LOG
 from .dpkg import Dpkg
 from .errors import PackageError, quoted
@@ -24,9 +25,8 @@ def list_name(uri: str) -> str:
     return re.sub(r"[_%~ ]", lambda found: f"%{ord(found[0]):02x}", place).replace("/", "_")
 
 
-LOCK_SECONDS = 300
 OPTIONS = (
-    f"-oDPkg::Lock::Timeout={LOCK_SECONDS}",
+    "-oDPkg::Lock::Timeout=0",  # whatever the host has set: apt_locks.py waits, and says so
     "-oDpkg::Options::=--force-confdef",
     "-oDpkg::Options::=--force-confold",  # keep configuration files that were written before
     "-oDpkg::Use-Pty=0",
@@ -54,7 +54,7 @@ HINTS = (
         re.compile(r"NO_PUBKEY|[Mm]issing key|not signed|BADSIG|EXPKEYSIG|signature.*(?:invalid|verif)"),
         "ls -l /etc/apt/keyrings   # the repository is signed with another key than the one given",
     ),
-    (re.compile(r"held by process (\d+)"), r"ps -o pid,user,etime,args -p \1"),
+    (re.compile(r"(?:held by process|another process with pid) (\d+)"), r"ps -o pid,user,etime,args -p \1"),
     (re.compile(r"Unable to locate package (\S+)"), r"apt-cache policy \1"),
     (re.compile(r"Package '?([^' ]+)'? has no installation candidate"), r"apt-cache policy \1"),
     (re.compile(r"No space left on device|enough free space"), "df -h / /var /usr"),
@@ -75,6 +75,7 @@ class Apt(Dpkg):
     def __init__(self, log: Path = NO_LOG, root: Path = Path("/")) -> None:
         super().__init__(log, root)
         self.lists = root / LISTS.relative_to("/")
+        self.lock_note = root / WAITING.relative_to("/")
 
     def newly_installed(self, said: str) -> set[str]:
         return set(UNPACKED.findall(said))
@@ -94,7 +95,7 @@ class Apt(Dpkg):
 
     def _run(self, *command: str) -> tuple[bool, str]:
         environment = {**downloads.environment(), **ENVIRONMENT}
-        return errors.run(command, environment, self.log)
+        return apt_locks.when_free(lambda: errors.run(command, environment, self.log), self.lock_note)
 
     def _change(self, *arguments: str) -> tuple[bool, str]:
         """Run apt-get; if dpkg was interrupted before, complete that and run apt-get again."""

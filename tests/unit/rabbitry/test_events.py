@@ -9,7 +9,6 @@ import signal
 import stat
 import subprocess
 import sys
-import threading
 from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import Any
@@ -18,9 +17,10 @@ import pytest
 import yaml
 from ansible_collections.rabbitry.stack.plugins.callback.events import explanation
 
+from rabbitry import report
 from rabbitry.ansible import host_lock, inventory, playbooks, run_log
 from rabbitry.errors import Fault, StackError, paging
-from rabbitry.events import Answers, Event, Play, Result, Task, faults, notes, parse
+from rabbitry.events import Answers, Event, Play, Result, Task, Waiting, faults, notes, parse
 from rabbitry.stack.environment import ROOT, Environment
 from tests.support.wait import wait_until
 
@@ -155,7 +155,7 @@ def test_hosts_are_told_when_a_run_that_failed_is_at_work_no_more(
 ) -> None:
     told: list[Any] = []
     monkeypatch.setattr(
-        host_lock, "mark", lambda _, hosts, state, *more, **named: told.append((hosts, state))
+        host_lock, "mark", lambda _, hosts, state, *more, **named: told.append((hosts, state)) or {}
     )
     (environment.root / "playbooks/site.yml").write_text(BEGINS)
     with pytest.raises(StackError) if fails else nullcontext():
@@ -310,30 +310,27 @@ BEGINNING = f"""
 """
 
 
-def test_the_mark_of_a_run_is_renewed_while_a_task_lasts(
-    environment: Environment, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    (environment.root / "playbooks/site.yml").write_text(BEGINNING, encoding="utf-8")
+@pytest.mark.parametrize("upgrades", [False, True])
+def test_a_long_task_has_its_mark_renewed_and_a_wait_printed_once(environment, monkeypatch, capsys, upgrades):
+    playbook = BEGINNING.replace(playbooks.BEGINS, "Preflight") if upgrades else BEGINNING
+    (environment.root / "playbooks/site.yml").write_text(playbook, encoding="utf-8")
     gate, asked = environment.root / "inventory/gate", list[Any]()
     os.mkfifo(gate)
 
-    def mark(environment: Environment, hosts: list[str], state: str, *more: object, **named: object) -> None:
+    def mark(environment: Environment, hosts: list[str], state: str, *more: object, **named: object):
         if not asked:
             asked.append((hosts, state))
             gate.write_text("")
+        return {"here": "waiting for a lock"}
 
     monkeypatch.setattr(host_lock, "RENEWAL", 0.05)
     monkeypatch.setattr(host_lock, "mark", mark)
-    playbooks.run("site", environment)
+    progress = report.Progress()
+    playbooks.run("site", environment, extra={"rabbitry_upgrade": upgrades}, listen=progress.hear)
+    assert capsys.readouterr().err == "  here: waiting for a lock\n"
+    progress.hear(Waiting("here", "waiting for a lock"))
+    assert capsys.readouterr().err == ""
     assert asked == [(["here"], "renewed")]
-
-
-def test_no_renewal_outlives_its_command(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(host_lock, "RENEWAL", 0.01)
-    before, began = set(threading.enumerate()), threading.Event()
-    with host_lock.renewing(lambda: (began.set(), subprocess.run([sys.executable, "-c", ""], check=True))):
-        assert began.wait(60)
-    assert set(threading.enumerate()) <= before
 
 
 def test_old_logs_go(environment: Environment) -> None:

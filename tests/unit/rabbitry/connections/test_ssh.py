@@ -14,6 +14,7 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import version
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup import folder
+from ansible_collections.rabbitry.stack.plugins.module_utils.packing import serve
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ssh_access import Login
 
@@ -180,8 +181,10 @@ def test_the_lock_is_renewed_by_ssh_and_only_where_that_fails_by_ansible(site: S
     connect.enter(site.add("asks", password=SECRET))
     ssh_login._known[site.environment].ways["su"] = ssh_login.Way(Mock(), is_by_ansible=True)
     monkeypatch.setattr(process, "ad_hoc", by_ansible := Mock())
-    monkeypatch.setattr(programs, "run", by_ssh := Mock())
-    host_lock.mark(site.environment, ["asks", "su"], "renewed", None, is_here=False)
+    answer = programs.Answer(0, f'\n{serve.MARK}{{"result": "waiting for a lock"}}', "")
+    monkeypatch.setattr(programs, "run", by_ssh := Mock(return_value=answer))
+    waiting = host_lock.mark(site.environment, ["asks", "su"], "renewed", None, is_here=False)
+    assert waiting == {"asks": "waiting for a lock"}
     ((argv,), options) = by_ssh.call_args
     assert by_ssh.call_count == 1 and argv[-2] == "asks" and '"function": "renew"' in options["stdin"]
     assert by_ansible.call_args.args[1] == ["su"]

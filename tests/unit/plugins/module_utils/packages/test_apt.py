@@ -73,10 +73,6 @@ def test_an_interrupted_dpkg_is_set_right(fake: FakeApt, apt: Apt) -> None:
 @pytest.mark.parametrize(
     ("said", "hint"),
     [
-        (
-            "E: Could not get lock /var/lib/dpkg/lock. It is held by process 77 (apt)\n",
-            "ps -o pid,user,etime,args -p 77",
-        ),
         ("E: You don't have enough free space in /var/cache/apt/archives/.\n", "df -h / /var /usr"),
         (
             "E: Sub-process returned an error code (1)\nErrors were encountered while processing:\n x\n",
@@ -101,8 +97,7 @@ def test_lists_that_cannot_be_fetched_are_named(fake: FakeApt, apt: Apt) -> None
     assert failed.value.hint == "sudo apt-get update"
 
 
-def test_the_lock_is_waited_for_and_configuration_stays() -> None:
-    assert "-oDPkg::Lock::Timeout=300" in OPTIONS
+def test_configuration_stays() -> None:
     assert "-oDpkg::Options::=--force-confold" in OPTIONS
 
 
