@@ -22,7 +22,10 @@
       first_start: ["{{ rabbitmq_node_name }}", "{{ rabbitmq_node_name }}-feature_flags"]
     service_place:
       directories: "{{ __rabbitmq_brought }}"
-      files: "{{ __rabbitmq_files + (__rabbitmq_node_tls_files if __rabbitmq_between_nodes else []) }}"
+      files: >-
+        {{ __rabbitmq_files + (__rabbitmq_node_tls_files if __rabbitmq_between_nodes else [])
+          + ([__rabbitmq_needrestart] if __rabbitmq_defers_restarts else []) }}
+      absent: "{{ [__rabbitmq_needrestart.path] if ansible_facts.os_family == 'Debian' and not __rabbitmq_defers_restarts else [] }}"
       secret_files: "{{ [__rabbitmq_document] + __rabbitmq_cookie_files + __rabbitmq_certificate_files }}"
       links: "{{ __rabbitmq_masks }}"
       trees: "{{ __rabbitmq_trees + (__rabbitmq_home_trees if ansible_facts.os_family != 'Darwin' else []) }}"

@@ -62,6 +62,16 @@ __rabbitmq_node_tls_files:
     mode: "0644"
     user: root
     group: root
+# After automatic updates needrestart restarts services on each host by itself, whatever the other nodes are doing.
+__rabbitmq_needrestart:
+  path: /etc/needrestart/conf.d/rabbitry-rabbitmq.conf
+  content: |
+    # Written by Rabbitry. The nodes of a cluster must restart in turn: `rabbitry reboot` does that.
+    $nrconf{override_rc}{qr(^(rabbitmq-server|rabbitry-epmd)\.service$)} = 0;
+  mode: "0644"
+  user: root
+  group: root
+__rabbitmq_defers_restarts: "{{ ansible_facts.os_family == 'Debian' and rabbitmq_cluster_nodes | length > 1 }}"
 __rabbitmq_data: "{{ rabbitmq_data_dir or __rabbitmq_data_dir }}"
 __rabbitmq_aside: "{{ __rabbitmq_data }}.{{ rabbitmq_aside }}"
 __rabbitmq_log: "{{ rabbitmq_log_dir or __rabbitmq_log_dir }}"

@@ -22,7 +22,8 @@
     service_place:
       directories: "{{ __redis_directories + (__redis_sentinel_directories if __redis_replicated else []) }}"
       links: "{{ __redis_links }}"
-      files: "{{ __redis_config_files }}"
+      files: "{{ __redis_config_files + ([__redis_needrestart] if __redis_defers_restarts else []) }}"
+      absent: "{{ [__redis_needrestart.path] if ansible_facts.os_family == 'Debian' and not __redis_defers_restarts else [] }}"
       secret_files: "{{ __redis_secret_files }}"
       trees: "{{ __redis_trees }}"
     service_selinux: "{{ __redis_selinux if ansible_facts.os_family == 'RedHat' else {} }}"

@@ -67,6 +67,16 @@ __redis_config_files: "{{ [__redis_config_file] + ([__redis_sentinel_config_file
 __redis_config_file: "{{ {'path': __redis_config, 'content': __redis_text} | combine(__redis_secret_file) }}"
 __redis_sentinel_config_file: "{{ {'path': __redis_sentinel_config,
   'content': lookup('ansible.builtin.template', 'etc/redis/sentinel.conf.j2')} | combine(__redis_secret_file) }}"
+# After automatic updates needrestart restarts services on each host by itself, and a master without a handover.
+__redis_needrestart:
+  path: /etc/needrestart/conf.d/rabbitry-redis.conf
+  content: |
+    # Written by Rabbitry. A master and its replicas must restart in turn: `rabbitry reboot` does that.
+    $nrconf{override_rc}{qr(^(redis-server|valkey-server|redis-sentinel)\.service$)} = 0;
+  mode: "0644"
+  user: root
+  group: root
+__redis_defers_restarts: "{{ ansible_facts.os_family == 'Debian' and __redis_replicated }}"
 # The package's policy has labelled its own port and directory.
 __redis_selinux:
   ports: "{{ __redis_ports | rejectattr('port', 'in', __redis_labelled_ports) }}"
