@@ -4,6 +4,22 @@ on: [push, pull_request]  # yamllint disable-line rule:truthy
 permissions:
   contents: read
 jobs:
+  stack:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+      - run: ./inv up
+      - run: ./inv smoke
+      - name: Collect the logs
+        if: failure() || cancelled()
+        run: .ci/logs
+      - if: failure() || cancelled()
+        uses: actions/upload-artifact@v6
+        with:
+          name: stack
+          path: .state/ci
+          include-hidden-files: true
   everything:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
@@ -20,9 +36,9 @@ jobs:
           sudo install "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin
       - run: sudo bash .ci/run
       - name: Give the logs to the runner's user, who uploads them
-        if: failure()
+        if: failure() || cancelled()
         run: sudo chown --recursive "$USER" .state
-      - if: failure()
+      - if: failure() || cancelled()
         uses: actions/upload-artifact@v6
         with:
           name: logs

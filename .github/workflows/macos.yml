@@ -4,6 +4,16 @@ on: [workflow_dispatch, workflow_call]  # yamllint disable-line rule:truthy
 permissions:
   contents: read
 jobs:
+  tests:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, macos-26]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - run: ./inv test --suite unit
   stack:
     strategy:
       fail-fast: false
@@ -17,7 +27,6 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       # The runner's user may use sudo without a password; nothing here does.
-      - run: ./inv test --suite unit
       - if: matrix.celery == '5.6'
         run: |
           printf 'stack_celery_set: "5.6"\n' >inventory/group_vars/local.yml
@@ -56,5 +65,12 @@ jobs:
         run: |
           if find ~/Library/LaunchAgents -name '*rabbitry*' | grep .; then exit 1; fi
           if find "$(brew --prefix)/etc" "$(brew --prefix)/var" -maxdepth 3 -name '*rabbitry*' | grep .; then exit 1; fi
-      - if: failure()
-        run: tail -n 100 "$(brew --prefix)"/var/log/rabbitry/*.log .state/local/log/*.log
+      - name: Collect the logs
+        if: failure() || cancelled()
+        run: .ci/logs
+      - if: failure() || cancelled()
+        uses: actions/upload-artifact@v6
+        with:
+          name: ${{ matrix.runner }}-celery-${{ matrix.celery }}
+          path: .state/ci
+          include-hidden-files: true

@@ -44,6 +44,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     container: python:3.14
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [stack, tests]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -51,8 +55,19 @@ jobs:
       - run: git config --global safe.directory '*' && ./inv test --shard list
       - name: Take the newest ansible-core in place of the locked one
         run: .venv/bin/uv pip install --upgrade-package ansible-core ansible-core && .venv/bin/ansible --version
-      - run: apt-get update && ./inv up && ./inv smoke
-      - run: ./inv test --suite unit
+      - if: matrix.part == 'stack'
+        run: apt-get update && ./inv up && ./inv smoke
+      - if: matrix.part == 'tests'
+        run: ./inv test --suite unit
+      - name: Collect the logs
+        if: failure() || cancelled()
+        run: .ci/logs
+      - if: failure() || cancelled()
+        uses: actions/upload-artifact@v6
+        with:
+          name: newest-ansible-${{ matrix.part }}
+          path: .state/ci
+          include-hidden-files: true
   macos:
     uses: ./.github/workflows/macos.yml
   ubuntu:

@@ -33,14 +33,20 @@ jobs:
         run: |
           printf 'stack_rabbitmq_source: vendor\nstack_rabbitmq_vendor_url: "%s"\n' "$URL" >local.yml
           docker cp local.yml host:/root/rabbitry/inventory/group_vars/local.yml
+          # The further keys that docs/hosts.md asks for.
+          for key in erlang.E495BB49CC4BBE5B server.9F4587F226208342; do
+            $IN rpm --import "https://github.com/rabbitmq/signing-keys/releases/download/3.0/cloudsmith.rabbitmq-$key.key"
+          done
       - run: $IN ./inv up
       - run: $IN ./inv smoke
       - run: $IN ./inv up --full
       - run: $IN ./inv destroy --yes
-      - if: failure()
-        run: docker cp host:/root/rabbitry/.state/local/log log
-      - if: failure()
+      - name: Collect the logs
+        if: failure() || cancelled()
+        run: $IN .ci/logs && mkdir -p .state && docker cp host:/root/rabbitry/.state/ci .state/ci
+      - if: failure() || cancelled()
         uses: actions/upload-artifact@v6
         with:
           name: redhat-${{ strategy.job-index }}
-          path: log
+          path: .state/ci
+          include-hidden-files: true

@@ -14,6 +14,7 @@ jobs:
         include:
           - {runner: ubuntu-24.04, source: distribution}
           - {runner: ubuntu-24.04, source: vendor}
+          - {runner: ubuntu-26.04, source: distribution}
     env:
       URL: ${{ vars.RABBITMQ_VENDOR_URL }}
     steps:
@@ -26,9 +27,12 @@ jobs:
       - run: ./inv smoke
       - run: ./inv up --full
       - run: ./inv destroy --yes
-      - if: failure()
+      - name: Collect the logs
+        if: failure() || cancelled()
+        run: .ci/logs
+      - if: failure() || cancelled()
         uses: actions/upload-artifact@v6
         with:
           name: ${{ matrix.runner }}-${{ matrix.source }}
-          path: .state/local/log
+          path: .state/ci
           include-hidden-files: true
