@@ -46,6 +46,8 @@ class System:
     packages: tuple[str, ...]
     manager: Literal["apt", "dnf"] = "apt"
     debian: str = ""
+    sh: str = ""
+    """The shell that replaces the system's own as /bin/sh."""
 
     def setup(self) -> str:
         """Return the shell line that makes a machine of the bare image."""
@@ -60,14 +62,19 @@ class System:
         return f"export DEBIAN_FRONTEND=noninteractive && apt-get update && {APT_INSTALL} {names}"
 
     def warm(self) -> str:
-        """Return the shell line that leaves package lists (and archives) as an earlier install left them."""
+        """Return the shell line that leaves package lists (and archives) as an earlier install left them.
+
+        It also puts `sh` in place.
+        """
         if self.manager == "dnf":
             return "dnf makecache"
-        return f"apt-get update && {APT_INSTALL} --download-only {' '.join(WARM)}"
+        shell = f" && ln -sf {self.sh} /bin/sh" if self.sh else ""
+        return f"apt-get update && {APT_INSTALL} --download-only {' '.join(WARM)}{shell}"
 
 
 SYSTEMS: dict[Suite, System] = {
-    "bookworm": System("debian:bookworm-slim", DEBIAN, debian="bookworm"),
+    # With the /bin/sh of RHEL.
+    "bookworm": System("debian:bookworm-slim", DEBIAN, debian="bookworm", sh="bash"),
     "trixie": System("debian:trixie-slim", DEBIAN, debian="trixie"),
     "testing": System("debian:testing-slim", DEBIAN, debian="testing"),
     "ubuntu-24.04": System("ubuntu:24.04", DEBIAN),
