@@ -30,7 +30,16 @@ _INSTALLING = re.compile(r"Installing\s*:?\s+(\S+)-(?:\d+:)?[^-\s:]+-[^-\s]+\.\w
 # dnf 5 shortens long names in those lines, so the table of planned changes is read too.
 _TABLE = re.compile(r"^ (\S+) +(?:noarch|x86_64|aarch64|i686|ppc64le|s390x) ", re.MULTILINE)
 _COMPLAINT = re.compile(r"^(?:Error: |Problem(?: \d+)?: | - |\s*- )?(.*\S)")
+# RabbitMQ's instructions name this key for its repository of Erlang, beside the one that the role includes.
+ERLANG_KEY = (
+    "https://github.com/rabbitmq/signing-keys/releases/download/3.0/"
+    "cloudsmith.rabbitmq-erlang.E495BB49CC4BBE5B.key"
+)
 HINTS = (
+    (
+        re.compile(r'(?:Public key for |Failing package is: |PGP check for package ")erlang-\d'),
+        f"sudo rpm --import {ERLANG_KEY}   # if Erlang comes from RabbitMQ's repository",
+    ),
     (
         re.compile(
             r"(?:Public key|GPG key).*(?:not installed|not match|incorrect|invalid)|gpgcheck|GPG check FAILED"

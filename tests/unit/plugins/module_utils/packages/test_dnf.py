@@ -104,6 +104,11 @@ def test_nobody_is_sent_to_epel_for_rabbitmq(fake: FakeDnf, manager: Dnf) -> Non
     ("said", "message", "hint"),
     [
         ("Error: Unable to find a match: supervisor\n", "Unable to find a match: supervisor", "epel-release"),
+        (
+            "Public key for erlang-27.3-1.el9.x86_64.rpm is not installed\nError: GPG check FAILED\n",
+            "GPG check FAILED",
+            "sudo rpm --import https://github.com/rabbitmq/signing-keys/",
+        ),
         ("Error: GPG check FAILED\n", "GPG check FAILED", "rpm -qa 'gpg-pubkey*'"),
         ("Error: \n Problem: conflicting\n", " Problem: conflicting", ""),
     ],
