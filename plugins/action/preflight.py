@@ -335,6 +335,10 @@ def read_roles(
         faults += variables.read_roles(variables_of_app, inventory.roles, inventory.refused)
     faults += check_server(stack, role_variables[0])
     faults[:] = dict.fromkeys(faults)
+    target = inventory.target
+    if facts["package_manager"] == "dnf":
+        # Only the command for firewalld needs the address of every host, and each takes time to resolve.
+        target = replace(target, addresses=resolver.of_hosts("stack_address", inventory.hosts))
     host = ProbedHost(
         target=inventory.target,
         stack=stack,
@@ -343,7 +347,7 @@ def read_roles(
         kept=inventory.kept,
         role_variables=role_variables,
         role_options=inventory.roles,
-        wanted=questions.host_needs(stack, role_variables[0], inventory.target),
+        wanted=questions.host_needs(stack, role_variables[0], target),
         facts=facts,
         engine=engine,
         current=gather.current_of(given),

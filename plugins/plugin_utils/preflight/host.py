@@ -79,7 +79,9 @@ def judge(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault], list[str]]:
         for kind, name in wanted.with_units
         if seen["supervisor"] != "systemd"
     ]
-    return faults, notes + firewall_notes(seen["package_manager"], wanted.ports, wanted.host)
+    return faults, notes + firewall_notes(
+        seen["package_manager"], wanted.reachable, wanted.others, wanted.host
+    )
 
 
 def judge_disks(seen: HostFacts, wanted: Wanted, releases: int) -> Iterator[Fault]:

@@ -33,16 +33,10 @@ def notes(
     """Return warnings about a host's ports that lack a login or TLS and listen beyond loopback. `roles` are
     the roles' variables, `backends` is the number of Redis hosts.
     """
-    is_contained = stack["stack_runs_on"] == "compose"
     by_address: dict[str, list[str]] = {}
     found = []
-    for port in PORTS:
-        is_here = port.group in ("", *groups) and (not port.needs or stack.get(port.needs))
-        if not is_here or (is_contained and not port.is_published) or (port is SENTINEL and backends < 2):
-            continue
-        # In containers, `stack_bind` is where Docker publishes the ports.
-        address = str((stack["stack_bind"] if is_contained else _address(port, roles)) or "0.0.0.0")
-        for number, lacks in () if is_loopback(address) else _unprotected_ports(port, stack, roles):
+    for port, address in _beyond_loopback(stack, roles, groups, backends):
+        for number, lacks in _unprotected_ports(port, stack, roles):
             if port is WATCHER:
                 found.append(Fault(WATCHERS.format(number, lacks), HINT))
             else:
@@ -52,6 +46,44 @@ def notes(
         for address, ports in by_address.items()
     ]
     return [*of_host, *found, *([UNGUARDED] if _keeps_open_ports(stack, roles, groups) else [])]
+
+
+def reachable(
+    stack: StackVariables, roles: Mapping[str, object], groups: Sequence[str], backends: int
+) -> set[int]:
+    """The numbers of the ports on which a host's servers, Flowers and watcher listen beyond loopback."""
+    numbers = []
+    for port, _ in _beyond_loopback(stack, roles, groups, backends):
+        plain, tls = _numbers(port, stack, roles)
+        numbers += plain + tls
+    # An invalid number is missing here, and is reported elsewhere.
+    return {int(number) for number in numbers if str(number).isdigit()}
+
+
+def _beyond_loopback(
+    stack: StackVariables, roles: Mapping[str, object], groups: Sequence[str], backends: int
+) -> Iterator[tuple[Port, str]]:
+    """Yield each port of a host that listens beyond loopback, with its address."""
+    is_contained = stack["stack_runs_on"] == "compose"
+    for port in PORTS:
+        is_here = port.group in ("", *groups) and (not port.needs or stack.get(port.needs))
+        if not is_here or (is_contained and not port.is_published) or (port is SENTINEL and backends < 2):
+            continue
+        # In containers, `stack_bind` is where Docker publishes the ports.
+        address = str((stack["stack_bind"] if is_contained else _address(port, roles)) or "0.0.0.0")
+        if not is_loopback(address):
+            yield port, address
+
+
+def _numbers(port: Port, stack: StackVariables, roles: Mapping[str, object]) -> tuple[list[Any], list[Any]]:
+    """The numbers that a port has, and those of its TLS counterpart; `stack_tls` may close either."""
+    mode = encryption.mode(stack)
+    plain = [stack.get(port.variable) or roles.get(port.variable) or port.number]
+    if port is FLOWER:
+        plain = [app["flower_port"] for app in applications(stack) if app["flower"] is not False]
+    if not port.tls_number or mode == "off":
+        return plain, []
+    return [] if mode == "only" else plain, [stack.get(port.tls_variable, port.tls_number)]
 
 
 def _address(port: Port, roles: Mapping[str, object]) -> Any:
@@ -65,18 +97,16 @@ def _unprotected_ports(
     port: Port, stack: StackVariables, roles: Mapping[str, object]
 ) -> Iterator[tuple[Any, str]]:
     """Yield (port number, "no login" or "no TLS" or both) for each unprotected port of one service."""
-    mode = encryption.mode(stack)
+    plain, tls = _numbers(port, stack, roles)
     no_login = [] if port.login else ["no login"]
-    numbers = [stack.get(port.variable) or roles.get(port.variable) or port.number]
     if port is FLOWER:
-        numbers = [app["flower_port"] for app in applications(stack) if app["flower"] is not False]
         no_login = [] if roles.get("flower_metrics_login") else ["no login for /metrics"]
     variable, value = port.encrypted_by or ("", "")
     no_tls = [] if stack.get(variable) == value else ["no TLS"]
-    if (no_login or no_tls) and not (port.tls_number and mode == "only"):
-        yield from ((number, ", ".join([*no_login, *no_tls])) for number in numbers)
-    if no_login and port.tls_number and mode != "off":
-        yield stack.get(port.tls_variable, port.tls_number), no_login[0]
+    if no_login or no_tls:
+        yield from ((number, ", ".join([*no_login, *no_tls])) for number in plain)
+    if no_login:
+        yield from ((number, no_login[0]) for number in tls)
 
 
 def _keeps_open_ports(stack: StackVariables, roles: Mapping[str, object], groups: Sequence[str]) -> bool:

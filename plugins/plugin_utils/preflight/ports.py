@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Iterable
+import shlex
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from ...module_utils.host.ports import Holder, Listener
@@ -74,15 +75,28 @@ def overlap(one: str, other: str) -> bool:
     return named or plain[0] == plain[1]
 
 
-def firewall_notes(manager: str, wanted: Iterable[WantedPort], host: str) -> list[str]:
-    """A note on the ports to open in firewalld, for systems whose package `manager` is dnf."""
-    outside = [port.number for port in wanted if port.number and not is_loopback(port.bind) and port.variable]
-    if manager != "dnf" or not outside:
+def firewall_notes(manager: str, ports: Sequence[int], others: Sequence[str], host: str) -> list[str]:
+    """A note with the command that opens `ports` in firewalld to the addresses of the stack's `others`, for
+    systems whose package `manager` is dnf.
+    """
+    if manager != "dnf" or not ports:
         return []
-    listed = " ".join(f"--add-port={number}/tcp" for number in sorted(set(outside)))
+    # A rule takes only an address, and a zone for these hosts would close their other ports, such as ssh.
+    rule = "rule family=$family source address=$ip port port=$port protocol=tcp accept"
+    command = (
+        f"for ip in $(getent ahosts {shlex.join(others or ['CLIENT'])} | cut -d' ' -f1 | sort -u); do "
+        "case $ip in (*:*) family=ipv6;; (*) family=ipv4;; esac; "
+        f"for port in {' '.join(map(str, ports))}; do "
+        f'sudo firewall-cmd --permanent --add-rich-rule="{rule}"; done; done; sudo firewall-cmd --reload'
+    )
+    who = (
+        "the stack's other hosts reach it only after this command, to whose list you can add clients"
+        if others
+        else "a client reaches it only after this command, with its name or address for CLIENT"
+    )
     return [
-        f"Rabbitry does not configure firewalld on host {host}: where that runs, other hosts reach the stack "
-        f"only after `sudo firewall-cmd --permanent {listed} && sudo firewall-cmd --reload`"
+        f"Rabbitry does not configure firewalld on host {host}: where that runs, {who}\n"
+        f"hint: {command}   # on {host}"
     ]
 
 

@@ -26,10 +26,10 @@ from ..source.application import Application
 from ..stack import brokers, celery_programs
 from ..stack.apps import of_project, variable_of
 from ..stack.rabbitmq_vendor import uses_vendor_packages, vendor_fault
-from . import application, between_hosts, broker_change, database, deploy, encryption
+from . import application, between_hosts, broker_change, database, deploy, encryption, open_ports
 from .between_hosts import check_reach
 from .managed import managed_logins
-from .ports import WantedPort
+from .ports import WantedPort, is_loopback
 from .wanted import Wanted
 
 VENDOR = "stack_rabbitmq"
@@ -46,7 +46,7 @@ class TargetHost:
     `groups` are {group: hosts}, `addresses` {host with a server: its address}, `workers_elsewhere` {label of
     an application: its workers on other hosts}. `inventory` is the path for hints; `rebuilds` and `upgrades`
     say what this run does with the host's packages. `replaced` are the host's groups in whose place the stack
-    has a managed server.
+    has a managed server. On a host with dnf, `host_needs` gets the addresses of all hosts.
     """
 
     host: str
@@ -216,11 +216,17 @@ def host_needs(stack: StackVariables, role_values: Mapping[str, Any], target: Ta
     apps = applications(stack)
     counts = [processes(worker) for app in apps for worker in app["workers"] or []]
     limit = stack["stack_disk_free_limit"]
+    wanted = tuple(ports(stack, role_values, target))
+    reachable = {port.number for port in wanted if port.is_of_program and not is_loopback(port.bind)}
+    backends = len(target.groups.get("backends", []))
+    reachable |= open_ports.reachable(stack, role_values, target.own_groups, backends)
     return Wanted(
         host=target.host,
         env=str(stack["stack_env"] or ""),
         groups=target.own_groups,
-        ports=tuple(ports(stack, role_values, target)),
+        ports=wanted,
+        reachable=tuple(sorted(reachable)),
+        others=tuple(str(address) for host, address in target.addresses.items() if host != target.host),
         home=str(stack["stack_home"] or ""),
         apps=len(apps),
         vendor_version=str(stack["stack_rabbitmq_vendor_version"] or "")

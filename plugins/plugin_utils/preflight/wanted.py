@@ -30,6 +30,9 @@ class Wanted:
     processes: int = 0
     # Bytes of the release that `deploy` brings without the playbook.
     releases: int = 0
+    # The ports that listen beyond loopback, and for firewalld the addresses of the stack's other hosts.
+    reachable: tuple[int, ...] = ()
+    others: tuple[str, ...] = ()
     # Brokers in containers.
     nodes: int = 1
     # The Erlang cookie of a cluster; "" when there is none to compare.

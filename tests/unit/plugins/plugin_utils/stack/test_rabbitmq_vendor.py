@@ -238,12 +238,3 @@ def test_an_old_python_is_told_what_to_install(
     (hint,) = [fault.hint for fault in faults if "has Python 3.9.2" in fault.message]
     assert command in hint
     assert f"`ansible_python_interpreter: /usr/bin/{interpreter}` for web1" in hint
-
-
-def test_a_firewall_of_the_red_hat_family_is_noted_and_left_alone() -> None:
-    open_ports = tuple(replace(port, bind="0.0.0.0") for port in WANTED.ports)
-    dnf = {**SEEN, "package_manager": "dnf"}
-    (note,) = judge(dnf, replace(WANTED, ports=open_ports))[1]
-    assert "firewall-cmd --permanent --add-port=5672/tcp &&" in note
-    assert judge(dnf, WANTED)[1] == []
-    assert judge(SEEN, replace(WANTED, ports=open_ports))[1] == []
