@@ -98,6 +98,7 @@ def test_a_backend_that_the_deployment_has_replaced_stays_replaced(tmp_path, url
     ("more", "results"),
     [
         ({}, "settings"),
+        ({"conf.py": "# Celery has no result backend: none\n# result_backend = 'rpc://'\n"}, "settings"),
         ({"views.py": "def order(request):\n    return send.delay(request.GET.get('id')).id\n"}, "settings"),
         ({"login.py": "login(user, backend='ldap')\n", "README.md": "no result_backend"}, "settings"),
         ({"jobs/base.py": 'from celery import Celery\napp = Celery("jobs", backend="redis://")\n'}, None),
