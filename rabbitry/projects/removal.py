@@ -150,7 +150,7 @@ def _run_without(environment: Environment, copy: Path, aside: Path, *, is_last: 
         raise
     aside.unlink(missing_ok=True)
     environment.mark_described()
-    (environment.state / last_up.NAME).unlink(missing_ok=True)
+    last_up.forget(environment)
 
 
 def _delete_in_servers(environment: Environment, stack: Stack, own: Owner) -> dict[Part, str]:

@@ -41,9 +41,14 @@ def recorded(environment: Environment, check: bool = False) -> Iterator[Callable
         raise
     else:
         if not check:
-            (environment.state / NAME).unlink(missing_ok=True)
+            forget(environment)
     finally:
         mark.close()
+
+
+def forget(environment: Environment) -> None:
+    """Remove the record of a failed `up`, once the stack is as the inventory describes it."""
+    (environment.state / NAME).unlink(missing_ok=True)
 
 
 def _write(environment: Environment, faults: Sequence[Fault], *, ended: bool = True) -> None:

@@ -133,7 +133,7 @@ EXCEPTIONS = {
         rabbitry/stack/at_work.py marked
         rabbitry/stack/default_logins.py write_variable
         rabbitry/stack/dev_lock.py held
-        rabbitry/stack/last_up.py recorded
+        rabbitry/stack/last_up.py forget
         rabbitry/stack/secrets.py forget
         rabbitry/stack/unfinished.py forget
     """,

@@ -16,12 +16,14 @@ from rabbitry.ansible.current_model import current
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.ask import host_states
 from rabbitry.smoke.proof import prove
-from rabbitry.stack import contents
+from rabbitry.stack import contents, last_up
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
 
 NOTE = "rebuild.json"
+# Seconds for the workers to empty the queues.
+WAIT = 300
 
 
 @dataclass(frozen=True)
@@ -65,7 +67,7 @@ def rebuild(
     leave: bool = False,
     without_export: bool = False,
     definitions: str = "",
-    wait: int = 300,
+    wait: int = WAIT,
 ) -> None:
     """Set up all brokers with new data if the user agrees.
 
@@ -90,7 +92,10 @@ def rebuild(
     exports = not (without_export or given)
     _show(environment, stack, interrupted, leave=leave, exports=exports)
     if not yes and not report.confirm("Build RabbitMQ anew?"):
-        raise StackError("nothing was done", "./inv rebuild --yes")
+        options = {"--leave": leave, "--without-export": without_export}
+        options |= {f"--definitions {shlex.quote(definitions)}": bool(given), f"--wait {wait}": wait != WAIT}
+        typed = "".join(f" {option}" for option, is_given in options.items() if is_given)
+        raise StackError("nothing was done", f"./inv rebuild{typed} --yes")
     begun = interrupted or InterruptedRebuild(time.strftime("%Y%m%d-%H%M%S"))
     begun = replace(begun, export=given) if given else begun
     begun.write(note)
@@ -115,6 +120,8 @@ def rebuild(
             left = Fault(f"the rebuild of {begun.stamp} is not finished", "./inv rebuild")
             raise StackError.of([*error.faults, left], error.exit_code) from error
     note.unlink(missing_ok=True)
+    # It has done all that `up` does.
+    last_up.forget(environment)
     _tell(stack, begun)
     report.warnings(run.notes)
 
