@@ -5,8 +5,6 @@
 - `pins`: the releases that Rabbitry chooses itself, and the last day on which their makers publish fixes.
 - `erlang`, newest first: the oldest Erlang that a release of RabbitMQ runs on, and the first that it does not
   run on, as RabbitMQ's page docs/which-erlang has them.
-- `opens`: the oldest releases of other series whose data a series of RabbitMQ opens, as docs/upgrade has it;
-  that of 4.4 by the feature flags that its source requires.
 """
 
 from __future__ import annotations

@@ -12,6 +12,7 @@ from typing import Any
 
 import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FOLDER, Entry, Problem
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.upgrades import OPENS
 
 from rabbitry import report
 from rabbitry.contributing import (
@@ -117,7 +118,7 @@ def releases(table: Mapping[str, Any]) -> str:
         f"| {pin['what']} | {pin['release']} | {pin['ends']} | {pin.get('kept', '')} |\n"
         for pin in table["pins"]
     ]
-    opens = [f"| {series} | {', '.join(older)} |\n" for series, older in table["opens"].items()]
+    opens = [f"| {series} | {', '.join(older)} |\n" for series, older in OPENS.items()]
     return (
         f"# Supported versions\n\n<!-- Written by `./inv render` from {TABLE}; edit that. -->\n\n"
         "`up` accepts unlisted versions, with a note for an operating system, RabbitMQ or Redis. "

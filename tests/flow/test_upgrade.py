@@ -1,8 +1,9 @@
-"""From Debian 12's RabbitMQ to Debian 13's, which cannot open its data: refused, and built anew."""
+"""From Debian 12's RabbitMQ to Debian 13's, which cannot open its data: kept back, and built anew."""
 
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator
 
 import pytest
@@ -25,9 +26,8 @@ from tests.support.upgrading import (
 
 pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
 
-UPGRADE = (
-    "DEBIAN_FRONTEND=noninteractive apt-get -q -y -oDpkg::Options::=--force-confold install rabbitmq-server"
-)
+INSTALL = "DEBIAN_FRONTEND=noninteractive apt-get -q -y -oDpkg::Options::=--force-confold install"
+PINS = "/etc/apt/preferences.d/rabbitry-series"
 MESSAGE = {"properties": {"delivery_mode": 2}, "routing_key": "letters", "payload": "x"}
 
 
@@ -56,13 +56,31 @@ def whole() -> Iterator[Checkout]:
     yield from up("upgrade")
 
 
-def test_up_refuses_the_release_that_is_to_come_and_names_the_way(whole: Checkout) -> None:
+def test_apt_keeps_the_release_back_and_status_names_the_way(whole: Checkout) -> None:
+    planned = whole.host.run("apt-get --simulate full-upgrade").out
+    assert "Inst redis-server " in planned and not re.search(r"(?m)^(Inst|Remv) (rabbitmq|erlang)", planned)
+    said = whole.inv("status", check=False).text
+    assert f"apt offers RabbitMQ {NEW}, which cannot open" in said and "apt keeps it back" in said
+    assert "hint: ./inv rebuild " in said
+
+
+def test_up_refuses_to_upgrade_to_it(whole: Checkout) -> None:
     before = pids(whole.host)
-    refused = whole.inv("up", check=False, seconds=200)
+    refused = whole.inv("up", "--upgrade", check=False, seconds=200)
     assert refused.rc == 1
     assert f"RabbitMQ {NEW}" in refused.text and "4.0 opens that of 3.13" in refused.text
     assert "hint: ./inv rebuild " in refused.text
     assert (version(whole.host), pids(whole.host)) == (OLD, before)
+
+
+def test_tasks_wait_while_the_new_python_is_named_and_up_runs_them(whole: Checkout) -> None:
+    whole.host.run("systemctl stop stack-worker-default")
+    number = application.send(whole.host, "sample.tasks.add", 20, 22)
+    whole.host.run(f"{INSTALL} python3 python3-venv && systemctl start stack-worker-default", seconds=600)
+    said = whole.inv("doctor", check=False, seconds=400).text
+    assert "was built for Python 3.11, and the host now has Python 3.13" in said and "wrong_app" not in said
+    whole.inv("up", seconds=600)
+    assert (application.result(whole.host, number), version(whole.host)) == (42, OLD)
 
 
 def test_what_is_left_in_a_queue_stops_it_and_the_stack_runs_on(whole: Checkout) -> None:
@@ -82,6 +100,7 @@ def test_the_broker_is_built_anew_with_what_nobody_declared(whole: Checkout) -> 
     said = whole.inv("rebuild", "--yes", seconds=900)
     assert [application.result(whole.host, one) for one in numbers] == list(range(1, 6))
     is_back(whole.host, said.text)
+    assert "4\\.0" in whole.host.read(PINS)
     assert not whole.host.exists(f"{CLONE}/.state/local/rebuild.json")
 
 
@@ -107,7 +126,7 @@ def late(whole: Checkout) -> Iterator[Checkout]:
 
 def test_a_release_that_cannot_start_is_named_with_what_is_lost(late: Checkout) -> None:
     # The package's own script fails: its service does not start.
-    late.host.run(UPGRADE, seconds=600, check=False)
+    late.host.run(f"rm {PINS} && {INSTALL} rabbitmq-server", seconds=600, check=False)
     assert version(late.host) == NEW
     refused = late.inv("up", check=False, seconds=200)
     assert refused.rc == 1 and "cannot open the data of 3.10.8" in refused.text
@@ -119,7 +138,10 @@ def test_a_release_that_cannot_start_is_named_with_what_is_lost(late: Checkout) 
 
 
 def test_what_is_declared_comes_back_without_an_export(late: Checkout) -> None:
+    asked = late.inv("rebuild", "--without-export", check=False)
+    assert "hint: ./inv rebuild --without-export --yes" in asked.text
     late.inv("rebuild", "--yes", "--without-export", seconds=900)
+    assert "rebuild" not in late.inv("status").text
     assert "visitor" not in late.host.run("rabbitmqctl -q list_users").out
     assert late.host.run("ls -d /var/lib/rabbitmq/mnesia.*/rabbit@localhost").out
     is_proven(late.host, late.inv, late.changed)

@@ -31,13 +31,13 @@ from ..health.server_sections import NO_BROKER, BrokerAnswer, has_queues
 from ..host import ports, processes
 from ..layout import HERE
 from ..ledger import Entry
-from ..model import WATCHER, Endpoint, FlowerEndpoint
+from ..model import BROKER, WATCHER, Endpoint, FlowerEndpoint
 from ..outcomes.summary import Reader
 from ..releases.history import History, HistoryAnswer, Release
 from ..services import out_of_service, supervisor
 from ..services.readiness import hanging
 from ..virtualenv import requirements
-from . import attempts, flow, queue_history, rabbitmq, redis, tasks
+from . import attempts, flow, host_memory, queue_history, rabbitmq, redis, tasks, upgrades
 from .question import Depth, Question
 from .rabbitmq_figures import TIMEOUT
 
@@ -149,6 +149,19 @@ def servers(
         "backup": listing.uncopied_backup(BACKUP_SETTINGS) if question.runs(BACKUP) else None,
         "time": time.time(),
         "ticks": redis.ticks(question) if speaks else {},
+        **_machine(question, states),
+    }
+
+
+def _machine(question: Question, states: Mapping[str, ServiceState]) -> Status:
+    """Collect the host's memory and what an upgrade of its system brings, if the stack runs right on it."""
+    if question.docker or question.stack.found:
+        return {}
+    apps = [own.app for own in question.per_app() if own.services]
+    return {
+        "memory": host_memory.collect(states),
+        "offered_broker": upgrades.offered_broker() if question.runs(BROKER) else None,
+        "new_python": {app.name: upgrades.new_python(Path(app.home)) for app in apps},
     }
 
 

@@ -25,6 +25,10 @@ LARGE_QUEUE = 1000
 LITTLE_DISK = 2
 # Redis, or the queue of dead letters, is nearly full at this share of its limit.
 NEARLY_FULL = 0.9
+# A host is short of memory when less than this share is left, and less than these bytes.
+LITTLE_MEMORY, ENOUGH_MEMORY = 0.15, 512 * 2**20
+# Seconds for which a kill by the kernel is a finding.
+RECENT_KILL = 3600.0
 
 # An entry of the schedule with so many seconds between its runs has a finding after a single failure.
 RARE_ENTRY = 290.0
@@ -38,3 +42,8 @@ INTERNAL_QUEUES = ("celery_delayed_", "rabbitry.")
 def dead_letter_bytes(limit: int) -> int:
     """The size limit in bytes of a dead-letter queue that may hold `limit` messages; at least 1 GiB."""
     return max(2**30, limit * 10 * 2**10)
+
+
+def is_short_of_memory(available: int, total: int) -> bool:
+    """Whether a host with `total` bytes of memory has too few `available`."""
+    return available < min(LITTLE_MEMORY * total, ENOUGH_MEMORY)

@@ -163,6 +163,44 @@ class FlowRecord(TypedDict, total=False):
     """{what could not be looked at: why}."""
 
 
+class Kill(TypedDict):
+    """A SIGKILL for a process of a service; `is_sure` if it is known to have come from the kernel."""
+
+    service: str
+    time: float
+    is_sure: bool
+
+
+class HostMemory(TypedDict, total=False):
+    """A host's memory in bytes; `available` includes caches and free swap."""
+
+    total: int
+    available: int
+    users: dict[str, int]
+    """By service or name of a process, the largest first; only while memory is short."""
+    kills: int
+    """How many processes the kernel has killed since the boot."""
+    are_kills_own: bool
+    """False in a container that sees only the count of the whole machine."""
+    killed: list[Kill]
+
+
+class OfferedBroker(TypedDict):
+    """The versions of the installed RabbitMQ and of another series; `is_held` if apt would not install it."""
+
+    installed: str
+    offered: str
+    is_held: bool
+
+
+class NewPython(TypedDict):
+    """The series that a virtualenv was `built` for, and that it links to `now`; "" if its Python is gone."""
+
+    built: str
+    now: str
+    is_ours: bool
+
+
 class Status(TypedDict, total=False):
     """What `status` and the watcher collect on a host: its services' states and the servers' figures. As the
     section `servers` of `doctor` it has only the keys up to `ticks`.
@@ -187,6 +225,10 @@ class Status(TypedDict, total=False):
     maintenance: Mapping[str, Mapping[str, object]]
     """{host: the fields of its `Absence`}."""
     backup: Untaken | None
+    memory: HostMemory
+    offered_broker: OfferedBroker | None
+    new_python: dict[str, NewPython | None]
+    """By application."""
     ticks: dict[str, list[Tick]]
     """By application."""
     host: str
@@ -312,7 +354,11 @@ NO_FLOW: FlowRecord = {
 NO_STATUS: Status = {
     "time": 0.0, "broker": None, "backend": None, "flower": {}, "idle": {}, "queue_history": {}, "work": {},
     "in_use": {}, "maintenance": {}, "backup": None, "ticks": {}, "host": "", "services": {}, "versions": {},
-    "releases": {}, "run": {}, "gone": {}, "silent_for": 0, "flow": {}, "attempts": {},
+    "releases": {}, "run": {}, "gone": {}, "silent_for": 0, "flow": {}, "attempts": {}, "memory": {},
+    "offered_broker": None, "new_python": {},
+}  # fmt: skip
+NO_MEMORY: HostMemory = {
+    "total": 0, "available": 0, "users": {}, "kills": 0, "are_kills_own": False, "killed": [],
 }  # fmt: skip
 NO_SYSTEM: System = {
     "clock": 0.0, "overcommit": "", "disks": [], "selinux": {"enforcing": False, "denials": []}, "flower": {},

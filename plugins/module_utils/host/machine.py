@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import platform
+import re
 import shlex
 import socket
 import subprocess
@@ -16,6 +17,10 @@ from ..waiting import in_time
 CONTAINER_MARKS = {".dockerenv": "docker", "run/.containerenv": "podman"}
 # A cgroup without a limit has a number near 2**63 in its file.
 NO_LIMIT = 1 << 60
+# What counts as used in a cgroup, though the kernel takes it back when a process needs memory.
+CACHES = ("active_file", "inactive_file", "slab_reclaimable")
+# A line with a name, and a number at its end.
+FIGURE = re.compile(r"^(\w+):?[ \t](?:.*[ \t])?(\d+)( kB)?$", re.MULTILINE)
 
 
 class _OfLinux(TypedDict, total=False):
@@ -147,20 +152,25 @@ def memory(root: Path) -> Memory:
             ["/usr/sbin/sysctl", "-n", "hw.memsize"], capture_output=True, text=True, check=True, timeout=5
         )
         return {"total": int(answer.stdout), "available": int(answer.stdout)}
-    kibibytes = {}
-    for line in (root / "proc/meminfo").read_text(encoding="ascii").splitlines():
-        name, _, value = line.partition(":")
-        kibibytes[name] = int(value.split()[0])
-    total = kibibytes["MemTotal"] * 1024
-    available = kibibytes.get("MemAvailable", kibibytes["MemFree"]) * 1024
+    sizes = figures(root / "proc/meminfo")
+    total, available = sizes["MemTotal"], sizes.get("MemAvailable", sizes.get("MemFree", 0))
     limit, used = cgroup_memory(root)
     if limit is None:
         return {"total": total, "available": available}
     return {"total": min(total, limit), "available": max(0, min(available, limit - used))}
 
 
+def figures(path: Path) -> dict[str, int]:
+    """{name: number} of a file of the kernel such as /proc/meminfo, with sizes in bytes; {} if unreadable."""
+    try:
+        text = path.read_text(encoding="ascii", errors="replace")
+    except OSError:
+        return {}
+    return {name: int(number) * (1024 if unit else 1) for name, number, unit in FIGURE.findall(text)}
+
+
 def cgroup_memory(root: Path) -> tuple[int | None, int]:
-    """(memory limit, used memory) of the container in bytes; (None, 0) without a limit."""
+    """(memory limit, memory used except by caches) of the container in bytes; (None, 0) without a limit."""
     base = root / "sys/fs/cgroup"
     pairs = (
         ("memory.max", "memory.current"),
@@ -173,7 +183,9 @@ def cgroup_memory(root: Path) -> tuple[int | None, int]:
         except OSError:
             continue
         if limit.isdigit() and int(limit) < NO_LIMIT:
-            return int(limit), int(used)
+            stat = figures((base / limit_name).with_name("memory.stat"))
+            caches = sum(stat.get(f"total_{name}", stat.get(name, 0)) for name in CACHES)
+            return int(limit), max(0, int(used) - caches)
     return None, 0
 
 

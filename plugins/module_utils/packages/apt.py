@@ -8,7 +8,7 @@ from pathlib import Path
 
 from ..current_run import WAITING
 from ..host import downloads
-from . import apt_locks, errors, pins
+from . import apt_locks, errors, pins, series_pins
 from .base_manager import NO_LOG
 from .dpkg import Dpkg
 from .errors import PackageError, quoted
@@ -129,7 +129,8 @@ class Apt(Dpkg):
                 "-oDir::Cache::srcpkgcache=",
             )
         self.update("-oAPT::Update::Error-Mode=any", *options)
-        return dict(CANDIDATE.findall(self._run("apt-cache", *options, "policy", *names)[1]))
+        with series_pins.lifted() as lifted:
+            return dict(CANDIDATE.findall(self._run("apt-cache", *options, *lifted, "policy", *names)[1]))
 
     def install(self, names: Sequence[str], sources: Sequence[Path] = (), *options: str) -> None:
         """Install packages (`name` or `name=version`) and their dependencies, without recommended packages.
@@ -143,10 +144,13 @@ class Apt(Dpkg):
         for source in sources:
             if source.suffix == ".sources":
                 self.refresh(source)
+        # Another release of RabbitMQ needs its own Erlang.
+        names_release = any(name.startswith(series_pins.PINNED) and "=" in name for name in names)
         while True:
-            done, said = self._change(
-                "install", "--no-install-recommends", *options, *(self._exact(name) for name in names)
-            )
+            with series_pins.lifted(names_release) as lifted:
+                done, said = self._change(
+                    "install", "--no-install-recommends", *options, *lifted, *map(self._exact, names)
+                )
             if done:
                 return
             if STALE.search(said) and not is_updated:

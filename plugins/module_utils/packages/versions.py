@@ -9,6 +9,7 @@ from pathlib import Path
 
 from .. import programs
 from ..layout import HERE, is_darwin
+from . import series_pins
 from .brew import Cellar
 from .dpkg import Dpkg
 from .rpm import Rpm
@@ -72,10 +73,11 @@ def upgrades(root: Path, installed: dict[str, str]) -> dict[str, str]:
     return preferred([package for package in WATCHED if package in installed])
 
 
-def preferred(names: list[str]) -> dict[str, str]:
+def preferred(names: list[str], *, with_series_pins: bool = False) -> dict[str, str]:
     """{name: version} that apt would install, by `apt-cache policy`; {} without apt."""
     try:
-        said = programs.run(["apt-cache", "policy", *names], 20, env=programs.SYSTEM).stdout
+        with series_pins.lifted(not with_series_pins) as options:
+            said = programs.run(["apt-cache", *options, "policy", *names], 20, env=programs.SYSTEM).stdout
     except (OSError, subprocess.SubprocessError):
         return {}
     return dict(CANDIDATE.findall(said))

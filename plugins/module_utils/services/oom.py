@@ -37,3 +37,8 @@ def has_memory_controller(groups: Path = Path("/sys/fs/cgroup")) -> bool:
         return "memory" in (groups / "cgroup.controllers").read_text(encoding="ascii").split()
     except OSError:  # version 1
         return os.access(groups / "memory/memory.limit_in_bytes", os.W_OK)
+
+
+def tells_of_kills(groups: Path = Path("/sys/fs/cgroup")) -> bool:
+    """Whether systemd learns that the kernel has killed a process, which takes control groups version 2."""
+    return (groups / "cgroup.controllers").exists() and has_memory_controller(groups)

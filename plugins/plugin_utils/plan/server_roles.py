@@ -16,6 +16,7 @@ from ..sizes import size
 from ..stack import apps as applications
 from ..stack import broker_image, cluster_nodes
 from ..stack import rabbitmq_entries as entries
+from ..stack.rabbitmq_releases import series_pins
 from .accounts import Accounts
 from .containers import in_directory
 from .servers import BACKEND_CONTAINER, Servers
@@ -54,6 +55,7 @@ class Rabbitmq:
     operator_policies: Sequence[Definition]
     parameters: Sequence[Definition]
     newer_packages: list[str]
+    series_pins: str
 
 
 def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbitmq:
@@ -105,6 +107,7 @@ def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbi
         operator_policies=with_vhost(decisions.stack_operator_policies),
         parameters=with_vhost(decisions.stack_parameters),
         newer_packages=_newer(servers, "rabbitmq"),
+        series_pins=_series_pins(servers),
     )
 
 
@@ -127,6 +130,19 @@ def _own_users(servers: Servers, vhosts: Sequence[Definition]) -> list[Definitio
     ]
 
 
+def _packaged_release(servers: Servers) -> str | None:
+    """The RabbitMQ that the host has from its system after this run; None if the host was not asked."""
+    newer = dict(map(pins.split, _newer(servers, "rabbitmq")))
+    return newer.get("rabbitmq-server", servers.inputs.host.broker_release)
+
+
+def _series_pins(servers: Servers) -> str:
+    """The pins that keep the system's RabbitMQ in its series; the vendor's packages have their own."""
+    is_systems = servers.decisions.stack_rabbitmq_source != "vendor"
+    release = _packaged_release(servers) if is_systems else ""
+    return "" if servers.is_contained else series_pins(release or "")
+
+
 def _deprecated_features(servers: Servers) -> list[str]:
     """The features of Celery before 5.7, which RabbitMQ 4.3 and newer permit only if they are told to.
 
@@ -134,8 +150,7 @@ def _deprecated_features(servers: Servers) -> list[str]:
     time, and the change would restart the broker. A release that is not known yet is taken to be a new one.
     """
     host, decisions = servers.inputs.host, servers.decisions
-    newer = dict(map(pins.split, _newer(servers, "rabbitmq")))
-    release = newer.get("rabbitmq-server", host.broker_release)
+    release = _packaged_release(servers)
     if servers.is_contained:
         release = broker_image.release(broker_image.choose_image(host.broker_image))
     elif decisions.stack_rabbitmq_source == "vendor":

@@ -148,6 +148,7 @@ rabbitmq_guest_only_on_loopback: "{{ rabbitry_plan.rabbitmq.guest_only_on_loopba
 rabbitmq_reach: "{{ rabbitry_plan.rabbitmq.reach }}"
 rabbitmq_ctl: "{{ rabbitry_plan.rabbitmq.ctl }}"
 rabbitmq_ledger_dir: "{{ rabbitry_plan.rabbitmq.ledger_dir }}"
+rabbitmq_series_pins: "{{ rabbitry_plan.rabbitmq.series_pins }}"
 redis_package: "{{ stack_redis_package }}"
 redis_newer_packages: "{{ rabbitry_plan.redis.newer_packages }}"
 redis_bind: "{{ rabbitry_plan.redis.bind }}"

@@ -8,9 +8,9 @@ from ...module_utils.packages import pins
 from ...module_utils.packages.upgrades import ROLES
 from ...module_utils.probe.answer import NO_PACKAGE, Cookie, HostFacts
 from ...module_utils.rabbitmq.erlang_cookie import refusal
+from ...module_utils.rabbitmq.upgrades import upgrade_refusal
 from ...module_utils.version import numbers
 from ..fault import Fault
-from ..stack.rabbitmq_releases import upgrade_refusal
 from ..supported import REFUSED, support
 from .derivatives import base_distribution
 
@@ -69,20 +69,10 @@ def judge_broker(
         yield Fault(f"{what}: {row['note']}", hint)
         return
     before = seen["recorded"].get(SERVER, "")
-    if not rebuilds and before and seen["data"].get("rabbitmq"):
-        yield from _data_faults(host, before, installed, version, "" if vendor_version else candidate)
-
-
-def _data_faults(host: str, before: str, installed: str, version: str, candidate: str) -> Iterator[Fault]:
-    """Yield a fault when the RabbitMQ release that is or would be installed cannot open the data written by
-    the release `before`.
-    """
-    if refusal := upgrade_refusal(before, version):
+    # What the sources only offer is no fault: apt keeps it back, and `status` names it.
+    if not rebuilds and seen["data"].get("rabbitmq") and (refused := upgrade_refusal(before, version)):
         is_same_release = numbers(installed) == numbers(before)
-        yield Fault(f"host {host}: {refusal}", REBUILD if is_same_release else REBUILD_WITHOUT_EXPORT)
-    elif installed and candidate and (refusal := upgrade_refusal(before, candidate)):
-        reason = "and the package sources of the host have that one instead of the installed one"
-        yield Fault(f"host {host}: {refusal}, {reason}", REBUILD)
+        yield Fault(f"host {host}: {refused}", REBUILD if is_same_release else REBUILD_WITHOUT_EXPORT)
 
 
 def newer_packages(seen: HostFacts, vendor_version: str) -> list[dict[str, str]]:

@@ -1,11 +1,17 @@
-"""Which Erlang versions a RabbitMQ release runs on, and from which releases it can be upgraded."""
+"""Which Erlang versions a RabbitMQ release runs on, and the pins by which apt keeps both."""
 
 from __future__ import annotations
 
+from ...module_utils.rabbitmq.upgrades import NEWEST
 from ...module_utils.version import Version, numbers
 from ..supported import TABLE
 
-NEWEST = max(TABLE["opens"], key=numbers)
+PINS_HEADER = (
+    "# Written by Rabbitry. Another series of RabbitMQ may not open the data of the installed one.\n"
+    "# `rabbitry rebuild` and `rabbitry up --upgrade` move RabbitMQ and its Erlang on.\n"
+)
+# Above the 990 of apt's default release, and below the 1000 from which apt downgrades.
+PRIORITY = 995
 
 
 def erlang_range(version: str) -> tuple[str, str] | None:
@@ -42,26 +48,19 @@ def _newest_of_series(erlang: str, like: Version) -> Version:
     return release + (9999,) * (len(like) - len(release))
 
 
-def upgrade_refusal(before: str, after: str) -> str:
-    """Why release `after` cannot open the data of release `before`; "" when it can, or that is unknown.
+def series_pins(version: str) -> str:
+    """The text of apt's preferences for the series of this RabbitMQ, and for each Erlang that it runs on.
 
-    Within a series only a downgrade is refused. A series that is newer than the table is assumed to open the
-    data of the newest series in the table.
+    Without a `version` it pins nothing.
     """
-    old, new = numbers(before), numbers(after)
-    if not old or not new:
-        return ""
-    if new < old:
-        return f"RabbitMQ {after} is older than {before}, whose data is there: RabbitMQ does not support that"
-    series = ".".join(map(str, new[:2]))
-    newest = numbers(NEWEST)
-    opened = TABLE["opens"].get(series, [NEWEST] if new[:2] > newest else [])
-    if new[:2] == old[:2] or old[:2] > newest or any(_opens(step, old) for step in opened):
-        return ""
-    opens = f"{series} opens that of {' or '.join(opened) or 'no other'}"
-    return f"RabbitMQ {after} cannot open the data of {before} that is there: {opens}"
-
-
-def _opens(oldest: str, old: Version) -> bool:
-    """Whether release `old` has the same series as `oldest` and is not older."""
-    return numbers(oldest)[:2] == old[:2] and numbers(oldest) <= old
+    if len(release := numbers(version)) < 2:
+        return PINS_HEADER
+    patterns = {"rabbitmq-server": rf"{release[0]}\.{release[1]}"}
+    if allowed := erlang_range(version):
+        oldest, beyond = map(numbers, allowed)
+        majors = range(oldest[0], beyond[0] + any(beyond[1:]))
+        patterns["erlang erlang-*"] = f"({'|'.join(map(str, majors))})"
+    return PINS_HEADER + "".join(
+        f"\nPackage: {names}\nPin: version /^([0-9]+:)?{pattern}[-+~.]/\nPin-Priority: {PRIORITY}\n"
+        for names, pattern in patterns.items()
+    )

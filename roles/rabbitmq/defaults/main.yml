@@ -194,6 +194,9 @@ rabbitmq_ledger_dir: ""
 # started.
 rabbitmq_wait: true
 
+# Text of apt's preferences that keep RabbitMQ and Erlang in their series; empty writes no such file.
+rabbitmq_series_pins: ""
+
 # Suffix that tasks/move_data_aside.yml appends to the name of the data directory.
 rabbitmq_aside: ""
 

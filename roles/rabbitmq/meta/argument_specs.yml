@@ -352,6 +352,10 @@ argument_specs:
           just started.
         type: bool
         default: true
+      rabbitmq_series_pins:
+        description: Internal. Text of apt's preferences that keep RabbitMQ and Erlang in their series; empty writes no such file.
+        type: str
+        default: ""
       rabbitmq_aside:
         description: Internal. Suffix that tasks/move_data_aside.yml appends to the name of the data directory.
         type: str

@@ -24,7 +24,8 @@
       directories: "{{ __rabbitmq_brought }}"
       files: >-
         {{ __rabbitmq_files + (__rabbitmq_node_tls_files if __rabbitmq_between_nodes else [])
-          + ([__rabbitmq_needrestart] if __rabbitmq_defers_restarts else []) }}
+          + ([__rabbitmq_needrestart] if __rabbitmq_defers_restarts else [])
+          + __rabbitmq_pin_files | default([]) | selectattr('content') | list }}
       absent: "{{ [__rabbitmq_needrestart.path] if ansible_facts.os_family == 'Debian' and not __rabbitmq_defers_restarts else [] }}"
       secret_files: "{{ [__rabbitmq_document] + __rabbitmq_cookie_files + __rabbitmq_certificate_files }}"
       links: "{{ __rabbitmq_masks }}"

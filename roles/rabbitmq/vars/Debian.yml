@@ -26,3 +26,5 @@ __rabbitmq_unit: rabbitmq-server.service
 __rabbitmq_server: /usr/lib/rabbitmq/bin/rabbitmq-server
 __rabbitmq_epmd: /usr/bin/epmd
 __rabbitmq_ctl: /usr/sbin/rabbitmqctl
+__rabbitmq_pin_files:
+  - {path: /etc/apt/preferences.d/rabbitry-series, content: "{{ rabbitmq_series_pins }}", mode: "0644", user: root, group: root}

@@ -37,6 +37,18 @@ def wrong_app(stack: Stack, evidence: Evidence) -> Finding | None:
     return not_checked(f"the application `{stack.app.module}`", reason, command) if reason else None
 
 
+def new_python(stack: Stack, evidence: Evidence) -> Finding | None:
+    """The Python that the application's virtualenv was built with is gone, or is another series now."""
+    python = evidence.status["new_python"].get(stack.app.name)
+    if not python:
+        return None
+    now = f"and the host now has Python {python['now']}" if python["now"] else "which is gone"
+    wrong = f"the virtualenv of `{stack.app.module}` was built for Python {python['built']}, {now}"
+    if python["is_ours"]:
+        return Finding(wrong, command="./inv up", by_hand=True)
+    return Finding(wrong, command="./inv up   # after you have built `stack_app_venv` again", by_hand=True)
+
+
 def shadow_module(stack: Stack, evidence: Evidence) -> Finding | None:
     """A file of the application has the name of a package that it needs, and is imported instead of it."""
     shadows = evidence.app["shadows"]

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 
 from ...model import BROKER, Stack
+from ...rabbitmq.upgrades import upgrade_refusal
+from ...version import numbers
 from ..evidence import Evidence
 from ..finding import Finding
 from ..limits import LONG, NEVER, STALLED
@@ -196,6 +198,20 @@ def feature_flags(stack: Stack, evidence: Evidence) -> Finding | None:
     return cannot_start(evidence, pattern, wrong) or cannot_start(
         evidence, r"disabled_(?:required|mandatory)_feature_flag,\s*'?([\w.]+)", wrong
     )
+
+
+def new_series(stack: Stack, evidence: Evidence) -> Finding | None:
+    """apt offers another series of RabbitMQ, as it does once the host has the sources of a newer system."""
+    broker = evidence.status["offered_broker"]
+    if not broker:
+        return None
+    old, new = (".".join(map(str, numbers(version))) for version in (broker["installed"], broker["offered"]))
+    wrong, command = f"apt offers RabbitMQ {new} in place of {old}", "./inv up --upgrade"
+    if upgrade_refusal(old, new):
+        wrong = f"apt offers RabbitMQ {new}, which cannot open the data of the installed {old}"
+        command = "./inv rebuild   # the steps are in docs/upgrading.md"
+    line = "apt keeps it back" if broker["is_held"] else "an upgrade of the host's packages would install it"
+    return Finding(wrong, (line,), own=True, harmless=True, command=command, by_hand=True)
 
 
 def erlang_incompatible(stack: Stack, evidence: Evidence) -> Finding | None:

@@ -11,6 +11,7 @@ from ..evidence import Evidence
 from ..finding import Finding
 from ..limits import LONG, NEVER, STALLED
 from ..sections import Process
+from .host_memory import is_kill, kill_count
 
 SENTINEL = "redis-sentinel"
 # States of a process that was stopped by a signal or by a debugger.
@@ -37,6 +38,8 @@ def down(evidence: Evidence, service: str, *log_lines: str) -> Finding | None:
         return None
     state = evidence.services[service]
     reason = f": {state['reason']}" if state["reason"] else ""
+    if is_kill(reason):
+        log_lines += (kill_count(evidence),)
     if evidence.crashes(service):
         wrong = f"{service} is crashing{reason} (started again {state['restarts']} times)"
         return Finding(wrong, log_lines, service=service)

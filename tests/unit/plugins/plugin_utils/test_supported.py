@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.upgrades import OPENS
 from ansible_collections.rabbitry.stack.plugins.module_utils.version import numbers
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import (
     EXPECTED,
@@ -49,4 +50,4 @@ def test_rows_are_in_order_and_a_refusal_has_its_reason(name: str) -> None:
 def test_the_newest_series_of_rabbitmq_has_its_erlang() -> None:
     releases = [numbers(row["rabbitmq"]) for row in TABLE["erlang"]]
     assert releases == sorted(set(releases), reverse=True)
-    assert releases[0][:2] == max(numbers(series) for series in TABLE["opens"])
+    assert releases[0][:2] == max(numbers(series) for series in OPENS)

@@ -28,12 +28,9 @@ BROKER_OF_310 = {
 }
 
 
-def test_a_release_that_the_packages_are_about_to_bring_is_refused() -> None:
-    (fault,) = judge({**SEEN, **BROKER_OF_310}, WANTED)[0]
-    about = "4.0 opens that of 3.13, and the package sources of the host have that one instead of the"
-    assert about in fault.message
-    assert fault.hint.startswith("./inv rebuild   # keeps the old data aside")
-    assert judge({**SEEN, **BROKER_OF_310, "data": {"rabbitmq": False}}, WANTED) == ([], [])
+def test_a_release_that_the_sources_only_offer_does_not_hinder_up() -> None:
+    """After an upgrade of the system, only `up` brings back the workers that `rebuild` waits for."""
+    assert judge({**SEEN, **BROKER_OF_310}, WANTED) == ([], [])
 
 
 def test_a_vendors_release_that_cannot_open_the_data_names_the_way_too() -> None:

@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import pins
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.upgrades import upgrade_refusal
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import judge
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import rabbitmq_releases as releases
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import rabbitmq_vendor
@@ -103,7 +104,7 @@ def test_erlang_fits_the_broker(version: str, erlang: str, range_: str) -> None:
     ],
 )
 def test_a_release_opens_the_data_of_its_predecessors(before: str, after: str, reason: str) -> None:
-    found = releases.upgrade_refusal(before, after)
+    found = upgrade_refusal(before, after)
     assert reason in found and bool(found) is bool(reason)
 
 

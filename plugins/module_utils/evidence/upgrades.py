@@ -1,0 +1,55 @@
+"""Collects what an upgrade of the system brings: another series of RabbitMQ, and another Python."""
+
+from __future__ import annotations
+
+import os
+import re
+from contextlib import suppress
+from functools import lru_cache
+from pathlib import Path
+
+from ..health.sections import NewPython, OfferedBroker
+from ..packages import versions
+from ..packages.dpkg import Dpkg
+from ..packages.series_pins import FILE
+from ..version import numbers
+
+SERVER = versions.WATCHED[0]
+# What apt's choice depends on, below the root.
+DECIDING = (versions.LISTS, "var/lib/dpkg/status", FILE.parent.relative_to("/"))
+
+
+def offered_broker(root: Path = Path("/")) -> OfferedBroker | None:
+    """The RabbitMQ of another series that apt offers in place of the installed one; None if there is none."""
+    with suppress(OSError):
+        return _offered_broker(root, tuple((root / name).stat().st_mtime_ns for name in DECIDING))
+    return None
+
+
+@lru_cache(maxsize=1)
+def _offered_broker(root: Path, changed: tuple[int, ...]) -> OfferedBroker | None:
+    """The watcher asks apt again only when its files have `changed`."""
+    installed = Dpkg(root=root).installed()
+    offered = versions.upgrades(root, installed).get(SERVER, "")
+    if not offered or numbers(offered)[:2] <= (series := numbers(installed[SERVER])[:2]):
+        return None
+    chosen = versions.preferred([SERVER], with_series_pins=True).get(SERVER, "")
+    return {"installed": installed[SERVER], "offered": offered, "is_held": numbers(chosen)[:2] == series}
+
+
+def new_python(home: Path) -> NewPython | None:
+    """The two versions, if the virtualenv in an application's `home` links to another series of Python than
+    it was built for.
+    """
+    venv = home / "venv"
+    try:
+        text = (venv / "pyvenv.cfg").read_text(encoding="utf-8", errors="replace")
+    except OSError:
+        return None
+    built = re.search(r"^version(?:_info)? *= *(\d+\.\d+)", text, re.MULTILINE)
+    python = Path(os.path.realpath(venv / "bin/python"))
+    now = re.fullmatch(r"python(\d+\.\d+)t?", python.name) if python.exists() else None
+    if not built or (python.exists() and (not now or now[1] == built[1])):
+        return None
+    is_ours = venv.resolve().is_relative_to(home.resolve() / "venvs")
+    return {"built": built[1], "now": now[1] if now else "", "is_ours": is_ours}
