@@ -32,6 +32,8 @@ class Cluster:
     """The nodes' common state, and a record of what clients did."""
 
     def __init__(self):
+        self.version = "4.2.0"
+        self.is_prefetch_global = None  # in the last request for a prefetch
         self.down = set()
         self.refusing = set()  # exchanges with a queue on a node that is down
         self.queues = {}  # {name of a queue that is not durable: its node}
@@ -61,7 +63,7 @@ class Socket:
             0,
             spec.Connection.Start,
             "ooFSS",
-            [0, 9, {"product": "RabbitMQ", "version": "4.2.0"}, "PLAIN", "en_US"],
+            [0, 9, {"product": "RabbitMQ", "version": self.cluster.version}, "PLAIN", "en_US"],
         )
 
     def close(self):
@@ -94,7 +96,7 @@ class Socket:
             change = self.cluster.bindings.add if method == spec.Queue.Bind else self.cluster.bindings.discard
             change((queue, key))
         elif method == spec.Basic.Qos:
-            self.prefetch = loads("lB", payload, 4)[0][1]
+            _, self.prefetch, self.cluster.is_prefetch_global = loads("lBb", payload, 4)[0]
         if method in ANSWERS:
             self.send(channel, (method[0], method[1] + 1), *ANSWERS[method])
         elif method == spec.Connection.StartOk:

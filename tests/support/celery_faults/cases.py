@@ -32,6 +32,11 @@ FAULTS = {
     "command_queue": ("refused", "listens at q2"),
     "delayed_delivery": (["q1", "q2", "q3"], ["q2"]),
     "exact_bindings": ([["bulk.mails", "mails"], ["mails"]], [["bulk.mails"], ["mails"]]),
+    "missing_queues": (None, {"x-queue-type": "quorum"}),
+    "short_countdowns": ("refused", [0, 5]),
+    "retry_queue": (["default", "default"], ["math", "math"]),
+    "retry_headers": (["customer", "x-death", "x-first-death-queue"], ["customer"]),
+    "quorum_prefetch": (True, False),
     "shared_lock": (False, True),
 }
 CASES = {

@@ -215,6 +215,60 @@ def exact_bindings(cluster):
     return [reached("bulk.mails"), reached("mails")]
 
 
+def missing_queues(cluster):
+    """The arguments of a queue that an application with Celery's defaults only names."""
+    os.environ["RABBITRY_DEFAULTS"] = "celery"
+    return celery.Celery("shop").amqp.queues["mails"].queue_arguments
+
+
+def short_countdowns(cluster):
+    """The seconds for which the broker is to hold tasks with countdowns of half a second, and of five."""
+    app, keys = shop(), []
+    celery.signals.before_task_publish.connect(lambda routing_key, **_: keys.append(routing_key), weak=False)
+    try:
+        for countdown in (0.5, 5):
+            app.send_task("shop.sell", countdown=countdown, ignore_result=True)
+    except ValueError:
+        return "refused"
+    return [int("0" + re.sub(r"\D", "", key), 2) for key in keys]
+
+
+def retried(came_by, headers=None):
+    """What a worker publishes for the retry of a task that has come by this exchange and routing key."""
+    app, sent = shop(), []
+
+    @app.task(name="shop.report", ignore_result=True)
+    def report(): ...
+
+    worker(app)
+    celery.signals.before_task_publish.connect(lambda **message: sent.append(message), weak=False)
+    delivery = dict(zip(("exchange", "routing_key"), came_by, strict=True))
+    report.push_request(id="a", args=(), called_directly=False, delivery_info=delivery, headers=headers)
+    report.retry(countdown=2, throw=False)
+    return sent[0]
+
+
+def retry_queue(cluster):
+    """The queues of the retries of a task of the queue `math`: its first one, and one after a countdown."""
+    ways = ("tasks", "math"), ("celery_delayed_0", "0." * 26 + "1.0.math")
+    return [retried(way)["routing_key"].rpartition(".")[2] for way in ways]
+
+
+def retry_headers(cluster):
+    """Which of a task's headers its retry has: those that RabbitMQ added with a countdown, and its own."""
+    headers = {"x-death": [], "x-first-death-queue": "celery_delayed_1", "customer": 7}
+    return sorted(headers.keys() & retried(("tasks", "default"), headers)["headers"].keys())
+
+
+def quorum_prefetch(cluster):
+    """Whether a worker of a queue with priorities asks RabbitMQ 3 for a prefetch of the whole channel."""
+    cluster.version = "3.10.8"
+    app = shop(task_queues=[kombu.Queue("default", routing_key="default", max_priority=9)])
+    app.amqp.queues.select(["default"])
+    start(worker(app), "Tasks")
+    return cluster.is_prefetch_global
+
+
 def shared_lock(cluster):
     """Whether another thread extends beat's lock while the broker holds up a message."""
     import rabbitry_redbeat
@@ -288,7 +342,7 @@ def play(case):
     logging.getLogger("rabbitry_patches").setLevel(logging.INFO)
     seen = globals()[scene](Cluster())
     applied = getattr(sys.modules.get("rabbitry_patches"), "applied", ())
-    return {"seen": seen, "applied": sorted(applied), "log": LOG, "celery": celery.VERSION[:2]}
+    return {"seen": seen, "applied": sorted(applied), "log": LOG, "celery": celery.VERSION[:3]}
 
 
 if __name__ == "__main__":

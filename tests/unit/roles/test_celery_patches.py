@@ -17,8 +17,18 @@ from tests.support.celery_faults import cases
 from tests.support.celery_faults.cases import FAULTS, SWITCH
 from tests.support.celery_faults.library import LIB
 
-ONE_HOST = {"CELERY_BROKER_URL": "amqp://app@127.0.0.1/shop", "CELERY_RESULT_BACKEND": "redis://127.0.0.1/0"}
-OF_A_WORKER = sorted({*FAULTS} - {"exact_bindings", "shared_lock"})
+ONE_HOST = {
+    "CELERY_BROKER_URL": "amqp://app@127.0.0.1/shop",
+    "CELERY_RESULT_BACKEND": "redis://127.0.0.1/0",
+    "RABBITRY_QUEUE_TYPE": "classic",
+}
+# {patch that only quorum queues need: the first Celery without its fault}
+FOR_QUORUM = {
+    **dict.fromkeys(("short_countdowns", "retry_queue", "quorum_prefetch"), (6,)),
+    "missing_queues": (5, 6),
+    "retry_headers": (5, 6, 3),
+}
+OF_A_WORKER = sorted({*FAULTS} - {"exact_bindings", "shared_lock", "missing_queues", "retry_headers"})
 # {patch: a statement that takes away what the patch relies on}
 MOVED = {
     "refused_commands": "import amqp; del amqp.Channel.basic_publish_confirm;"
@@ -69,6 +79,10 @@ class EachPatch:
         assert name not in without["applied"]
         if name in ("delayed_delivery", "exact_bindings") and patched["celery"] < [5, 5]:
             assert without["seen"] == "no such step" and name not in patched["applied"]
+        elif name in FOR_QUORUM and patched["celery"] < [5, 5]:
+            assert name not in patched["applied"]
+        elif name in FOR_QUORUM and tuple(patched["celery"]) >= FOR_QUORUM[name]:
+            assert without["seen"] == FAULTS[name][1] and name not in patched["applied"]
         else:
             assert (without["seen"], patched["seen"]) == FAULTS[name]
         assert [line for line in patched["log"] if "hint:" in line] == []
@@ -105,8 +119,8 @@ class TestThisCelery(EachPatch):
     [
         ("worker", OF_A_WORKER),
         ("worker, own loader", OF_A_WORKER),
-        ("worker, one host", {*OF_A_WORKER} - {"sentinel_port"}),
-        ("web", ["refused_commands"]),
+        ("worker, one host", {*OF_A_WORKER} - {"sentinel_port", *FOR_QUORUM}),
+        ("web", ["refused_commands", "short_countdowns"]),
         ("web, managed", ["refused_commands"]),
         ("web, one host", []),
         ("all off", []),

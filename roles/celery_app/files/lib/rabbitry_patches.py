@@ -10,7 +10,6 @@ import json
 import logging
 import os
 import re
-from collections import Counter
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
@@ -20,13 +19,11 @@ from operator import attrgetter
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
-from urllib.parse import unquote, urlsplit
+from urllib.parse import urlsplit
 from uuid import uuid4
 
 SWITCH = "RABBITRY_PATCHES_OFF"
 LOOPBACK = ("127.0.0.1", "::1", "localhost")
-# As the policy of the stack's quorum queues has it (delivery-limit).
-DELIVERIES = 20
 # Seconds for which events of tasks gather.
 GATHERING = 0.2
 # Celery's own limit is 24, the events of eight tasks.
@@ -105,12 +102,21 @@ def switched_off() -> set[str]:
 
 
 def patch_client() -> None:
-    """Apply the patches that any process of a Celery application needs; a stack of one host needs none."""
+    """Apply the patches that any process of a Celery application needs on this stack."""
     if may_be_a_cluster(os.environ.get("CELERY_BROKER_URL", "")) and refused_commands.name not in applied:
         refused_commands.apply()
     results = os.environ.get("CELERY_RESULT_BACKEND") or os.environ.get("RABBITRY_RESULT_BACKEND", "")
     if results.startswith("sentinel://") and sentinel_port.name not in applied:
         sentinel_port.apply()
+    for one in (missing_queues, short_countdowns) if has_quorum_queues() else ():
+        if one.name not in applied:
+            one.apply()
+
+
+def has_quorum_queues() -> bool:
+    """Whether the stack has given the application quorum queues."""
+    is_amqp = os.environ.get("CELERY_BROKER_URL", "").startswith(("amqp", "pyamqp"))
+    return is_amqp and os.environ.get("RABBITRY_QUEUE_TYPE") == "quorum"
 
 
 def may_be_a_cluster(url: str) -> bool:
@@ -127,6 +133,7 @@ def patch_worker(instance: Any, **_: object) -> None:
     if instance.app.connection_for_read().transport.driver_type == "amqp":
         wanted += [unconfirmed_events, command_queue, delayed_delivery, countdown_prefetch]
         wanted += [exact_bindings] if os.environ.get("RABBITRY_EXACT_KEYS") else []
+        wanted += [retry_queue, retry_headers, quorum_prefetch] if has_quorum_queues() else []
         # The address on loopback may be a proxy before a cluster.
         if refused_commands.name not in applied:
             refused_commands.apply()
@@ -192,44 +199,7 @@ def delivery_limit(worker: Any) -> None:
     A task that always kills its child would run for ever: Redis counts nothing, and since RabbitMQ 4.3 the
     delivery limit does not count what a worker gives back by itself.
     """
-    from celery.app.task import Task
-    from celery.exceptions import Reject
-    from celery.utils.imports import symbol_by_name
-
-    is_redis = worker.app.connection_for_read().transport.driver_type == "redis"
-    # Nor does a classic queue count. The limit is for those only if the stack makes workers give tasks back.
-    is_classic = os.environ.get("RABBITRY_QUEUE_TYPE") == "classic"
-    is_ours = "task_reject_on_worker_lost" in getattr(worker.app.loader, "added", ())
-    counts = is_redis or (is_classic and is_ours)
-    given_back: Counter[str] = Counter()  # {task: how often this worker gave it back}
-
-    class LimitedRequest(symbol_by_name(Task.Request)):
-        is_asked = False  # by the task's own `Reject`, which may come any number of times
-
-        def on_failure(self, exc_info: Any, *args: Any, **options: Any) -> Any:
-            self.is_asked = isinstance(getattr(exc_info.exception, "exc", exc_info.exception), Reject)
-            return super().on_failure(exc_info, *args, **options)
-
-        def reject(self, requeue: bool = False, *args: Any, **options: Any) -> None:
-            """Give the message back, or to the dead letters. RabbitMQ counts in a header, since 4.3."""
-            requeue = requeue and (self.is_asked or not counts or self.may_return())
-            before = self.message.headers.get("x-acquired-count") or 0
-            super().reject(requeue and before < DELIVERIES, *args, **options)
-
-        def may_return(self) -> bool:
-            """Count the task; one that came back too often fails, with its arguments in the log."""
-            given_back[self.id] += 1
-            if given_back[self.id] <= DELIVERIES:
-                return True
-            del given_back[self.id]
-            why = f"given up after {DELIVERIES} returns to the queue"
-            logger.error("Task %s[%s] %s: %s %s", self.name, self.id, why, self.argsrepr, self.kwargsrepr)
-            self.task.backend.mark_as_failure(
-                self.id, RuntimeError(why), request=self._context, store_result=self.store_errors
-            )
-            return False
-
-    Task.Request = LimitedRequest
+    import_module("rabbitry_deliveries").limit_deliveries(worker)
 
 
 @patch("celery", since=(5, 2), before=(6,))
@@ -358,36 +328,38 @@ def exact_bindings(worker: Any) -> None:
 
     Celery binds a key as `#.KEY` with each connection, by which `mails` gets the tasks of `bulk.mails` too.
     """
-    from celery.worker.consumer import delayed_delivery as step
-    from kombu import Queue
-
-    keys = [unquote(key) for key in os.environ["RABBITRY_EXACT_KEYS"].split(",")]
-    usual = step.bind_queue_to_native_delayed_delivery_exchange
-
-    def bind(connection: Any, queue: Queue, *more: Any, **options: Any) -> None:
-        for binding in [queue] if queue.exchange else queue.bindings:
-            if binding.routing_key in keys and binding.exchange.type != "direct":
-                bind_exactly(connection, queue.name, binding.exchange, binding.routing_key)
-            else:
-                usual(connection, Queue(queue.name, binding.exchange, binding.routing_key), *more, **options)
-
-    step.bind_queue_to_native_delayed_delivery_exchange = bind
+    import_module("rabbitry_quorum").bind_exact_keys()
 
 
-def bind_exactly(connection: Any, queue: str, exchange: Any, key: str) -> None:
-    """Bind a queue for countdown tasks with this routing key and no other, as the stack does."""
-    patterns = [one for times in range(1, 5) if len((one := "*." * 28 * times + key).encode()) <= 255]
-    loose, delivery = f"#.{key}", "celery_delayed_delivery"
-    with connection.channel() as channel:
-        if exchange.type == "topic":
-            channel.exchange_bind(exchange.name, delivery, loose)
-            bind, unbind, ends = channel.queue_bind, channel.queue_unbind, (queue, exchange.name)
-        else:  # a fanout exchange looks at no key, so the step before it must
-            channel.queue_bind(queue, exchange.name, loose)
-            bind, unbind, ends = channel.exchange_bind, channel.exchange_unbind, (exchange.name, delivery)
-        for pattern in patterns:
-            bind(*ends, pattern)
-        unbind(*ends, loose)
+@patch("celery", "celery.app.amqp:Queues.new_missing", since=(5, 5), before=(5, 6))
+def missing_queues() -> None:
+    """Let Celery 5.5, which lacks `task_create_missing_queue_type`, create quorum queues by their names."""
+    import_module("rabbitry_quorum").type_missing_queues()
+
+
+@patch("celery", "celery.app.base:calculate_routing_key", since=(5, 5), before=(6,))
+def short_countdowns() -> None:
+    """Send a task whose countdown is below a second; with quorum queues Celery raises ValueError."""
+    import_module("rabbitry_quorum").allow_short_countdowns()
+
+
+@patch("celery", "celery.app.task:Task.signature_from_request", since=(5, 5), before=(6,))
+def retry_queue(worker: Any) -> None:
+    """Retry a task in its own queue; with quorum queues Celery takes the default one, or its route's."""
+    import_module("rabbitry_quorum").retry_in_own_queue()
+
+
+@patch("celery", "celery.app.task:Context.as_execution_options", since=(5, 5), before=(5, 6, 3))
+def retry_headers(worker: Any) -> None:
+    """Retry a task without the headers of its last countdown, for which RabbitMQ 3 drops it as a cycle."""
+    import_module("rabbitry_quorum").retry_without_deaths()
+
+
+@patch("celery", "celery.worker.consumer.tasks:Tasks.qos_global", since=(5, 5), before=(6,))
+def quorum_prefetch(worker: Any) -> None:
+    """Set the prefetch per consumer, as the quorum queue of beat's ticks demands; Celery does not see it."""
+    if worker.app.conf.worker_detect_quorum_queues:
+        import_module("celery.worker.consumer.tasks").Tasks.qos_global = lambda *_: False
 
 
 @patch("redis", since=(3,))

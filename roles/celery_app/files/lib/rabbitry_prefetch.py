@@ -34,7 +34,8 @@ class Renewal:
         """Whether RabbitMQ applies the prefetch limit per consumer, where it cannot grow, rather than per
         channel.
         """
-        arguments = (queue.queue_arguments or {} for queue in self.worker.app.amqp.queues.values())
+        queues = self.worker.app.amqp.queues
+        arguments = (one.queue_arguments or {} for one in (*queues.values(), *queues.consume_from.values()))
         has_quorum = (argument.get("x-queue-type") == "quorum" for argument in arguments)
         return bool(self.consumer.connection.qos_semantics_matches_spec) or any(has_quorum)
 
