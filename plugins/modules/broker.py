@@ -16,6 +16,7 @@ from ..module_utils.module import ansible_module
 from ..module_utils.rabbitmq import definitions, feature_flags, restore, safe_to_stop
 from ..module_utils.rabbitmq.argument_spec import with_definitions
 from ..module_utils.rabbitmq.broker import Broker, BrokerError, LoginRefused
+from ..module_utils.rabbitmq.conversion import Conversion
 from ..module_utils.rabbitmq.management_api import ApiError
 from ..module_utils.rabbitmq.prune import Pruning
 from ..module_utils.rabbitmq.renewal import Renewal
@@ -113,16 +114,17 @@ def compare(broker: Broker, params: Params, check: bool) -> Result:
         exported, answers = {}, False
     undeclared = definitions.surplus(declared, exported)
     pruning = Pruning(broker, undeclared if params["prune"] else (), exported)
-    changes = definitions.compare(declared, exported)
     recorded = Ledger("rabbitmq", Path(params["ledgers"])).find("definitions", "rabbitmq")
+    conversion = Conversion(broker, declared, recorded, exported)
+    changes = conversion.without(definitions.compare(declared, exported))
     renewal = Renewal(broker, changes, recorded, exported)
     entries = definitions.plan(
-        changes,
+        [*changes, *conversion.changes],
         pruning.changes,
         pruning.kept,
         [] if params["prune"] else [str(change) for change in undeclared],
         (params["url"], params["username"], str(exported.get("rabbitmq_version", ""))),
-        renewal.changes,
+        [*renewal.changes, *conversion.changes],
         renewal.stay,
     )
     return {"changed": False, "answers": answers, "plan": entries}

@@ -14,6 +14,7 @@ from ..module_utils.module import ansible_module
 from ..module_utils.rabbitmq import definitions
 from ..module_utils.rabbitmq.argument_spec import with_definitions
 from ..module_utils.rabbitmq.broker import Broker, BrokerError, LoginRefused
+from ..module_utils.rabbitmq.conversion import Conversion
 from ..module_utils.rabbitmq.definitions import surplus, undeclared
 from ..module_utils.rabbitmq.objects import Fields, document
 from ..module_utils.rabbitmq.plugins import Plugins
@@ -32,12 +33,18 @@ description:
     warning.
   - A queue that an earlier run declared with other arguments is replaced if it is empty and only Celery
     workers consume it. Messages that are sent to it meanwhile are kept.
+  - In a cluster, a classic queue that is now declared as a quorum queue is replaced with its messages. The
+    clients of its virtual host are disconnected for some seconds.
   - When any other queue or exchange has other arguments than declared, the module names it and fails before
     it sends anything. The same holds for a virtual host with another default queue type, which RabbitMQ 3.10
     sets only at creation.
 options:
   owner: {description: Name of the ledger that records the declared objects., type: str, required: true}
   url: {description: URL of the management API on this host., type: str, default: "http://127.0.0.1:15672"}
+  amqp_port:
+    description: Port of AMQP on the host of O(url), by which messages are moved; with TLS if that has TLS.
+    type: int
+    default: 5672
   username:
     description: Declared administrator as whom the module logs in. If empty, the module uses O(rabbitmqctl)
       and needs O(document); it then refuses to prune or to replace a queue.
@@ -135,14 +142,18 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         plugin_changes, running = plugins.converge(recorded)
         ledger.record("plugins", "rabbitmq", url=params["url"], declared=plugins.declared, running=running)
         other_changes += plugin_changes
-    changes = definitions.compare(declared, exported)
-    renewal = refuse(broker, params["nodes"], changes, ledger, exported)
+    changes, renewal, conversion = refuse(broker, params, ledger, exported)
+    if conversion.has_work:
+        # First, since pruning would take the temporary queues of an interrupted run for undeclared ones.
+        conversion.carry_out(params["amqp_port"], [change for change in changes if not change.is_conflict])
+        exported = broker.read(params["timeout"])
+        other_changes += [] if changes else ["messages of converted queues"]
     pruning, staying = deletions(broker, module, ledger, exported)
     pruning.carry_out(document(declared))
     if renewal.changes:
         renewal.carry_out(document(declared))
     if changes or renewal.has_messages_aside:
-        broker.send(declared, changes)
+        broker.send(declared, definitions.compare(declared, exported))
         renewal.end()
         exported = broker.read(params["timeout"])
         remaining = definitions.compare(declared, exported)
@@ -205,31 +216,28 @@ def predict(
         return {"changed": True, "changes": [login], "undeclared": [], "diff": diff}
     except BrokerError:
         exported = {}
-    changes = definitions.compare(declared, exported)
-    refuse(broker, module.params["nodes"], changes, ledger, exported)
+    changes, _, _ = refuse(broker, module.params, ledger, exported)
     pruning, staying = deletions(broker, module, ledger, exported)
     return {**outcome(declared, exported, changes, other_changes, pruning), "unlisted": staying}
 
 
 def refuse(
-    broker: Broker,
-    nodes: list[str],
-    changes: list[definitions.Change],
-    ledger: Ledger,
-    exported: Fields,
-) -> Renewal:
-    """Check that RabbitMQ can make these changes, and return the Renewal of the queues that must be replaced
-    for them. Raises BrokerError for any other conflict.
+    broker: Broker, params: dict[str, Any], ledger: Ledger, exported: Fields
+) -> tuple[list[definitions.Change], Renewal, Conversion]:
+    """Return all changes that the declared objects need, with the Renewal and the Conversion of the queues
+    that must be replaced for them. Raises BrokerError for any other conflict.
     """
     known = ledger.find("definitions", "rabbitmq")
     if isinstance(broker, BrokerWithoutLogin):
-        if known and exported and len(nodes) > 1:
-            broker.refuse_other_cluster(nodes)
+        if known and exported and len(params["nodes"]) > 1:
+            broker.refuse_other_cluster(params["nodes"])
         known = None
+    conversion = Conversion(broker, params["definitions"], known, exported)
+    changes = conversion.without(definitions.compare(params["definitions"], exported))
     renewal = Renewal(broker, changes, known, exported)
     other_changes = [change for change in changes if change not in renewal.changes]
     broker.refuse_conflicts(other_changes, exported, renewal.stay)
-    return renewal
+    return [*changes, *conversion.changes], renewal, conversion
 
 
 def read(broker: Broker, params: dict[str, Any], plugins: Plugins) -> tuple[Fields, list[str]]:

@@ -7,6 +7,7 @@ from .spec import Spec
 ARGUMENTS: Spec = {
     'owner': {'type': 'str', 'required': True},
     'url': {'type': 'str', 'default': 'http://127.0.0.1:15672'},
+    'amqp_port': {'type': 'int', 'default': 5672},
     'username': {'type': 'str', 'required': True},
     'definitions': {'type': 'dict', 'required': True},
     'prune': {'type': 'bool', 'default': False},

@@ -1,4 +1,4 @@
-"""A small AMQP client that logs in and declares objects, so that hosts need no package for one."""
+"""A small AMQP client that declares objects and moves messages, so that hosts need no package for one."""
 
 from __future__ import annotations
 
@@ -14,6 +14,9 @@ Method = tuple[int, int]
 START, TUNE, OPEN_OK, CLOSE = (10, 10), (10, 30), (10, 41), (10, 50)
 CHANNEL_CLOSE, BLOCKED = (20, 40), (10, 60)
 BEGIN, ROLLBACK, ROLLED_BACK = (90, 10), (90, 30), (90, 31)
+CONFIRM, PUBLISH, GET, ACK = (85, 10), (60, 40), (60, 70), (60, 80)
+# The most messages that `move` takes at a time, and the bytes after which it takes no further one.
+BATCH, BATCH_BYTES = 200, 2**23
 # The types of frames.
 METHOD, HEADER, BODY = 1, 2, 3
 # Codes of errors: of the login, of rights, of a missing object, and of one with other properties.
@@ -46,6 +49,8 @@ class Connection:
     ) -> None:
         self._socket = tls.connect(host, port, timeout, context)
         self._has_channel = False
+        # How many messages the channel has published; None until it asks for confirms.
+        self._published: int | None = None
         try:
             self._socket.settimeout(timeout)
             self._log_in(username, password, vhost)
@@ -61,6 +66,11 @@ class Connection:
 
     def __exit__(self, *_: object) -> None:
         self.close()
+
+    @property
+    def port(self) -> int:
+        """The port of this end, which is part of the connection's name at the broker."""
+        return int(self._socket.getsockname()[1])
 
     def close(self) -> None:
         """Close the connection; errors, as from a broker that is already gone, are ignored."""
@@ -124,7 +134,7 @@ class Connection:
         """
         self.call(BEGIN, b"")
         # No client can declare a queue whose name begins so.
-        self._write(1, (60, 40), b"\0\0" + _short("") + _short("amq.rabbitry.nobody") + b"\0")
+        self._write(1, PUBLISH, b"\0\0" + _short("") + _short("amq.rabbitry.nobody") + b"\0")
         self._write(1, (60, 0), struct.pack(">QH", 4, 0), HEADER)
         self._write(1, (0, 0), b"", BODY)
         self._write(1, ROLLBACK, b"")
@@ -138,6 +148,54 @@ class Connection:
         if answer != ROLLED_BACK:
             raise _error(rest) if answer == CHANNEL_CLOSE else AmqpError(0, "it rejects the message")
 
+    def move(self, source: str, target: str) -> int:
+        """Move some messages unchanged from one queue to another; returns how many, 0 if none was ready.
+
+        A message leaves `source` only after the broker has confirmed it in `target`. After an error it may be
+        in both, and the connection must be closed.
+        """
+        if self._published is None:
+            self.call(CONFIRM, b"\0")
+        first = last = self._published or 0
+        messages, tag = self._take(source)
+        for header, *body in messages:
+            # The flag `mandatory` makes the broker return a message for a queue that is missing.
+            self._write(1, PUBLISH, b"\0\0" + _short("") + _short(target) + _bits(True))
+            self._write_frame(HEADER, 1, header)
+            for part in body:
+                self._write_frame(BODY, 1, part)
+            last += 1
+        self._published = last
+        unconfirmed = set(range(first + 1, last + 1))
+        while unconfirmed:
+            answer, rest = self._read()
+            if answer != ACK:
+                why = "it blocks all senders" if answer == BLOCKED else f"`{target}` refuses a message"
+                raise _error(rest) if answer == CHANNEL_CLOSE else AmqpError(0, why)
+            number, multiple = struct.unpack(">QB", rest)
+            unconfirmed -= set(range(first, number + 1)) if multiple else {number}
+        if messages:
+            self._write(1, ACK, tag + _bits(True))
+        return len(messages)
+
+    def _take(self, queue: str) -> tuple[list[list[bytes]], bytes]:
+        """Get a batch of messages without acknowledging them: (the frames of each, the last delivery tag)."""
+        messages: list[list[bytes]] = []
+        tag, size = b"", 0
+        while len(messages) < BATCH and size < BATCH_BYTES:
+            delivery = self.call(GET, b"\0\0" + _short(queue) + _bits(False))
+            # The answer for an empty queue has only an empty text.
+            if delivery == _short(""):
+                break
+            tag, frames = delivery[:8], [self._payload()]
+            (left,) = struct.unpack(">Q", frames[0][4:12])
+            size += left
+            while left:
+                frames.append(self._payload())
+                left -= len(frames[-1])
+            messages.append(frames)
+        return messages, tag
+
     def call(self, method: Method, arguments: bytes) -> bytes:
         """Send an AMQP `method`, (class id, method id), with its encoded `arguments` on the channel, and
         return the encoded arguments of the answer. Raises AmqpError.
@@ -150,7 +208,7 @@ class Connection:
         answer, rest = self._read()
         if answer == CHANNEL_CLOSE:
             # An error ends the channel; the next call opens another one.
-            self._has_channel = False
+            self._has_channel, self._published = False, None
             self._write(1, (20, 41), b"")
             raise _error(rest)
         return rest
@@ -173,19 +231,25 @@ class Connection:
             raise AmqpError(-1, f"the answer was method {name[0]}.{name[1]}")
 
     def _write(self, channel: int, method: Method, arguments: bytes, frame: int = METHOD) -> None:
-        payload = struct.pack(">HH", *method) + arguments
+        self._write_frame(frame, channel, struct.pack(">HH", *method) + arguments)
+
+    def _write_frame(self, frame: int, channel: int, payload: bytes) -> None:
         self._socket.sendall(struct.pack(">BHI", frame, channel, len(payload)) + payload + LAST)
 
     def _read(self) -> tuple[Method, bytes]:
-        _, _, size = struct.unpack(">BHI", self._exactly(7))
-        payload = self._exactly(size + 1)[:-1]
-        if not payload:  # a heartbeat
-            return self._read()
+        payload = self._payload()
         one, two = struct.unpack(">HH", payload[:4])
         if (one, two) == CLOSE:
             self._write(0, (10, 51), b"")
             raise _error(payload[4:])
         return (one, two), payload[4:]
+
+    def _payload(self) -> bytes:
+        """The content of the next frame that is not a heartbeat."""
+        while True:
+            _, _, size = struct.unpack(">BHI", self._exactly(7))
+            if payload := self._exactly(size + 1)[:-1]:
+                return payload
 
     def _exactly(self, count: int) -> bytes:
         data = b""

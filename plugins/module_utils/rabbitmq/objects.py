@@ -18,6 +18,8 @@ Objects = dict[Identity, Fields]
 
 # The queue of beat's ticks, which show that beat works; rabbitry_probe.py of celery_app declares it too.
 TICK_QUEUE = "rabbitry.ticks"
+# The prefix of the queues that hold messages while conversion.py replaces their own queues.
+CONVERTING = "rabbitry.converting"
 HASHING = "rabbit_password_hashing_sha256"
 DIGESTS = {HASHING: hashlib.sha256, "rabbit_password_hashing_sha512": hashlib.sha512}
 SALT_BYTES = 4

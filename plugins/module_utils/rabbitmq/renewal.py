@@ -38,9 +38,7 @@ class Renewal:
         self, broker: Broker, changes: Collection[Change], known: Entry | None, exported: Fields
     ) -> None:
         self._broker, self._exported = broker, exported
-        declared_before = {
-            tuple(queue) for queue in (known.get("names", {}) if known else {}).get("queues", ())
-        }
+        declared_before = declared_queues(known)
         refused = conflicts(list(changes), str(exported.get("rabbitmq_version", "")))
         queues = [
             change for change in refused if change.kind == "queues" and change.identity in declared_before
@@ -63,23 +61,12 @@ class Renewal:
         return bool(self._aside)
 
     def _find_reasons_to_stay(self, queues: Iterable[Identity]) -> None:
-        messages = self._messages()
-        clients = {
-            connection["name"]
-            for connection in self._broker.get(CONNECTIONS)
-            if _client_property(connection, "product") == CELERY
-        }
-        others: set[Identity] = set()
-        for consumer in self._broker.get(CONSUMERS):
-            one: Identity = (consumer["queue"]["vhost"], consumer["queue"]["name"])
-            channel = consumer.get("channel_details")
-            if not isinstance(channel, dict) or channel.get("connection_name") not in clients:
-                others.add(one)
+        messages, others = self._messages(), with_other_consumers(self._broker)
         for one in queues:
-            if messages.get(one) != 0:
-                self.stay[one] = f"has {messages.get(one, 'an unknown number of')} messages"
-            elif one in others:
+            if one in others:
                 self.stay[one] = "has a consumer that is not a Celery worker"
+            elif messages.get(one) != 0:
+                self.stay[one] = f"has {messages.get(one, 'an unknown number of')} messages"
 
     def _messages(self) -> dict[Identity, int]:
         """{queue: number of its messages}, including unacknowledged ones; beat's ticks do not count."""
@@ -154,6 +141,27 @@ class Renewal:
                 if time.monotonic() > deadline:
                     raise
             time.sleep(PAUSE)
+
+
+def declared_queues(known: Entry | None) -> set[Identity]:
+    """The queues that the run with the ledger entry `known` has declared."""
+    return {tuple(queue) for queue in (known.get("names", {}) if known else {}).get("queues", ())}
+
+
+def with_other_consumers(broker: Broker) -> set[Identity]:
+    """The queues that have a consumer which is not a Celery worker. Raises BrokerError."""
+    clients = {
+        connection["name"]
+        for connection in broker.get(CONNECTIONS)
+        if _client_property(connection, "product") == CELERY
+    }
+    others: set[Identity] = set()
+    for consumer in broker.get(CONSUMERS):
+        one: Identity = (consumer["queue"]["vhost"], consumer["queue"]["name"])
+        channel = consumer.get("channel_details")
+        if not isinstance(channel, dict) or channel.get("connection_name") not in clients:
+            others.add(one)
+    return others
 
 
 def _client_property(connection: Fields, name: str) -> str:

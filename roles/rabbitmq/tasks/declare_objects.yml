@@ -3,6 +3,7 @@
   rabbitry.stack.definitions:
     owner: rabbitmq
     url: "{{ __rabbitmq_api }}"
+    amqp_port: "{{ rabbitmq_port }}"
     username: "{{ rabbitmq_admin_user }}"
     definitions: "{{ __rabbitmq_definitions }}"
     prune: "{{ rabbitmq_prune }}"
