@@ -190,7 +190,7 @@ class ActionModule(ModuleRunner):
                 *standing,
                 *(warning.as_dict() for warning in releases.warnings),
             ],
-            "remarks": releases.remarks,
+            "remarks": [*releases.remarks, *(text.partition("\n")[0] for text in host.without_copies())],
             "warnings": [*warnings, *(warning.message for warning in releases.warnings)],
             "ansible_facts": host_facts(facts, work, engine),
         }

@@ -26,6 +26,8 @@ class QueueFigures(_QueueCounts, total=False):
     """Whether its messages leave by themselves; asked where `for_tasks` is."""
     bytes: int
     """Of the messages' bodies; only asked for dead letters that have a limit."""
+    down_on: str
+    """The node of a queue that is down. Its numbers are unknown then, and stand as 0."""
     leader: str
     members: list[str]
     online: list[str]

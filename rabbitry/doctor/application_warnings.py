@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.health import cluster
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import application, celery_queues
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
@@ -54,6 +55,9 @@ def of_project(whole: Stack, stack: Stack, project: Mapping[str, object]) -> Ite
     for slug, check in checks().items():
         if check.__module__ == application.__name__ and isinstance(found := check(stack, evidence), Finding):
             yield Fault(found.wrong, found.command or entries()[slug].command, found.evidence)
+    # Preflight has warned if all queues are classic ones.
+    if len(whole.brokers) > 1 and stack.app.queue_type == "quorum" and stack.app.of_another_type:
+        yield Fault(cluster.without_copies(stack.app.of_another_type), cluster.WITH_PRIORITIES)
     for queue, sender in Project.of(project).sends_to.items():
         evidence = _evidence(stack, {"sends_to": [queue], "nodes": nodes})
         is_consumed = any(queue in queues for queues in nodes.values())

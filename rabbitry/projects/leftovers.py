@@ -8,6 +8,7 @@ from pathlib import Path
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import trees
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import passwords
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
 
 from rabbitry.installation import LINK, read_link
 from rabbitry.stack import owners
@@ -48,3 +49,8 @@ def _leave_out(path: Path, name: str) -> None:
         return
     if known.pop(name, None) is not None:
         files.write(path, f"{json.dumps(known, indent=2)}\n".encode(), 0o600)
+
+
+def forget_queue_types(environment: Environment) -> None:
+    """Note that the stack's queues are gone, so that a new cluster does not keep their type."""
+    application_facts.forget_classic(str(environment.state))

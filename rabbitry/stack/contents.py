@@ -40,6 +40,8 @@ def messages(overview: Overview) -> str:
     broker, is_alone = overview.broker_figures, len(overview.stack.apps) == 1
     if not has_queues(overview.broker):
         return "an unknown number: the broker does not answer"
+    if down := [queue["name"] for queue in broker["queues"] if queue.get("down_on")]:
+        return f"an unknown number: the node of {some(down)} is down"
     counts = {
         queue["name"] if is_alone else f"{queue['vhost']}/{queue['name']}": queue["ready"]
         + queue["unacknowledged"]

@@ -74,7 +74,7 @@ class AppSection:
             (share(hour), f"{_bad_ends(hour)}: {hour.bad:,}", has_failing and bool(hour.bad)),
             (seconds(hour.mean_wait), "mean wait", False),
             (seconds(hour.mean_run), "mean run time", False),
-            (f"{work.waiting:,}", "waiting now", False),
+            ("?" if work.has_unknown_length else f"{work.waiting:,}", "waiting now", False),
             *([(f"{work.dead_letters:,}", "dead letters", False)] if work.overview.stack.has_amqp else []),
         )
         each = (

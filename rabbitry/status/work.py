@@ -113,6 +113,11 @@ class AppWork:
         return sum(queue["ready"] for queue in self._queues if queue["name"] != self.app.dead_letters)
 
     @property
+    def has_unknown_length(self) -> bool:
+        """Whether a queue is down, so that more tasks may wait than `waiting` says."""
+        return any(queue.get("down_on") for queue in self._queues)
+
+    @property
     def dead_letters(self) -> int:
         return sum(
             queue["ready"] + queue["unacknowledged"]
@@ -196,7 +201,7 @@ class AppWork:
                     queue["name"],
                     queue["type"] or "-",
                     *(
-                        f"{count:,}"
+                        "?" if queue.get("down_on") else f"{count:,}"
                         for count in (queue["ready"], queue["unacknowledged"], queue["consumers"])
                     ),
                     seconds(waits.get(queue["name"])),
@@ -212,10 +217,10 @@ class AppWork:
         return Table("Queues", head, rows, head[2:], ("type",))
 
     def _is_left(self, queue: QueueFigures) -> bool:
-        """Whether a queue has no consumer, and a finding is about one of its workers."""
+        """Whether a queue is down, or has no consumer while a finding is about one of its workers."""
         workers = {worker.service for worker in self.app.workers if queue["name"] in worker.queues}
         is_named = any(finding.service in workers for finding in self.overview.findings)
-        return is_named and not queue["consumers"]
+        return bool(queue.get("down_on")) or (is_named and not queue["consumers"])
 
     def _is_stalled(self, queue: QueueFigures) -> bool:
         """Whether a finding is about a worker for which tasks of this queue wait."""

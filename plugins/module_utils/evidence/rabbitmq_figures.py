@@ -25,6 +25,8 @@ TIMEOUT = 2.0
 NO_STATISTICS = 400
 DELAYED = "celery_delayed_"
 PRODUCTS = ("rabbitmq", "erlang", "lavinmq")
+# The states of a queue whose process does not answer.
+DOWN = ("down", "stopped", "crashed")
 # Of a quorum queue: the nodes that it is on.
 MEMBERS: Final = ("leader", "members", "online")
 
@@ -172,6 +174,8 @@ def queue_figures(queue: Mapping[str, Any], consumers: Counter[tuple[str, str]])
         "unacknowledged": queue.get("messages_unacknowledged", 0),
         "consumers": consumers[queue["vhost"], queue["name"]],
     }
+    if queue.get("state") in DOWN and "messages_ready" not in queue:
+        figures["down_on"] = queue.get("node") or "its node"
     for key in MEMBERS:
         if key in queue:
             figures[key] = queue[key]

@@ -1,4 +1,4 @@
-"""Judges whether a RabbitMQ cluster has all its nodes, and its queues all their members."""
+"""Judges whether a RabbitMQ cluster has all its nodes, and its queues all their copies."""
 
 from __future__ import annotations
 
@@ -6,6 +6,29 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ..model import Stack
+from .broker_objects import queue_phrase
+
+# Since this release Celery, with kombu of the same series, consumes quorum queues.
+WITH_QUORUM = (5, 5)
+WITH_PRIORITIES = (
+    "declare queues without `x-max-priority` and without a type of their own, then: ./inv deploy"
+)
+
+
+def without_copies(queues: Sequence[str]) -> str:
+    """The sentence that names the classic queues of a cluster, and says what that means."""
+    is_one = len(queues) == 1
+    return (
+        f"{queue_phrase(queues)} {'is a classic queue' if is_one else 'are classic queues'} without copies:"
+        f" while {'its' if is_one else 'their'} broker is down, sends fail and workers stop,"
+        " and waiting tasks are lost with its disk"
+    )
+
+
+def conversion_hint(*, is_celery_old: bool, variable: str = "stack_queue_type") -> str:
+    """The hint that converts an application's classic queues."""
+    pin = "pin Celery 5.5 or newer, and " if is_celery_old else ""
+    return f"{pin}write `{variable}: quorum` into your group_vars, then: ./inv up   # keeps the waiting tasks"
 
 
 def missing_nodes(stack: Stack, nodes: Iterable[Mapping[str, Any]]) -> list[str]:

@@ -174,7 +174,7 @@ class RedisAnswer(TypedDict, total=False):
 # What stands for absent keys, see sections.py.
 NO_QUEUE: QueueFigures = {
     "vhost": "", "name": "", "type": "", "ready": 0, "unacknowledged": 0, "consumers": 0, "for_tasks": True,
-    "expires": False, "bytes": 0, "leader": "", "members": [], "online": [],
+    "expires": False, "bytes": 0, "leader": "", "members": [], "online": [], "down_on": "",
 }  # fmt: skip
 NO_NODE: NodeFigures = {
     "name": "", "running": True, "being_drained": False, "mem_used": 0, "mem_limit": 0, "disk_free": 0,

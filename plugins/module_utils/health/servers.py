@@ -44,6 +44,8 @@ class Queue:
     bytes: int = 0
     """Of the messages' bodies; only known for dead letters."""
     expires: bool = False
+    down_on: str = ""
+    """The node of a queue that is down, whose numbers are unknown."""
 
     @property
     def has_tasks(self) -> bool:
@@ -65,6 +67,7 @@ class Queue:
             queue["for_tasks"],
             _number(queue["bytes"]),
             queue["expires"],
+            queue["down_on"],
         )
 
 

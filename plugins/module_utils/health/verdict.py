@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from ..durations import brief
 from ..outcomes.counts import Counts
 from ..outcomes.record_format import PROCESS_KILLED
-from ..phrases import counted, some
+from ..phrases import counted, some, some_names
 from .flow import Flow, tasks_wait
 from .work import Work, dead_letters
 
@@ -134,6 +134,8 @@ def _overdue(flow: Flow, work: Work) -> int:
 
 
 def _longest_wait(flows: Sequence[Flow]) -> str:
+    if down := [queue.name for flow in flows for queue in flow.task_queues if queue.down_on]:
+        return f"an unknown number of tasks wait in {some_names(down, 3)}"
     ages = [age.seconds for flow in flows for age in flow.ages.values()]
     if any(ages):
         return f"longest wait {brief(max(ages))}"

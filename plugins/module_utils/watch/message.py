@@ -104,7 +104,8 @@ def tasks_summary(last_ends: Mapping[str, int], look: Look, stack: Stack) -> Ite
         of_app, last = f" of `{app.name}`" if len(stack.apps) > 1 else "", last_ends.get(app.name)
         queues = look.evidence.broker.queues_of(app.vhost).values()
         ready = sum(queue.ready for queue in queues if any(queue.name in one.queues for one in app.workers))
-        waiting = f" Waiting: {ready:,}." if queues else ""
+        count = "unknown" if any(queue.down_on for queue in queues) else f"{ready:,}"
+        waiting = f" Waiting: {count}." if queues else ""
         if last is None:
             why = "Redis does not answer" if app.task_outcomes else "they are not recorded"
             yield f"It is not known whether tasks{of_app} still run: {why}.{waiting}"

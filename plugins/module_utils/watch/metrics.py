@@ -95,7 +95,8 @@ def _of_app(stack: Stack, look: Look) -> Iterator[Sample]:
     recorded, waits = work.Work.of(app, look.evidence), Flow(stack, look.evidence).waits
     for total in recorded.totals:
         yield from _of_task({"app": app.name, "task": total.task}, total)
-    for queue in dict.fromkeys([*app.queues, *waits]):
+    down = {name for name, queue in look.evidence.broker.queues_of(app.vhost).items() if queue.down_on}
+    for queue in dict.fromkeys(name for name in (*app.queues, *waits) if name not in down):
         yield Sample("rabbitry_queue_wait_seconds", {"vhost": app.vhost, "queue": queue}, waits.get(queue, 0))
     for entry in recorded.schedule.entries if recorded.schedule else ():
         labels, outcome = {"app": app.name, "entry": entry.name}, recorded.outcomes.get(entry.name)

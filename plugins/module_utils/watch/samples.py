@@ -43,6 +43,7 @@ class Samples:
             f"{queue.vhost}/{queue.name}": (queue.ready + queue.unacknowledged, queue.consumers)
             for queue in look.evidence.broker.queues
             if (queue.vhost, queue.name) in declared or _has_stray_tasks(queue, stack)
+            if not queue.down_on
         }
         if look.time - self._tidied > HOUR:
             self._tidied = look.time

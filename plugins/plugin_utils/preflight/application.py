@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
 from ...module_utils.accounts import ownership_hint
 from ...module_utils.groups import APPLICATION_GROUPS
+from ...module_utils.health.cluster import conversion_hint
 from ...module_utils.phrases import some_names
 from ...module_utils.probe.answer import AppOnHost, AppVenv, HostFacts
 from ...module_utils.probe.request import AppRequest
@@ -17,9 +19,10 @@ from ..schema.stack_types import StackVariables
 from ..source import location
 from ..source.application import Application
 from ..source.error import ProjectError
+from ..stack import application_facts
 from ..stack.apps import app_service, variable_of
 from ..stack.brokers import RABBITMQ, kind_of
-from ..stack.celery_versions import judge
+from ..stack.celery_versions import WITH_QUORUM, has_celery_before, judge
 from .python import NEEDED
 
 
@@ -161,6 +164,30 @@ def judge_celery(seen: AppOnHost, app: App, source: Application, stack: StackVar
     queue_type = app["imposed_type"] if kind_of(stack) == RABBITMQ else ""
     if fault := judge(pins, origin or source.shown, queue_type, variable_of(app, "queue_type")):
         yield fault
+
+
+def without_copies(app: App, role_variables: Mapping[str, Any], state: str) -> list[str]:
+    """Return a warning if the roles give an application classic queues in a cluster, with its hint in a last
+    line. There is no hint if the inventory asks for that type. `state` is the state directory.
+    """
+    url = str(role_variables.get("celery_app_broker_url") or "")
+    is_cluster = url.startswith(("amqp", "pyamqp")) and ";" in url
+    queue_type = (role_variables.get("celery_app_defaults") or {}).get("queue_type")
+    if not is_cluster or queue_type != "classic" or app.get("servers_only"):
+        return []
+    pins = application_facts.read(state).get(app["label"], {}).get("pins", {})
+    is_asked = not app["own_type"]
+    variable, is_old = variable_of(app, "queue_type"), has_celery_before(pins, WITH_QUORUM)
+    why = f"`{variable}` is `classic`" if is_asked else "a cluster keeps the queues that it was set up with"
+    if is_old:
+        why = "Celery before 5.5 cannot use quorum queues"
+    whose = f" of `{app['name']}`" if app["name"] else ""
+    message = (
+        f"the queues{whose} are classic queues without copies, since {why}:"
+        " while a queue's broker is down, sends fail and workers stop"
+    )
+    hint = conversion_hint(is_celery_old=is_old, variable=variable)
+    return [message if is_asked else f"{message}\nhint: {hint}"]
 
 
 def check_build(apps: Sequence[App]) -> Iterator[Fault]:

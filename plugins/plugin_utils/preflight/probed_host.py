@@ -121,6 +121,15 @@ class ProbedHost:
             *encryption.plain_text_notes(self.stack, groups, host),
             *self._of_handshake[1],
             *self.open_variables,
+            *self.without_copies(),
+        ]
+
+    def without_copies(self) -> list[str]:
+        """Return a warning for each application whose queues get no copies in a cluster."""
+        return [
+            text
+            for app, values in zip(self.apps, self.role_variables, strict=False)
+            for text in application.without_copies(app, values, str(self.stack["stack_state_dir"]))
         ]
 
     def notes(self) -> list[Vars]:

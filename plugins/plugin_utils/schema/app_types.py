@@ -49,6 +49,8 @@ class App(DeclaredApp, total=False):
     """Whether the inventory leaves `results` to the code; that is `redis` or `settings` now."""
     own_queues: bool
     """Whether the inventory leaves the queues to the code."""
+    own_type: bool
+    """Whether the inventory leaves the queues' type to the stack and the code."""
     offered_type: str
     """The queue type in stack_settings."""
     imposed_type: str

@@ -12,9 +12,10 @@ from pathlib import Path
 from typing import Any, Required, TypedDict, Unpack
 
 from ...module_utils import files
+from ...module_utils.version import numbers
 from .. import dry_state
 from ..locked_folder import locked
-from .application_report import Report, SavedQueue
+from .application_report import Queue, Report, SavedQueue
 from .loader_variables import STACK
 
 FILE = "applications.json"
@@ -39,6 +40,8 @@ class AppFacts(TypedDict, total=False):
     """`celery` or `stack`, as it was set up."""
     has_quorum: bool
     """Whether the stack has given it quorum queues beside Celery's defaults."""
+    has_classic: bool
+    """Whether the stack has given it classic queues, which a cluster then keeps."""
     import_seconds: float
     """How long its last trial import took."""
     limits_dead_letters: bool
@@ -123,6 +126,24 @@ def limits_dead_letters(facts: AppFacts) -> bool:
     return bool(facts.get("limits_dead_letters", "defaults" not in facts))
 
 
+def has_classic(facts: AppFacts) -> bool:
+    """Whether the stack has given the application classic queues.
+
+    Earlier releases did not save this fact. They gave them to the Celery set 5.6.
+    """
+    if "has_classic" in facts:
+        return facts["has_classic"]
+    types = {Queue.of(queue).type for queue in facts.get("queues", {}).values()}
+    was_quorum = facts.get("has_quorum") or (facts.get("defaults") == STACK and "quorum" in types)
+    return bool(types) and not was_quorum and numbers(facts.get("report", {}).get("celery", "")) < (5, 7)
+
+
+def forget_classic(state: str) -> None:
+    """Save that the stack was removed with its classic queues, so that a new cluster gets quorum queues."""
+    for label in read(state):
+        remember(state, label, has_classic=False)
+
+
 def remember_report(app: ImportedApp, report: Mapping[str, Any]) -> bool:
     """Save the report of an application's trial import; returns whether the plan has to be made again.
 
@@ -147,6 +168,7 @@ def remember_report(app: ImportedApp, report: Mapping[str, Any]) -> bool:
         # With Redis as the broker no type is imposed, and RabbitMQ may come back with its queues.
         kind = app.get("imposed_type") or ("quorum" if before.get("has_quorum") else "")
         now["has_quorum"] = app.get("defaults") != STACK and kind == "quorum"
+        now["has_classic"] = app.get("imposed_type") == "classic"
         if limits_dead_letters(before):
             now["limits_dead_letters"] = True
         limits = [before.get("limit_before", 0), Report.of(before.get("report", {})).longest_task]

@@ -7,12 +7,14 @@ from collections.abc import Mapping
 
 from packaging.requirements import InvalidRequirement, Requirement
 
+from ...module_utils.health.cluster import WITH_QUORUM as WITH_QUORUM
 from ...module_utils.version import numbers
 from ...module_utils.virtualenv.requirements import lines
 from ..collection import COLLECTION
 from ..fault import Fault
 
-# The main packages of each set, and its default queue type; LOCKS/<set>.txt pins all packages.
+# The main packages of each set, and the queue type of stack_settings on one broker;
+# LOCKS/<set>.txt pins all packages.
 SETS: dict[str, dict[str, str]] = {
     "5.7": {"celery": "5.7.0", "kombu": "5.7.0", "redis": "8.2.1", "queue_type": "quorum"},
     "5.6": {"celery": "5.6.3", "kombu": "5.6.2", "redis": "6.4.0", "queue_type": "classic"},
@@ -22,8 +24,6 @@ LOCKS = COLLECTION / "roles/celery_app/files/locks"
 
 # Older releases do not run on the oldest Python that a host may have.
 OLDEST = (5, 2)
-# Since this release Celery, with kombu of the same series, consumes quorum queues.
-WITH_QUORUM = (5, 5)
 # The oldest redis-py in which Celery 5.7 can store a result.
 OLDEST_REDIS = (5,)
 # The first Python that cannot import Celery 5.2.

@@ -127,6 +127,8 @@ def _reason(name: str, app: App) -> Reason:
         return REASONS[name]
     if app["acknowledge"] == "late" and name in (CONFIRMS, DEDUPLICATES):
         return TWICE
+    if name == CONFIRMS and app["defaults"] != STACK:
+        return "a send fails unless the broker has taken the task", ""
     if app["defaults"] == STACK:
         return KEPT
     if name in SENTINELS:

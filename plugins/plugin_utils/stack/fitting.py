@@ -15,12 +15,12 @@ from ...module_utils.releases.shell_environment import OPEN_FILES
 from ..schema.app_types import App, DeclaredApp
 from ..schema.stack_types import Worker
 from ..schema.value_types import Definition
-from .application_facts import AppFacts, limits_dead_letters
+from .application_facts import AppFacts, has_classic, limits_dead_letters
 from .application_report import Binding, Queue, Report
 from .brokers import RABBITMQ
 from .celery_settings import celery_timeouts
 from .celery_topology import EVENTS_EXCHANGE, exact_keys
-from .celery_versions import NEWEST, SETS, fitting_set
+from .celery_versions import NEWEST, SETS, WITH_QUORUM, fitting_set, has_celery_before
 from .celery_workers import POOLS
 from .loader_variables import CELERY, STACK
 
@@ -61,7 +61,7 @@ def fit_app(app: DeclaredApp, facts: AppFacts, around: Surroundings) -> App:
     defaults = app["defaults"] or facts.get("defaults") or CELERY
     celery_set = app["celery_set"] or facts.get("celery_set") or NEWEST
     celery_set = fitting_set(facts["pins"], app["celery_set"] or "") if "pins" in facts else celery_set
-    offered = app["queue_type"] or SETS.get(celery_set, SETS[NEWEST])["queue_type"]
+    offered = app["queue_type"] or _queue_type(facts, celery_set, around)
     # A cluster that is down to one broker keeps its queues, which may have tasks.
     wants_type = app["queue_type"] or around.is_clustered or facts.get("has_quorum")
     is_imposed = defaults == STACK or (wants_type and around.broker == RABBITMQ)
@@ -82,6 +82,7 @@ def fit_app(app: DeclaredApp, facts: AppFacts, around: Surroundings) -> App:
         "own_results": app["results"] == "auto",
         "own_set": not app["celery_set"],
         "own_queues": app["queues"] == [],
+        "own_type": not app["queue_type"],
         "offered_type": offered,
         "imposed_type": imposed,
         "queue_type": imposed or ("quorum" if "quorum" in types else "classic"),
@@ -99,6 +100,19 @@ def fit_app(app: DeclaredApp, facts: AppFacts, around: Surroundings) -> App:
     if len(workers) * around.worker_hosts > MOST_WITH_GOSSIP:
         workers = [{**worker, "gossip": bool(worker.get("gossip"))} for worker in workers]
     return {**result, "workers": workers}
+
+
+def _queue_type(facts: AppFacts, celery_set: str, around: Surroundings) -> str:
+    """Return the type of an application's queues where the inventory names none.
+
+    A cluster keeps the type that it has: running senders and workers declare their queues with it.
+    """
+    if has_celery_before(facts.get("pins", {}), WITH_QUORUM):
+        # Preflight refuses this Celery for quorum queues, so that they do not lose their copies unasked.
+        return "quorum" if facts.get("has_quorum") and around.broker == RABBITMQ else "classic"
+    if around.is_clustered:
+        return "classic" if has_classic(facts) else "quorum"
+    return "quorum" if facts.get("has_quorum") else SETS.get(celery_set, SETS[NEWEST])["queue_type"]
 
 
 def _results(app: DeclaredApp, report: Report) -> str:
@@ -228,7 +242,10 @@ def _is_private(queue: Queue, broker: str) -> bool:
 
 def _made_by_celery(app: App, report: Report) -> Queue:
     """Return the Queue that Celery creates for a name that is only on a worker's command line."""
-    kind = report.settings.get("task_create_missing_queue_type") if report.celery else app["queue_type"]
+    setting = "task_create_missing_queue_type"
+    # Celery 5.5 does not know this setting; the patch `missing_queues` does its work.
+    added = report.added[setting]["ours"] if setting in report.added else None
+    kind = report.settings.get(setting, added) if report.celery else app["queue_type"]
     priority = report.settings.get("task_queue_max_priority")
     arguments = {"x-queue-type": "quorum" if kind == "quorum" else None, "x-max-priority": priority}
     return Queue(arguments={name: value for name, value in arguments.items() if value is not None})

@@ -67,10 +67,12 @@ def given_settings(
     names = [*ENCRYPTION, VISIBILITY, *(SENTINELS if SENTINELS[0] in flat else ())]
     if follows_celery:
         names += [*BROKER_FAILOVER, *(name for name, usual in ASKED.items() if flat.get(name) != usual)]
-        # A quorum queue can lose the last messages of a channel that is closed without confirms.
-        names += [CONFIRMS] if queue_type == "quorum" else []
     elif VISIBILITY in flat:
         names += [name for name in flat if name.startswith(TRANSPORT)]
+    # Without confirms a cluster silently drops what is sent to a queue whose node is down, and a quorum queue
+    # can lose the last messages of a channel that is closed.
+    if BROKER_FAILOVER.keys() <= flat.keys() or (follows_celery and queue_type == "quorum"):
+        names.append(CONFIRMS)
     if acknowledge == "late":
         names += [*LATE, CONFIRMS, "worker_deduplicate_successful_tasks"]
     early = dict.fromkeys(LATE, False) if acknowledge == "early" and not follows_celery else {}

@@ -19,7 +19,7 @@ from rabbitry.errors import StackError
 from rabbitry.found.environment import FoundEnvironment
 from rabbitry.found.removal import destroy as forget_project
 from rabbitry.hosts.ask import host_states
-from rabbitry.projects import membership, removal, scope
+from rabbitry.projects import leftovers, membership, removal, scope
 from rabbitry.roster import cleaning
 from rabbitry.stack import contents, dev_lock, project_folder
 from rabbitry.stack.environment import Environment
@@ -184,6 +184,7 @@ def _destroy_stack(
     ]
     for path in (environment.stack, environment.secrets, environment.in_use, *copies):
         path.unlink(missing_ok=True)
+    leftovers.forget_queue_types(environment)
     _show_kept(done)
     if managed:
         report.line(f"removed; the stack's data in the managed {' and '.join(managed)} stays there")

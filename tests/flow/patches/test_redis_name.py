@@ -12,8 +12,6 @@ from contextlib import suppress
 import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.urls import redis_url
 
-from tests.flow.patches.test_celery_patches import python  # noqa: F401
-
 pytestmark = pytest.mark.long
 
 # Prints for each URL the errors of the result backend, of the broker, and of redis-py itself.
@@ -63,7 +61,7 @@ def server(tmp_path_factory):
 
 
 class TestEachCelery:
-    def test_no_password_goes_to_a_server_of_another_name(self, python, server):  # noqa: F811
+    def test_no_password_goes_to_a_server_of_another_name(self, python, server):
         port, ca_file = server
         urls = [redis_url("s3cret", host, port, ca_file=ca_file) for host in ("localhost", "127.0.0.1")]
         done = subprocess.run([python, "-c", CLIENTS, *urls], capture_output=True, check=True, timeout=120)

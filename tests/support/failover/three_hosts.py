@@ -37,12 +37,14 @@ stack_workers: [{{name: default, queues: [default], concurrency: 2}}]
 class Three:
     """The broker and Flower are on the first host, beats on the others, Redis and workers on all.
 
-    Others can be `brokers` too. With `tls` the stack has nothing else.
+    Others can be `brokers` too. With `tls` the stack has nothing else. The application pins `celery`,
+    or has the newest.
     """
 
     site: ssh.Site
     brokers: Sequence[str] = NAMES[:1]
     tls: bool = False
+    celery: str = ""
     addresses: dict[str, str] = field(default_factory=dict)
     hosts: list[Host] = field(default_factory=list)
 
@@ -63,6 +65,12 @@ class Three:
         self.decide()
         self.site.run(["mkdir", "-p", APPLICATION])
         self.site.controller.write(f"{APPLICATION}/clock.py", CLOCK.read_text(encoding="utf-8"), mode="0644")
+        if self.celery:
+            self.pin(self.celery)
+
+    def pin(self, celery: str) -> None:
+        """Let the application require this Celery."""
+        self.site.controller.write(f"{APPLICATION}/requirements.txt", f"celery[redis]=={celery}\n")
 
     def decide(self, more: str = "") -> None:
         """Write what the environment decides, with further lines."""

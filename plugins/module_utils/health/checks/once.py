@@ -34,4 +34,4 @@ def _is_idle(stack: Stack, evidence: Evidence) -> bool:
         return False  # running tasks are already acknowledged, so no queue counts them
     used = {*stack.app.queues, *evidence.app["sends_to"]}
     tasks = [queue for queue in queues if queue["name"] in used or queue["name"].startswith(DELAYED)]
-    return not any(queue["ready"] or queue["unacknowledged"] for queue in tasks)
+    return not any(queue["ready"] or queue["unacknowledged"] or queue["down_on"] for queue in tasks)

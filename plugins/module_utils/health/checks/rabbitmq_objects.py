@@ -4,10 +4,16 @@ from __future__ import annotations
 
 from ...model import Stack
 from ...rabbitmq.deprecated_features import PERMIT, TRANSIENT_QUEUES
+from ...rabbitmq.objects import CONVERTING, TICK_QUEUE
+from ...version import numbers
 from .. import dead_letter_policies, task_routes
-from ..broker_objects import BrokerObjects
+from ..broker_objects import BrokerObjects, queue_phrase
+from ..cluster import WITH_PRIORITIES, WITH_QUORUM, conversion_hint, without_copies
 from ..evidence import Evidence
-from ..finding import Finding
+from ..finding import QUEUE, Finding, subject_of
+from ..flow import tasks_wait
+from ..limits import LONG, NEVER, STALLED
+from ..servers import Queue
 
 
 def _objects(stack: Stack, evidence: Evidence) -> BrokerObjects | None:
@@ -45,3 +51,52 @@ def transient_queues(stack: Stack, evidence: Evidence) -> Finding | None:
             wrong = f"RabbitMQ refuses the queues of `{worker.service}` for commands and events"
             return Finding(wrong, (log_line,), command=PERMIT if "rabbitmq-server" in stack.managed else "")
     return None
+
+
+def _classic_queues(stack: Stack, evidence: Evidence) -> list[Queue]:
+    """Those of the application's queues that are on one node alone, if this host judges the queues."""
+    app = stack.app
+    queues = evidence.broker.queues_of(app.vhost) if evidence.speaks_for(stack) else {}
+    names = dict.fromkeys((*app.queues, *app.further_queues, app.dead_letters, TICK_QUEUE))
+    return [queues[name] for name in names if name in queues and queues[name].type == "classic"]
+
+
+def queue_down(stack: Stack, evidence: Evidence) -> list[Finding]:
+    """A classic queue is down with its node, so that it takes no task and no worker can consume it."""
+    by_node: dict[str, list[str]] = {}
+    for queue in (one for one in _classic_queues(stack, evidence) if one.down_on):
+        by_node.setdefault(queue.down_on, []).append(queue.name)
+    hosts = {broker.node: broker.amqp.on for broker in stack.brokers}
+    running = {node.name for node in evidence.broker.nodes if node.running}
+    return [
+        Finding(
+            f"{queue_phrase(names)} {'are' if names[1:] else 'is'} down with RabbitMQ on"
+            f" {hosts.get(node, node)}, and no other broker has a copy",
+            subject=subject_of(stack, QUEUE, names[0]),
+            command="./inv restart rabbitmq"
+            if node in running
+            else f"./inv status   # start {hosts.get(node, node)} and its RabbitMQ; the tasks are kept there",
+            harmless=names == [stack.app.dead_letters],
+            patience=STALLED,
+        )
+        for node, names in by_node.items()
+    ]
+
+
+def classic_queues(stack: Stack, evidence: Evidence) -> Finding | None:
+    """A cluster has classic queues, which only `doctor` reports, or their conversion has stopped."""
+    queues = evidence.broker.queues_of(stack.app.vhost).values() if evidence.speaks_for(stack) else ()
+    if moved := sum(queue.ready for queue in queues if queue.name.startswith(CONVERTING)):
+        wrong = f"{tasks_wait(moved)} in temporary queues, since a conversion to quorum queues has not ended"
+        return Finding(wrong, command="./inv up --full   # goes on with it", patience=LONG)
+    names = [queue.name for queue in _classic_queues(stack, evidence)]
+    if not names or len(stack.brokers) < 2 or not evidence.broker.is_full:
+        return None
+    command = "./inv up --full   # keeps the waiting tasks"
+    if stack.app.queue_type != "quorum":
+        celery = numbers(evidence.app["packages"].get("celery", ""))
+        command = conversion_hint(is_celery_old=() < celery < WITH_QUORUM)
+    elif set(names) <= set(stack.app.of_another_type):
+        command = WITH_PRIORITIES
+    subject = subject_of(stack, QUEUE, names[0])
+    return Finding(without_copies(names), subject=subject, command=command, harmless=True, patience=NEVER)

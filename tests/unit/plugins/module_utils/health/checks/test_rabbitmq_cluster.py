@@ -3,17 +3,26 @@
 from __future__ import annotations
 
 import json
+from collections import Counter
 from dataclasses import replace
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.rabbitmq_figures import queue_figures
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.rabbitmq_node import (
     drained,
     member_missing,
     partition,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.rabbitmq_objects import (
+    classic_queues,
+    queue_down,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.flow import Flow
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import verdict
 
 from rabbitry.commands.servers.nodes import choose, refuse, show
 from rabbitry.errors import StackError
@@ -191,3 +200,52 @@ def test_the_log_tells_of_a_drain_where_no_other_node_does() -> None:
     drain = "Node is ready to be shut down for maintenance or upgrade"
     assert drained(stack(), closed(drain, "closing AMQP connection"))
     assert drained(stack(), closed(drain, "This node is being revived from maintenance (drain) mode")) is None
+
+
+def classic(name: str, **more: Any) -> dict[str, Any]:
+    """The figures of a classic queue on the third node, from the API's entry."""
+    entry = {"name": name, "vhost": "app", "type": "classic", "node": NODES[2], "state": "running", **more}
+    return {**entry, **queue_figures(entry, Counter()), "dead_letters": False}
+
+
+def with_classic_queues() -> Stack:
+    return replace(stack(), apps=(replace(stack().app, queue_type="classic"),))
+
+
+def test_a_queue_whose_node_is_down_is_the_cause_and_its_length_is_unknown() -> None:
+    down = seen("q1", answers(NODES[:2], classic("math", state="down"), classic("default", messages_ready=0)))
+    [found] = queue_down(stack(), down)
+    assert found.wrong.startswith("the queue `math` is down with RabbitMQ on q3") and not found.harmless
+    assert verdict([Flow(stack(), down)], 1).line.endswith("an unknown number of tasks wait in `math`")
+    crashing = Finding("crashing", slug="celery/worker_down", host="q2", service="stack-worker-default")
+    cause = replace(found, slug="rabbitmq/queue_down", host="q1")
+    assert judge_of(stack()).causes([crashing, cause]) == [cause]
+
+
+def test_queues_that_run_or_that_no_worker_needs_explain_nothing() -> None:
+    running = seen("q1", answers(NODES, classic("math"), classic("a.celery.pidbox", state="down")))
+    assert queue_down(stack(), running) == []
+    [found] = queue_down(stack(), seen("q1", answers(NODES[:2], classic("tasks.dead", state="down"))))
+    assert found.harmless
+
+
+@pytest.mark.parametrize(
+    ("of_stack", "name", "hint"),
+    [
+        (with_classic_queues(), "math", "write `stack_queue_type: quorum`"),
+        (stack(), "tasks.dead", "./inv up --full"),
+        (replace(stack(), apps=(replace(stack().app, of_another_type=("math",)),)), "math", "x-max-priority"),
+    ],
+)
+def test_doctor_names_the_classic_queues_of_a_cluster(of_stack: Stack, name: str, hint: str) -> None:
+    found = classic_queues(of_stack, seen("q1", answers(NODES, classic(name))))
+    assert found and f"`{name}` is a classic queue without copies" in found.wrong and hint in found.command
+    assert classic_queues(of_stack, seen("q1", answers(NODES, HEALTHY))) is None
+    alone = replace(of_stack, brokers=of_stack.brokers[:1])
+    assert classic_queues(alone, seen(alone.broker_endpoint.on, answers(NODES[:1], classic(name)))) is None
+
+
+def test_tasks_that_an_interrupted_conversion_has_left_are_found() -> None:
+    left = classic("rabbitry.converting.ab", type="quorum", messages=7, messages_ready=7)
+    found = classic_queues(stack(), seen("q1", answers(NODES, HEALTHY, left)))
+    assert found and found.wrong.startswith("7 tasks wait in temporary queues")
