@@ -20,7 +20,7 @@ ENVIRONMENT = {"PATH": SYSTEM_PATH, "LANG": "C.UTF-8", "PYTHONDONTWRITEBYTECODE"
 # For /bin/sh in the directory of a release; $1 is the environment file. In its PYTHONPATH this release takes
 # the place of the release in use, <home>/current, and in its PATH the directory $rabbitry_bin that of the
 # virtual environment in use. Many projects have their packages in `src/`. macOS refuses a limit of open files
-# above its own, which is at least 10240.
+# above its own, which is at least 10240. In `$( )` its bash 3.2 needs both parentheses of a pattern.
 VARIABLES = """\
 set -a
 USER=${USER:-$(id -un 2>/dev/null)}
@@ -31,7 +31,7 @@ PYTHONPATH=$(
     IFS=:
     home=${PWD%/releases/*}
     for one in $PYTHONPATH; do
-        case $one in "$home/current" | "$home/current/"*) one=$PWD${one#"$home/current"} ;; esac
+        case $one in ("$home/current" | "$home/current/"*) one=$PWD${one#"$home/current"} ;; esac
         printf %s: "$one"
     done
     printf %s "$PWD:$PWD/src"
