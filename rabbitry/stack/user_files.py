@@ -76,8 +76,8 @@ def edit_command(folder: Path, text: str) -> str:
         for number, line in enumerate(files.decoded(name).split("\n"), 1)
         if text in line
     ]
-    options = "--include='*.py' --include='*.env' --exclude-dir=site-packages"
-    search = f"grep -rnF {options} -e {shlex.quote(text)} {from_here(folder)}"
+    grep = "grep -rnF --include='*.py' --include='*.env' --exclude-dir=site-packages"
+    search = f"{grep} -e {shlex.quote(text)} {from_here(folder)}"
     return commands[0] if len(commands) == 1 else search
 
 

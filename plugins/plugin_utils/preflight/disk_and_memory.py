@@ -104,7 +104,7 @@ def judge_memory(
     message = (
         f"host {host} has {megabytes(have)} of memory {word}: its part of the stack needs {megabytes(need)}"
     )
-    return [Fault(message, "ps -eo rss,comm --sort=-rss | head")]
+    return [Fault(message, "ps -A -o rss,comm | sort -rn | head")]
 
 
 def judge_limits(seen: HostFacts, limited: Iterable[tuple[str, str]], host: str) -> Iterator[Fault]:

@@ -134,7 +134,7 @@ def test_debian_testing_has_a_name_and_no_number() -> None:
         (
             {"memory": {"total": 2**30, "available": 100 * 2**20}},
             "host web1 has 100 MiB of memory available: its part of the stack needs 584 MiB",
-            "ps -eo rss,comm --sort=-rss | head",
+            "ps -A -o rss,comm | sort -rn | head",
         ),
     ],
 )
