@@ -212,9 +212,11 @@ def host_name(deadline: float = 2.0) -> HostName:
     """The host's name and the addresses it resolves to.
 
     A name server that does not answer can block for long, so the lookup runs in a thread and is given up
-    after `deadline` seconds.
+    after `deadline` seconds. On a Mac nothing needs the name to resolve, so it is not looked up.
     """
     name = socket.gethostname()
+    if platform.system() == "Darwin":
+        return {"host_name": name, "addresses": [], "resolve_error": ""}
 
     def resolve() -> tuple[list[str], str]:
         try:

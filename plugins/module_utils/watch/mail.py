@@ -5,11 +5,13 @@ from __future__ import annotations
 import base64
 import re
 import smtplib
+import socket
 import ssl
 from email import policy, utils
 from email.message import EmailMessage
 from urllib.parse import unquote, urlsplit
 
+from ..layout import is_darwin
 from .message import Message, NotSent
 
 # A mail server's answers during a login.
@@ -36,10 +38,14 @@ def send(target: str, message: Message, timeout: float) -> None:
     sender = user if "@" in user else f"rabbitry@{message.document['host']}"
     mail = _build_mail(message, unquote(options.get("from", "")) or sender, unquote(address))
     host, is_safe = server.hostname or "", scheme.lower() == "smtps"
+    # Without a name smtplib looks this machine's up, which can take half a minute on a Mac.
+    name = socket.gethostname() if is_darwin() else None
     with (
-        smtplib.SMTP_SSL(host, server.port or 465, timeout=timeout, context=ssl.create_default_context())
+        smtplib.SMTP_SSL(
+            host, server.port or 465, name, timeout=timeout, context=ssl.create_default_context()
+        )
         if is_safe
-        else smtplib.SMTP(host, server.port or 25, timeout=timeout)
+        else smtplib.SMTP(host, server.port or 25, name, timeout=timeout)
     ) as session:
         session.ehlo()
         # The certificate of this host's own mail server is mostly one that nobody has signed.

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from http.server import BaseHTTPRequestHandler, HTTPServer
+from http.server import BaseHTTPRequestHandler
 from pathlib import Path
+from socketserver import TCPServer
 from typing import NamedTuple
 
 from ..health import work
@@ -143,13 +144,19 @@ def workers_seen(look: Look) -> dict[str, float]:
     }
 
 
+class Server(TCPServer):
+    """Like HTTPServer, without its lookup of this machine's name, which can take half a minute on a Mac."""
+
+    allow_reuse_address = True
+
+
 class Page:
     """Serves /metrics over HTTP; the watcher replaces `text` after each poll."""
 
     def __init__(self) -> None:
         self.text = ""
 
-    def serve(self, bind: str, port: int) -> HTTPServer:
+    def serve(self, bind: str, port: int) -> TCPServer:
         """Answer requests in the background. Raises OSError when the port is taken."""
         page = self
 
@@ -168,6 +175,6 @@ class Page:
             def log_message(self, format: str, *arguments: object) -> None:
                 """Requests are no news for the log."""
 
-        server = HTTPServer((bind, port), Handler)
+        server = Server((bind, port), Handler)
         threading.Thread(target=server.serve_forever, args=(60,), daemon=True).start()
         return server

@@ -102,8 +102,8 @@ def judge_privileges(seen: HostFacts, wanted: Wanted) -> Iterator[Fault]:
 
 
 def judge_host_name(seen: HostFacts, wanted: Wanted) -> Iterator[Fault]:
-    """A fault when the host's own name does not resolve, which Erlang and sudo need; not checked on Macs."""
-    if seen["resolve_error"] and not is_mac(seen):
+    """A fault when the host's own name does not resolve, which Erlang and sudo need on Linux."""
+    if seen["resolve_error"]:
         name = seen["host_name"]
         what = f"the host name `{name}` of host {wanted.host} does not resolve there"
         yield Fault(f"{what}: {seen['resolve_error']}", f"echo '127.0.1.1 {name}' | sudo tee -a /etc/hosts")

@@ -1,6 +1,7 @@
 ---
 __rabbitmq_packages: [rabbitmq]
 __rabbitmq_held_units: []
+__rabbitmq_names_cluster: true
 __rabbitmq_masks:
   # `./inv logs` looks for every service's log in one place.
   - path: "{{ __rabbitmq_layout.logs }}/rabbitmq-server.log"

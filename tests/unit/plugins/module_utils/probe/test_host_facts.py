@@ -71,14 +71,18 @@ def test_disk_space_is_asked_of_the_nearest_directory_that_exists(tmp_path: Path
     assert 0 < found["free"] <= found["total"]
 
 
-def test_a_host_name_that_nobody_knows_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize(("system", "error"), [("Linux", "[Errno -2] unknown"), ("Darwin", "")])
+def test_a_host_name_that_nobody_knows_is_reported_except_on_a_mac(system, error, monkeypatch) -> None:
+    monkeypatch.setattr(machine.platform, "system", lambda: system)
     monkeypatch.setattr(socket, "gethostname", lambda: "no-such-host.invalid")
     monkeypatch.setattr(
         socket, "getaddrinfo", lambda *_, **__: (_ for _ in ()).throw(socket.gaierror(-2, "unknown"))
     )
     assert machine.host_name() == {
-        "host_name": "no-such-host.invalid", "addresses": [], "resolve_error": "[Errno -2] unknown",
-    }  # fmt: skip
+        "host_name": "no-such-host.invalid",
+        "addresses": [],
+        "resolve_error": error,
+    }
 
 
 STATUS = """\

@@ -118,11 +118,14 @@ def test_messages_are_kept_for_the_command(tmp_path: Path, sent: list[str]) -> N
     assert [kept["text"] for kept in service.history(tmp_path)] == sent and len(sent) == 1
 
 
-def test_metrics_have_findings_services_workers_and_ticks(tmp_path: Path, sent: list[str]) -> None:
+def test_metrics_have_findings_services_workers_and_ticks(
+    tmp_path: Path, sent: list[str], monkeypatch
+) -> None:
+    monkeypatch.delattr("socket.getfqdn")  # on a Mac that lookup can take longer than the watcher may start
     one = watcher(tmp_path)
     one.step(look(answer=broker(alarms=("memory",))))
     server = one.page.serve("127.0.0.1", 0)
-    with urllib.request.urlopen(f"http://127.0.0.1:{server.server_port}/metrics", timeout=5) as answer:
+    with urllib.request.urlopen(f"http://127.0.0.1:{server.server_address[1]}/metrics", timeout=5) as answer:
         lines = answer.read().decode().splitlines()
     server.server_close()
     assert 'rabbitry_finding{slug="rabbitmq/resource_alarm",host="localhost",service="memory"} 1' in lines

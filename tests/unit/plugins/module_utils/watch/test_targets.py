@@ -171,6 +171,13 @@ def test_slack_gets_its_own_form(web: Web, news: Message) -> None:
     assert [json.loads(body) for _, body in web.got] == [{"text": TEXT}]
 
 
+def test_a_mac_sends_mail_without_a_lookup_of_its_own_name(mail: Mail, news: Message, monkeypatch) -> None:
+    monkeypatch.setattr(f"{targets.__package__}.mail.is_darwin", lambda: True)
+    monkeypatch.delattr(socket, "getfqdn")
+    targets.send(mail.target(), news)
+    assert len(mail.got) == 1
+
+
 def test_mail_has_a_subject_and_the_text(mail: Mail, news: Message) -> None:
     targets.send(mail.target() + "&from=alerts+shop%40example.org", news)
     (text,) = mail.got

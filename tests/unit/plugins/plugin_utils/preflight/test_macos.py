@@ -36,10 +36,6 @@ def test_a_healthy_mac_is_only_noted() -> None:
     assert found == [] and len(notes) == 1 and "macOS 15.1" in notes[0]
 
 
-def test_a_name_that_does_not_resolve_stops_no_laptop() -> None:
-    assert faults(resolve_error="nodename nor servname provided") == []
-
-
 def test_root_is_refused_there() -> None:
     ((message, hint),) = faults(uid=0, user="root")
     assert "Homebrew refuses to run as root" in message and hint.startswith("./inv up ")
