@@ -10,6 +10,7 @@ import fcntl
 import hashlib
 import os
 import stat
+import sys
 from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
@@ -117,9 +118,12 @@ def flush_filesystems(*paths: Path) -> None:
     for path in {path.stat().st_dev: path for path in paths if path.exists()}.values():
         descriptor = os.open(path, os.O_RDONLY | os.O_CLOEXEC)
         try:
-            is_linux = hasattr(library, "syncfs")
-            if library.syncfs(descriptor) if is_linux else library.fsync_volume_np(descriptor, FULL_AND_WAIT):
-                raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), str(path))
+            if hasattr(library, "syncfs"):
+                number = ctypes.get_errno() if library.syncfs(descriptor) else 0
+            else:  # Apple's function returns the error's number, and leaves errno alone
+                number = library.fsync_volume_np(descriptor, FULL_AND_WAIT)
+            if number:
+                raise OSError(number, os.strerror(number), str(path))
         finally:
             os.close(descriptor)
 
@@ -152,8 +156,9 @@ def write(
                 stream.flush()
                 os.fchown(descriptor, uid, gid)
                 os.fchmod(descriptor, mode)
-                for name, value in attributes.items():
-                    os.setxattr(descriptor, name, value)
+                if sys.platform == "linux":
+                    for name, value in attributes.items():
+                        os.setxattr(descriptor, name, value)
                 if flushes:
                     flush_descriptor(descriptor)
             os.rename(temporary, path.name, src_dir_fd=directory, dst_dir_fd=directory)
@@ -175,7 +180,7 @@ def rewrite(path: Path, content: bytes) -> None:
     descriptor = os.open(path, os.O_RDWR | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC)
     with os.fdopen(descriptor, "r+b") as stream:
         status = os.fstat(descriptor)
-        if status.st_nlink == 1 and hasattr(os, "listxattr"):  # Python reads no ACL on macOS
+        if sys.platform == "linux" and status.st_nlink == 1:  # Python reads no ACL on macOS
             try:
                 attributes = {name: os.getxattr(descriptor, name) for name in os.listxattr(descriptor)}
                 write(path, content, stat.S_IMODE(status.st_mode), status.st_uid, status.st_gid, attributes)

@@ -78,10 +78,13 @@ def commands(root: Path, names: Sequence[str]) -> dict[str, list[str]]:
         "actionlint": (["actionlint"], [name for name in names if name.startswith(WORKFLOWS)]),
         "ansible-lint": (ansible_lint, ansible_content(names)),
     }
+    source = ["--module", "tasks", "--package", "rabbitry", "--package", PLUGINS]
     return {
         "ruff check": ["ruff", "check", "."],
         "ruff format": ["ruff", "format", "--check", "."],
-        "mypy": ["mypy", "--module", "tasks", "--package", "rabbitry", "--package", PLUGINS],
+        "mypy": ["mypy", "--platform", "linux", *source],
+        # With one cache for both, each run would check everything anew.
+        "mypy, macOS": ["mypy", "--platform", "darwin", "--cache-dir", ".mypy_cache/darwin", *source],
         **{name: [*argv, *chosen] if chosen else [] for name, (argv, chosen) in on_files.items()},
     }
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import signal
+import sys
 import time
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
@@ -45,10 +46,10 @@ class Process:
     @property
     def since(self) -> float:
         """The time of its start in seconds since 1970, to 10 ms on Linux and to 1 s on macOS."""
-        if not self.started.isdecimal():
-            return time.mktime(time.strptime(self.started, STARTED))
-        up = int(self.started) / os.sysconf("SC_CLK_TCK")
-        return round(time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + up, 2)
+        if sys.platform == "linux" and self.started.isdecimal():
+            up = int(self.started) / os.sysconf("SC_CLK_TCK")
+            return round(time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + up, 2)
+        return time.mktime(time.strptime(self.started, STARTED))
 
 
 def table(proc: Path = PROC) -> dict[int, Process]:

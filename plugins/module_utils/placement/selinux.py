@@ -5,7 +5,9 @@ from __future__ import annotations
 import os
 import re
 import shlex
+import sys
 from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TypedDict
@@ -95,11 +97,11 @@ def pattern(path: str) -> str:
 
 def label_of(path: Path) -> str:
     """The SELinux type of a file, "" when it has none."""
-    try:
-        context = os.getxattr(path, "security.selinux", follow_symlinks=False)
-    except OSError:
-        return ""
-    return context.decode().rstrip("\0").split(":")[2]
+    if sys.platform == "linux":
+        with suppress(OSError):
+            context = os.getxattr(path, "security.selinux", follow_symlinks=False)
+            return context.decode().rstrip("\0").split(":")[2]
+    return ""
 
 
 @dataclass(frozen=True, kw_only=True)

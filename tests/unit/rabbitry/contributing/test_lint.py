@@ -50,7 +50,8 @@ def test_a_missing_actionlint_is_named(root, monkeypatch, capsys) -> None:
 
 def test_a_linter_without_a_changed_file_does_not_run(root: Path) -> None:
     found = lint.commands(root, ["README.md"])
-    assert [name for name, argv in found.items() if argv] == ["ruff check", "ruff format", "mypy"]
+    running = [name for name, argv in found.items() if argv]
+    assert running == ["ruff check", "ruff format", "mypy", "mypy, macOS"]
 
 
 def test_it_says_how_many_files_are_looked_at(
