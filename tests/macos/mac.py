@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
+import os
 import plistlib
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from tests.macos import servers
+from tests.flow.team.laptop import Laptop
+from tests.macos import servers, started
 from tests.support.checkout import ORIGIN, Checkout
 from tests.support.docker import Result
 from tests.support.hosts import Host
+from tests.support.lived_in.watch import WATCH
+from tests.support.terminal import Shell
 from tests.support.wait import wait_until
 
 STANDINS = Path(__file__).with_name("standins")
@@ -24,6 +29,10 @@ PREFIXES = {"arm64": "/opt/homebrew", "x86_64": "/usr/local"}
 SCREEN = "/dev/console"
 # Homebrew 7 gives its services other labels than Homebrew 6 did.
 OLD_BREW, BREW = "6.0.0", "7.0.0"
+# This variable may name a binary for /bin/sh and /bin/bash, such as a build of Apple's bash 3.2.
+OTHER_SHELL = "TEST_MAC_SHELL"
+# As on a Mac, the temporary folder has a long name and lies behind a link.
+TEMPORARY = "/var/folders/zz/5h2k8x1n3qv7m0c9d4w6r2y80000gn/T/"
 # Every Mac has the locale en_US.UTF-8.
 PREPARE = f"""set -e
 cp -r /usr/lib/locale/C.utf8 /usr/lib/locale/en_US.utf8
@@ -34,6 +43,7 @@ else
 fi
 apt-get install -y -qq age libpq5 >/dev/null 2>&1 && mv /usr/bin/age {LIBEXEC}/age
 useradd --create-home --home-dir {HOME} --shell /bin/bash --user-group dev
+ln -s {HOME} /home/dev  # where a Shell begins
 install -d -o dev -g dev "$PREFIX" {HOME}/Library {HOME}/.cache
 for name in Cellar Library bin etc lib opt sbin share var var/db var/lib var/log var/run; do
   install -d -o dev -g dev "$PREFIX/$name"
@@ -43,10 +53,17 @@ ln -sf {LIBEXEC}/launchctl /usr/bin/launchctl
 ln -sf {LIBEXEC}/sysctl /usr/sbin/sysctl
 cat {LIBEXEC}/platform_darwin.py >>/usr/lib/python{PYTHON}/platform.py
 cp {LIBEXEC}/sitecustomize.py /etc/python{PYTHON}/sitecustomize.py
+cp {LIBEXEC}/refusals.py /usr/lib/python{PYTHON}/standin_refusals.py
+python3 -m compileall -q /usr/lib/python{PYTHON}/platform.py /usr/lib/python{PYTHON}/standin_refusals.py
+mkdir -p /private/var/folders && ln -s /private/var/folders /var/folders
+install -d -m 0700 -o dev -g dev {TEMPORARY} {started.RECORDS}
 echo "$BREW" >"$PREFIX/Library/version" && chown dev:dev "$PREFIX/Library/version"
 echo "$MACHINE" >/etc/standin-machine
 if [ -d /root/.cache/uv ]; then cp -r /root/.cache/uv {HOME}/.cache/uv; fi
 chown -R dev:dev {HOME}
+python3 {LIBEXEC}/record_programs.py {started.RECORDS}
+if [ -f {LIBEXEC}/bash ]; then install {LIBEXEC}/bash /usr/bin/bash; fi
+ln -sf bash /usr/bin/sh
 """
 
 
@@ -65,8 +82,12 @@ class Mac:
         clone: Callable[[Host], Checkout] = Checkout.clone_into,
         owner: int | None = None,
         packages: tuple[str, ...] = servers.PACKAGES,
+        is_strict: bool = True,
     ) -> Mac:
-        """A Mac with Homebrew's Python and a clone; `clone` says of which code, `owner` is as for a Host."""
+        """A Mac with Homebrew's Python and a clone; `clone` says of which code, `owner` is as for a Host.
+
+        Releases up to 1.5.0 need a Mac that is not strict: it has today's bash, and may run any program.
+        """
         # SYS_ADMIN lets `hostname` rename the container.
         options = ["--cap-add", "SYS_ADMIN"]
         folder = str(servers.folder(packages))
@@ -77,13 +98,15 @@ class Mac:
         host = Host.start(
             "trixie", "noinit", label="mac", extra=extra, owner=owner, options=options, bare=True
         )
-        host.expect(r"files: ~ /usr/(sbin/sysctl|lib/python\S+/platform\.py)|files: ~ /etc/python")
+        host.expect(r"files: ~ /usr/(s?bin/|lib/python\S+/platform\.)|files: ~ /etc/python")
         try:
             mac = cls(host, PREFIXES[machine])
             # Homebrew gives its prefix to the user; on an Intel Mac that directory is there before.
             host.expect(rf"files: ~ {mac.prefix}(/\w+)?:")
             host.run(["mkdir", "-p", "/usr/local/libexec"])
             host.copy_in(STANDINS, LIBEXEC)
+            if is_strict and (shell := os.environ.get(OTHER_SHELL)):
+                host.copy_in(Path(shell).resolve(), f"{LIBEXEC}/bash")
             variables = {"PREFIX": mac.prefix, "MACHINE": machine, "BREW": brew, "SERVERS": folder}
             host.run(PREPARE, env=variables, seconds=240)
             mac.run(f"brew install python@{PYTHON}")
@@ -93,13 +116,36 @@ class Mac:
         except AssertionError:
             host.remove()
             raise
+        if is_strict:
+            WATCH.also_check(host, lambda: started.refused(host))
         return mac
+
+    @classmethod
+    @contextmanager
+    def fresh(cls, **options: Any) -> Iterator[Mac]:
+        """A Mac that goes when the block ends; `options` are those of `start`."""
+        mac = cls.start(**options)
+        try:
+            yield mac
+        finally:
+            mac.host.remove()
+
+    @contextmanager
+    def laptop(self) -> Iterator[Laptop]:
+        """Two terminals of the user, who has installed the command `rabbitry` from the clone."""
+        with Shell.of(self.host, "dev") as first, Shell.of(self.host, "dev") as second:
+            path = f"~/tool/bin:{self.environment['PATH']}"
+            for shell in (first, second):
+                shell.type(f"export PATH={path} TMPDIR={TEMPORARY} UV_SYSTEM_CERTS=1")
+            laptop = Laptop(self.host, first, second)
+            laptop.type("python3 -m venv ~/tool && ~/tool/bin/pip install -q ~/rabbitry")
+            yield laptop
 
     @property
     def environment(self) -> dict[str, str]:
         """That of a terminal after `brew shellenv`."""
         path = f"{self.prefix}/bin:{self.prefix}/sbin:/usr/bin:/bin"
-        return {"HOME": HOME, "USER": "dev", "LANG": "C.UTF-8", "PATH": path}
+        return {"HOME": HOME, "USER": "dev", "LANG": "C.UTF-8", "PATH": path, "TMPDIR": TEMPORARY}
 
     def sit_at_screen(self, there: bool) -> None:
         """The user logs in at the screen, or is there by ssh only."""

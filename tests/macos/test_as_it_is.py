@@ -2,33 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 import pytest
 
-from tests.flow.team.laptop import READY, TUTORIAL, Laptop
-from tests.macos.mac import HOME, Mac
-from tests.support.terminal import Shell
+from tests.flow.team.laptop import READY, TUTORIAL
+from tests.macos.mac import Mac
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
 
-@pytest.fixture
-def mac() -> Iterator[Mac]:
-    started = Mac.start()
-    try:
-        started.host.run(["ln", "-s", HOME, "/home/dev"])  # where a Shell begins
-        yield started
-    finally:
-        started.host.remove()
-
-
 def test_dev_asks_twice_and_runs_the_project_as_it_is(mac: Mac) -> None:
-    with Shell.of(mac.host, "dev") as first, Shell.of(mac.host, "dev") as second:
-        laptop = Laptop(mac.host, first, second)
-        for shell in (first, second):
-            shell.type(f"export PATH=~/tool/bin:{mac.environment['PATH']} UV_SYSTEM_CERTS=1")
-        laptop.type("python3 -m venv ~/tool && ~/tool/bin/pip install -q ~/rabbitry")
+    with mac.laptop() as laptop:
         laptop.enter("shop", TUTORIAL)
         laptop.type("uv venv -q && uv pip install -q -r requirements.txt")
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
 
 import pytest
 
@@ -17,16 +16,6 @@ TASKS = (
 RESULT = "celery.Celery().send_task('tasks.add', (2, 3)).get(120)"
 SEND = f".venv/bin/python -c \"import celery; print('got', {RESULT})\""
 WORKER, READY, UP = "rabbitry.stack-worker-default", r"worker +\| .* ready\.", 900
-
-
-@pytest.fixture
-def mac() -> Iterator[Mac]:
-    started = Mac.start()
-    try:
-        started.host.run(["ln", "-s", HOME, "/home/dev"])  # where a Shell begins
-        yield started
-    finally:
-        started.host.remove()
 
 
 @pytest.mark.hosts

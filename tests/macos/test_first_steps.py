@@ -30,12 +30,9 @@ UP = 600
 
 @pytest.fixture
 def mac() -> Iterator[Mac]:
-    started = Mac.start()
-    try:
-        started.host.run(["ln", "-s", HOME, "/home/dev"])  # where a Shell begins
+    """Each case begins on a new Mac."""
+    with Mac.fresh() as started:
         yield started
-    finally:
-        started.host.remove()
 
 
 @pytest.mark.hosts

@@ -1,16 +1,13 @@
-"""`rabbitry dev` on a Mac whose user runs Redis by `brew services`."""
+"""On a Mac whose user runs Redis by `brew services`, `up` leaves it alone and `rabbitry dev` uses it."""
 
 from __future__ import annotations
 
 import pytest
 
-from tests.flow.team.laptop import Laptop, shop
+from tests.flow.team.laptop import shop
 from tests.macos.mac import Mac
-from tests.macos.test_as_it_is import mac
-from tests.support.terminal import Shell
 from tests.support.wait import wait_until
 
-__all__ = ["mac"]
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
 URL = "redis://localhost:6379/0"
@@ -20,11 +17,7 @@ def test_dev_names_the_stopped_service_and_then_uses_it(mac: Mac) -> None:
     mac.run("brew install redis", seconds=300)
     # Unlike a Mac, a test host may lack this address.
     mac.run(f"sed -i 's/ ::1/ -::1/' {mac.prefix}/etc/redis.conf")
-    with Shell.of(mac.host, "dev") as first, Shell.of(mac.host, "dev") as second:
-        laptop = Laptop(mac.host, first, second)
-        for shell in (first, second):
-            shell.type(f"export PATH=~/tool/bin:{mac.environment['PATH']} UV_SYSTEM_CERTS=1")
-        laptop.type("python3 -m venv ~/tool && ~/tool/bin/pip install -q ~/rabbitry")
+    with mac.laptop() as laptop:
         laptop.enter("shop", shop(URL, URL))
         laptop.type("uv venv -q && uv pip install -q -r requirements.txt")
         said = laptop.type("rabbitry dev </dev/null", check=False)
@@ -33,6 +26,9 @@ def test_dev_names_the_stopped_service_and_then_uses_it(mac: Mac) -> None:
         laptop.type("brew services start redis")
         wait_until(lambda: "PONG" in mac.run("redis-cli ping", check=False).out, 120, "Redis answers")
         before = mac.run("brew list; launchctl list").out
+        refused = mac.inv("up", seconds=600, check=False)
+        assert refused.rc and "already has a Redis that this stack did not set up" in refused.text
+        assert "stack_backend_url" in refused.text and "brew services stop redis" in refused.text
         assert "can use servers that run on this machine" in laptop.start(answers=1)
         assert laptop.type("rabbitry call shop.tasks.add 2 3") == "5"
         assert "nothing wrong" in laptop.type("rabbitry status")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -16,15 +15,6 @@ pytestmark = [pytest.mark.hosts, pytest.mark.long]
 CODE = text("tests/flow/application/shop.py")
 TEMPORARY = "rabbitry.stack-worker-default.temporary"
 SOON, UP = 120, 480
-
-
-@pytest.fixture
-def mac() -> Iterator[Mac]:
-    started = Mac.start()
-    try:
-        yield started
-    finally:
-        started.host.remove()
 
 
 def test_a_temporary_agent_runs_new_code_while_a_long_task_ends(mac: Mac) -> None:

@@ -83,6 +83,10 @@ class TestAppleSilicon:
         assert rabbitmq and tuple(map(int, rabbitmq.groups())) >= (4, 2)
         assert redis and tuple(map(int, redis.groups())) >= (8, 8)
 
+    def test_the_broker_has_a_name_that_needs_no_lookup(self, flow: Flow) -> None:
+        parameters = flow.mac.run("rabbitmqctl --quiet list_global_parameters").out
+        assert '"rabbit@localhost"' in parameters
+
     def test_the_children_of_a_worker_are_spawned(self, flow: Flow) -> None:
         children = flow.mac.run(f"ps -ww -o args= --ppid {flow.mac.pid(WORKER)}").out
         assert "billiard.spawn" in children

@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.flow.team.laptop import Laptop
-from tests.macos.mac import HOME, Mac
-from tests.support.terminal import Shell
+from tests.macos.mac import Mac
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
@@ -53,30 +51,21 @@ CELERY_RESULT_BACKEND = os.environ.get("CELERY_RESULT_BACKEND", "redis://localho
 }
 
 
-def test_dev_init_and_up_need_no_line_of_the_user() -> None:
-    mac = Mac.start()
-    try:
-        mac.host.run(["ln", "-s", HOME, "/home/dev"])  # where a Shell begins
-        with Shell.of(mac.host, "dev") as first, Shell.of(mac.host, "dev") as second:
-            laptop = Laptop(mac.host, first, second)
-            for shell in (first, second):
-                shell.type(f"export PATH=~/tool/bin:{mac.environment['PATH']} UV_SYSTEM_CERTS=1")
-            laptop.type("python3 -m venv ~/tool && ~/tool/bin/pip install -q ~/rabbitry")
-            laptop.enter("shop", PROJECT)
+def test_dev_init_and_up_need_no_line_of_the_user(mac: Mac) -> None:
+    with mac.laptop() as laptop:
+        laptop.enter("shop", PROJECT)
 
-            assert "transient_nonexcl_queues" in laptop.start(answers=2)
-            assert "5.4.0 python" in laptop.type("rabbitry call versions")
-            laptop.stop()
-            broker = mac.pid("sh.brew.rabbitmq")
+        assert "transient_nonexcl_queues" in laptop.start(answers=2)
+        assert "5.4.0 python" in laptop.type("rabbitry call versions")
+        laptop.stop()
+        broker = mac.pid("sh.brew.rabbitmq")
 
-            laptop.type("rabbitry init")
-            assert "stack_app_packages: [libpq5]" in laptop.type("cat .rabbitry/settings.yml")
-            print(laptop.type("rabbitry up"))
-            assert "libpq" in laptop.type("brew list")
-            assert "5.4.0 python" in laptop.type("rabbitry call versions")
-            # psycopg finds the library by this program.
-            assert laptop.type("rabbitry run -- pg_config --libdir").endswith("/opt/libpq/lib")
-            assert mac.pid("sh.brew.rabbitmq") == broker
-            laptop.type("rabbitry smoke && rabbitry destroy --all --yes")
-    finally:
-        mac.host.remove()
+        laptop.type("rabbitry init")
+        assert "stack_app_packages: [libpq5]" in laptop.type("cat .rabbitry/settings.yml")
+        print(laptop.type("rabbitry up"))
+        assert "libpq" in laptop.type("brew list")
+        assert "5.4.0 python" in laptop.type("rabbitry call versions")
+        # psycopg finds the library by this program.
+        assert laptop.type("rabbitry run -- pg_config --libdir").endswith("/opt/libpq/lib")
+        assert mac.pid("sh.brew.rabbitmq") == broker
+        laptop.type("rabbitry smoke && rabbitry destroy --all --yes")

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 import pytest
 
 from tests.macos.mac import HOME, Mac
@@ -14,15 +12,6 @@ UP = 900
 TASKS = 'from celery import Celery\napp = Celery("tasks", backend="redis://")\n'
 TASKS += '@app.task\ndef whose():\n    return "NAME"\n'
 CALL = "from tasks import whose; print(whose.delay().get(60))"
-
-
-@pytest.fixture(scope="module")
-def mac() -> Iterator[Mac]:
-    started = Mac.start()
-    try:
-        yield started
-    finally:
-        started.host.remove()
 
 
 def add(mac: Mac, name: str) -> None:

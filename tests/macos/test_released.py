@@ -1,4 +1,4 @@
-"""A Mac that Rabbitry 1.0.0 set up with Homebrew 6: both are updated, and the servers keep their labels."""
+"""A Mac that Rabbitry 1.0.0 set up with Homebrew 6: both are updated, and Redis keeps its label."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ UP = 480
 
 @pytest.fixture(scope="class")
 def mac() -> Iterator[Mac]:
-    started = Mac.start(brew=OLD_BREW, clone=partial(clone_released, commit=RELEASE))
+    started = Mac.start(brew=OLD_BREW, clone=partial(clone_released, commit=RELEASE), is_strict=False)
     try:
         yield started
     finally:
@@ -36,8 +36,9 @@ class TestAMacOfTheRelease:
         mac.inv("up", seconds=UP)
         assert all(map(mac.pid, OLD)) and mac.naming_a_python_keg()
 
-    def test_up_replaces_the_paths_and_restarts_no_server(self, mac: Mac) -> None:
-        before = [mac.pid(label) for label in OLD]
+    def test_up_replaces_the_paths_and_restarts_only_the_broker(self, mac: Mac) -> None:
+        """The broker gets its `cluster_name`."""
+        redis = mac.pid("homebrew.mxcl.redis")
         mac.run("brew update")
         pull_today(Checkout(mac.host))
         mac.host.run(
@@ -45,13 +46,12 @@ class TestAMacOfTheRelease:
             cwd=CLONE,
         )
         mac.inv("up", seconds=UP)
-        assert [mac.pid(label) for label in OLD] == before
+        assert mac.pid("homebrew.mxcl.redis") == redis
         assert mac.naming_a_python_keg() == [] and mac.plist("rabbitry.rotate-logs")
         mac.inv("smoke", seconds=UP)
 
     def test_a_restarted_server_gets_the_new_label_and_the_other_keeps_the_old(self, mac: Mac) -> None:
-        mac.inv("restart", "redis-server", seconds=UP)
-        labels = ("sh.brew.redis", "homebrew.mxcl.redis", "homebrew.mxcl.rabbitmq")
+        labels = ("sh.brew.rabbitmq", "homebrew.mxcl.rabbitmq", "homebrew.mxcl.redis")
         assert [bool(mac.pid(label)) for label in labels] == [True, False, True]
         mac.inv("up", "--full", seconds=UP)
         assert mac.changed() == 0

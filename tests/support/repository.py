@@ -95,6 +95,13 @@ def options(role: str) -> dict[str, dict[str, Any]]:
     return found
 
 
+def readme_lines() -> list[str]:
+    """Return the three commands on README's first screen."""
+    lines = re.findall(r"^\$ (\./inv \w+) +#", text("README.md"), re.M)
+    assert lines == ["./inv up", "./inv smoke", "./inv test"]
+    return lines
+
+
 def readme_examples(role: str) -> list[str]:
     """Return the text of each block of YAML in a role's README."""
     return re.findall(r"^```yaml\n(.*?)^```", text(f"roles/{role}/README.md"), re.M | re.S)

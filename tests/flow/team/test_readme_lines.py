@@ -8,7 +8,7 @@ import pytest
 
 from tests.support.checkout import CLONE, ORIGIN, Checkout
 from tests.support.hosts import Host
-from tests.support.repository import text
+from tests.support.repository import readme_lines
 from tests.support.snapshot import Snapshot
 from tests.support.terminal import Shell, add_user
 
@@ -24,8 +24,7 @@ LEDGERS = "stat --format='%n %y' /var/lib/rabbitry/ledger/*"
 
 
 def type_the_lines(host: Host, shell: Shell, clone: str) -> None:
-    up, smoke, test = re.findall(r"^\$ (\./inv \w+) +#", text("README.md"), re.M)
-    assert (up, smoke, test) == ("./inv up", "./inv smoke", "./inv test")
+    up, smoke, test = readme_lines()
     shell.type(f"cd {clone}")
     shell.type(up)
     shell.type(smoke)

@@ -3,22 +3,43 @@
 Whoever chooses binaries (pip, uv) is told the truth.
 """
 
-import pathlib as _pathlib
+import os as _os
 import sys as _sys
 
-if not any("pip" in _word or "get_interpreter_info" in _word for _word in getattr(_sys, "orig_argv", [])):
+_CHOOSES_BINARIES = any(
+    _word.rpartition("/")[2] in ("pip", "pip3", "__pip-runner__.py") or "get_interpreter_info" in _word
+    for _word in getattr(_sys, "orig_argv", [])
+)
+if not _CHOOSES_BINARIES:
 
     def system() -> str:
         return "Darwin"
 
     def machine() -> str:
-        return _pathlib.Path("/etc/standin-machine").read_text(encoding="ascii").strip()
+        with open("/etc/standin-machine", encoding="ascii") as file:  # noqa: PTH123 - pathlib is slow to import
+            return file.read().strip()
 
     def mac_ver(*_: object) -> tuple[str, tuple[str, str, str], str]:
         return "15.1", ("", "", ""), machine()
 
-    def _refuse_proc(event: str, arguments: tuple[object, ...]) -> None:
-        if event in ("open", "os.listdir", "os.scandir") and f"{arguments[0]}/".startswith("/proc/"):
-            raise FileNotFoundError(2, "No such file or directory", arguments[0])
+    def _refuse_proc(path: object) -> None:
+        if f"{path}/".startswith(("/proc/", "/sys/")):
+            raise FileNotFoundError(2, "No such file or directory", path)
 
-    _sys.addaudithook(_refuse_proc)
+    def _audit(event: str, arguments: tuple[object, ...]) -> None:
+        if event in ("open", "os.listdir", "os.scandir"):
+            _refuse_proc(arguments[0])
+
+    def _without_proc(usual):
+        def look(path, *arguments, **options):
+            _refuse_proc(path)
+            return usual(path, *arguments, **options)
+
+        for supported in (_os.supports_dir_fd, _os.supports_fd, _os.supports_follow_symlinks):
+            if usual in supported:
+                supported.add(look)
+        look.__name__ = usual.__name__
+        return look
+
+    _sys.addaudithook(_audit)
+    _os.stat, _os.lstat, _os.readlink = map(_without_proc, (_os.stat, _os.lstat, _os.readlink))

@@ -19,6 +19,8 @@ from tests.support.repository import ROOT
 
 # For the start of a program that Python runs with `-I` or `-S`.
 HIDE = f"import sys; sys.path.insert(0, {str(Path(__file__).parent)!r}); import sitecustomize\n"
+# On a Mac the product asks these for what Linux has in /proc.
+IN_PLACE_OF_PROC = ("ps", "lsof", "sysctl")
 # Variables that lead to the user's files, servers or stack.
 USER_VARIABLES = re.compile(
     r"XDG_|RABBITRY_|CELERY_|DJANGO_|RABBITMQ_|REDIS|DATABASE_URL|SSH_|SUDO_|DBUS_|ZDOTDIR"
@@ -30,6 +32,7 @@ USER_VARIABLES = re.compile(
 def isolated(*programs: str) -> Iterator[None]:
     """Hide the machine from this process and from what it starts; `programs` are further tools to show."""
     temporary = tempfile.gettempdir()
+    programs += IN_PLACE_OF_PROC if sys.platform == "darwin" else ()
     with tempfile.TemporaryDirectory(prefix="home-") as home, pytest.MonkeyPatch.context() as patch:
         folders = (sys.prefix, temporary, os.path.realpath(temporary))
         # A Python of pyenv or uv has a folder of its own, which Ansible looks at.

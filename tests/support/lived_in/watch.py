@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from itertools import chain
@@ -38,7 +38,8 @@ class Watched:
     expected: list[str] = field(default_factory=list)
     arrived: bool = False
     destroying: bool = False
-    notes_deprecations: bool = False
+    checks: list[Callable[[], list[str]]] = field(default_factory=list)
+    """Further checks of the host; each returns a line for each fault."""
 
     def before_up(self) -> None:
         """Take what is new on a host without a stack for the test's own preparation."""
@@ -73,9 +74,8 @@ class Watched:
             found = comparison.leftovers(self.before, self._now(), self.expected)
         else:
             found = comparison.harm(self.before, self._now(like=self.before), self.expected)
-        if self.notes_deprecations:
-            lines = deprecations.found(self.host)
-            found += [line for line in lines if not any(re.match(one, line) for one in self.expected)]
+        for check in self.checks:
+            found += [line for line in check() if not any(re.match(one, line) for one in self.expected)]
         self.expected += [re.escape(line) + "$" for line in found]
         return [f"{self.host.name} {line}" for line in found]
 
@@ -108,7 +108,14 @@ class Watch:
         if self.filters:
             deprecations.begin(host, self.filters)
         before = Snapshot.of(host, *WORKPLACES)
-        self.hosts[host.name] = Watched(host, lived_in, before, notes_deprecations=bool(self.filters))
+        self.hosts[host.name] = Watched(host, lived_in, before)
+        if self.filters:
+            self.also_check(host, lambda: deprecations.found(host))
+
+    def also_check(self, host: Host, check: Callable[[], list[str]]) -> None:
+        """Add a check to each comparison of a host."""
+        if watched := self.hosts.get(host.name):
+            watched.checks.append(check)
 
     def command(self, words: Sequence[str]) -> None:
         """Hear of a command before it runs. It may reach any host, by ssh."""

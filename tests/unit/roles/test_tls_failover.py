@@ -12,10 +12,10 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_settings import celery_settings
 
 from tests.support.celery_faults.library import LIB
-from tests.unit.tls_server import serving
+from tests.unit.tls_server import OTHER_ADDRESS, OTHER_NAME, serving
 
 CA = authority.new_ca()
-FIRST, SECOND = "127.0.0.2", "127.0.0.3"
+FIRST, SECOND = OTHER_ADDRESS, OTHER_NAME
 CLIENT = """
 from celery import Celery
 
@@ -34,8 +34,8 @@ def test_the_second_broker_needs_its_own_name(tmp_path, name, is_refused):
     (tmp_path / "ca.crt").write_text(CA.certificate)
     checks = celery_settings(["default"], ca_file=str(tmp_path / "ca.crt"))["settings"]["broker_use_ssl"]
     with (
-        serving(authority.issue(CA, "one", [FIRST]), tmp_path, FIRST) as first,
-        serving(authority.issue(CA, "two", [name]), tmp_path, SECOND) as second,
+        serving(authority.issue(CA, "one", [FIRST]), tmp_path) as first,
+        serving(authority.issue(CA, "two", [name]), tmp_path) as second,
     ):
         environment = {
             "PATH": os.environ["PATH"],

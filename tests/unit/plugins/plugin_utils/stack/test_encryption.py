@@ -17,12 +17,11 @@ from kombu import Connection
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 
+from tests.unit.tls_server import OTHER_ADDRESS as HOST
 from tests.unit.tls_server import serving
 
 CA = authority.new_ca()
-RIGHT, WRONG = (authority.issue(CA, "db-1", names) for names in (["127.0.0.2", "db-2"], ["db-3"]))
-# Addresses of loopback that no certificate has unless it is asked for.
-HOST = "127.0.0.2"
+RIGHT, WRONG = (authority.issue(CA, "db-1", names) for names in ([HOST, "db-2"], ["db-3"]))
 
 
 def settings(folder: Path) -> dict[str, Any]:
@@ -43,10 +42,10 @@ def amqp_error(port: int, folder: Path) -> Exception:
 
 def test_celery_refuses_a_broker_with_another_name(tmp_path: Path) -> None:
     """Without `server_hostname` in the settings any certificate of the same CA would do."""
-    with serving(WRONG, tmp_path, HOST) as port:
+    with serving(WRONG, tmp_path) as port:
         error = amqp_error(port, tmp_path)
     assert isinstance(error, ssl.SSLCertVerificationError), error
-    with serving(RIGHT, tmp_path, HOST) as port:
+    with serving(RIGHT, tmp_path) as port:
         error = amqp_error(port, tmp_path)
     assert not isinstance(error, ssl.SSLError), error
 
@@ -54,7 +53,7 @@ def test_celery_refuses_a_broker_with_another_name(tmp_path: Path) -> None:
 def test_redis_py_refuses_a_backend_with_another_name(tmp_path: Path) -> None:
     said = []
     for pair in (WRONG, RIGHT):
-        with serving(pair, tmp_path, HOST) as port:
+        with serving(pair, tmp_path) as port:
             settings(tmp_path)
             url = redis_url("x", HOST, port, ca_file=str(tmp_path / "ca.crt"))
             with pytest.raises(redis.ConnectionError) as raised:

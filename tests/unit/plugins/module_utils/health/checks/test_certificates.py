@@ -13,7 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.model import Endpoi
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import authority
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates.authority import Pair
 
-from tests.unit.tls_server import serving
+from tests.unit.tls_server import OTHER_ADDRESS, serving
 from tests.unit.typed_evidence import host_evidence
 
 CA = authority.new_ca(authority.now() - timedelta(days=200))
@@ -52,15 +52,15 @@ def troubles(served: dict[str, Any], files: dict[str, str] | None = None) -> dic
         (CA, "127.0.0.1", "other_name", "is for nobody, and clients call it `127.0.0.1`"),
         (
             leaf(0, "db-2"),
-            "127.0.0.2",
+            OTHER_ADDRESS,
             "other_name",
-            "is for `db-2`, `localhost`, `127.0.0.1`, `0:0:0:0:0:0:0:1`, and clients call it `127.0.0.2`",
+            "is for `db-2`, `localhost`, `127.0.0.1`, `0:0:0:0:0:0:0:1`, and clients call it `0.0.0.0`",
         ),
     ],
     ids=["good", "old", "ends_soon", "ended", "unknown_ca", "no_server", "other_name"],
 )
 def test_a_problem_is_named(tmp_path: Path, pair: Pair, host: str, check: str, says: str) -> None:
-    with serving(pair, tmp_path, host) as port:
+    with serving(pair, tmp_path) as port:
         seen = evidence.served_certificate(Endpoint(host, port, "web1"), CA.certificate)
     found = troubles(seen)
     assert list(found) == ([check] if check else [])
