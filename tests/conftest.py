@@ -41,7 +41,7 @@ from rabbitry.contributing.test import PLAIN, STACK  # noqa: E402 - it is import
 from rabbitry.report import complete_commands  # noqa: E402 - the same
 from tests.support import evidence, images  # noqa: E402 - the same
 from tests.support.hosts import Host  # noqa: E402 - the same
-from tests.support.isolation import isolated  # noqa: E402 - the same
+from tests.support.isolation import isolated, pretend_linux  # noqa: E402 - the same
 from tests.support.lived_in.watch import WATCH  # noqa: E402 - the same
 
 FAILED_STEP = pytest.StashKey[dict[str, str]]()
@@ -82,6 +82,8 @@ def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "calls(*commands): runs these on a host, and asserts what they did")
     config.addinivalue_line("markers", "programs(*names): needs these programs; skipped if one is missing")
     config.addinivalue_line("markers", "root(why): its subject is what only root may do; skipped for others")
+    config.addinivalue_line("markers", "linux(why): its subject is what only Linux has; skipped on a Mac")
+    config.addinivalue_line("markers", "as_linux: makes up a Linux machine, and says so to the code on a Mac")
     config.stash[FAILED_STEP] = {}
     WATCH.on = True
     # A bare `pytest` runs what `./inv test` runs without hosts.
@@ -175,6 +177,12 @@ def no_environment_selected() -> Generator[None]:
     complete_commands(None)
 
 
+@pytest.fixture(autouse=True)
+def _as_linux(request: pytest.FixtureRequest) -> None:
+    if request.node.get_closest_marker("as_linux"):
+        pretend_linux(request.getfixturevalue("monkeypatch"))
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
     """A test without hosts, with its fixtures, neither sees nor touches what is on this machine."""
@@ -196,6 +204,8 @@ def _hosts_end_outside_isolation(request: pytest.FixtureRequest) -> Iterator[Non
 def pytest_runtest_setup(item: pytest.Item) -> None:
     if item.get_closest_marker("root") and os.geteuid():
         pytest.skip("their subject is what only root may do")
+    if (mark := item.get_closest_marker("linux")) and sys.platform != "linux":
+        pytest.skip(f"only Linux has {mark.args[0]}")
     if missing := [name for name in _programs(item) if not shutil.which(name)]:
         pytest.skip(f"{missing[0]} is not installed")
     WATCH.filters = item.config.getini("filterwarnings") if item.stash[HEEDS_WARNINGS] else ()

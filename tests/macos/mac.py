@@ -43,6 +43,7 @@ else
 fi
 apt-get install -y -qq age libpq5 >/dev/null 2>&1 && mv /usr/bin/age {LIBEXEC}/age
 useradd --create-home --home-dir {HOME} --shell /bin/bash --user-group dev
+useradd --system _www
 ln -s {HOME} /home/dev  # where a Shell begins
 install -d -o dev -g dev "$PREFIX" {HOME}/Library {HOME}/.cache
 for name in Cellar Library bin etc lib opt sbin share var var/db var/lib var/log var/run; do
@@ -51,14 +52,13 @@ done
 cp {LIBEXEC}/brew "$PREFIX/bin/brew" && chown dev:dev "$PREFIX/bin/brew"
 ln -sf {LIBEXEC}/launchctl /usr/bin/launchctl
 ln -sf {LIBEXEC}/sysctl /usr/sbin/sysctl
-cat {LIBEXEC}/platform_darwin.py >>/usr/lib/python{PYTHON}/platform.py
+sed "s/MACHINE/$MACHINE/" {LIBEXEC}/platform_darwin.py >>/usr/lib/python{PYTHON}/platform.py
 cp {LIBEXEC}/sitecustomize.py /etc/python{PYTHON}/sitecustomize.py
 cp {LIBEXEC}/refusals.py /usr/lib/python{PYTHON}/standin_refusals.py
 python3 -m compileall -q /usr/lib/python{PYTHON}/platform.py /usr/lib/python{PYTHON}/standin_refusals.py
 mkdir -p /private/var/folders && ln -s /private/var/folders /var/folders
 install -d -m 0700 -o dev -g dev {TEMPORARY} {started.RECORDS}
 echo "$BREW" >"$PREFIX/Library/version" && chown dev:dev "$PREFIX/Library/version"
-echo "$MACHINE" >/etc/standin-machine
 if [ -d /root/.cache/uv ]; then cp -r /root/.cache/uv {HOME}/.cache/uv; fi
 chown -R dev:dev {HOME}
 python3 {LIBEXEC}/record_programs.py {started.RECORDS}

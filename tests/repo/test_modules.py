@@ -9,6 +9,7 @@ from unittest.mock import patch
 import pytest
 import yaml
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
 from ansible_collections.rabbitry.stack.plugins.module_utils.programs import DOWNLOAD_ARGUMENT
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import request, supervisor
 
@@ -26,6 +27,8 @@ def plain(option: dict[str, Any], below: str) -> dict[str, Any]:
     """An option without its words and without what only its type says."""
     keys = ("type", "elements", "default", "required", "choices", "no_log")
     found = {key: option[key] for key in keys if option.get(key) not in (None, False, "str")}
+    if isinstance(found.get("default"), str):  # the documentation has the paths of Linux
+        found["default"] = found["default"].removeprefix(HERE.prefix)
     if below in option:
         found["options"] = {name: plain(one, below) for name, one in option[below].items()}
     return found

@@ -23,7 +23,7 @@ from rabbitry.commands.setup.images import needed_images
 from rabbitry.servers.clients import Clients
 from rabbitry.stack.environment import Environment, find
 from rabbitry.stack.model import Stack
-from tests.support.docker import Result, docker, run
+from tests.support.docker import Result, docker, is_gone, run
 from tests.support.repository import ROOT, load
 from tests.support.wait import wait_until
 
@@ -212,7 +212,7 @@ def _forgotten() -> list[str]:
     """What runs that are not there any more held."""
     form = f'{{{{.ID}}}} {{{{.Label "{HOLDER}"}}}}'
     listed = docker("ps", "-a", "--filter", f"label={HOLDER}", "--format", form).out.splitlines()
-    return [one for one, pid in map(str.split, listed) if not Path("/proc", pid).exists()]
+    return [one for one, pid in map(str.split, listed) if is_gone(pid)]
 
 
 def free(count: int) -> list[int]:

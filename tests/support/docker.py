@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import functools
+import os
 import shlex
 import shutil
 import subprocess
+import sys
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -80,9 +82,20 @@ def inside(container: str, namespace: str, *command: str) -> None:
     run(["nsenter", f"--target={pid}", f"--{namespace}", *command], seconds=30)
 
 
+def is_gone(pid: str) -> bool:
+    """Say whether the process in a label has ended, which owned a container or a network."""
+    try:
+        os.kill(int(pid), 0)
+    except OSError as error:
+        return isinstance(error, ProcessLookupError)
+    return False
+
+
 @functools.cache
 def why_not() -> str | None:
     """Say in one line what is missing for test hosts and how to get it; None when nothing is."""
+    if shutil.which("docker") is None and sys.platform == "darwin":
+        return "docker is not installed: brew install --cask docker-desktop"
     if shutil.which("docker") is None:
         return "docker is not installed: sudo apt-get install docker.io iptables"
     answer = docker("version", "--format", "{{.Server.Version}}", seconds=10, check=False)

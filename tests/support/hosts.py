@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import IO, Any, Literal
 
 from tests.support import images
-from tests.support.docker import CommandFailed, Result, docker
+from tests.support.docker import CommandFailed, Result, docker, is_gone
 from tests.support.lived_in.watch import WATCH
 from tests.support.wait import wait_until
 
@@ -200,7 +200,7 @@ def _remove_orphans() -> None:
     )
     for line in listed.out.splitlines():
         name, _, pid = line.partition(" ")
-        if pid != "0" and not Path(f"/proc/{pid}").exists():
+        if pid != "0" and is_gone(pid):
             docker("rm", "-f", "-v", name, check=False)
 
 

@@ -12,11 +12,10 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
-from pathlib import Path
 
 from tests.support.checkout import CLONE as ROOTS_CLONE
 from tests.support.checkout import ENVIRONMENT, Checkout, with_clone
-from tests.support.docker import Result, docker
+from tests.support.docker import Result, docker, is_gone
 from tests.support.hosts import OWNER_LABEL, Boot, Host
 from tests.support.snapshot import Snapshot
 from tests.support.systems import Suite
@@ -152,7 +151,7 @@ def _remove_orphans() -> None:
     listed = docker("network", "ls", "--filter", f"label={OWNER_LABEL}", "--format", shown)
     for line in listed.out.splitlines():
         name, _, pid = line.partition(" ")
-        if not Path(f"/proc/{pid}").exists():
+        if is_gone(pid):
             docker("network", "rm", name, check=False)
 
 

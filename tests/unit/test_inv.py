@@ -59,7 +59,7 @@ class Checkout:
             shutil.copy(ROOT / ".config" / name, root / ".config")
         bin.mkdir()
         for tool in TOOLS:
-            (bin / tool).symlink_to(shutil.which(tool) or "/bin/true")
+            (bin / tool).symlink_to(shutil.which(tool) or "/usr/bin/true")
         self.give("python3", PYTHON)
         self.give("uname", "#!/bin/sh\necho Linux\n")
 

@@ -12,7 +12,7 @@ import sys
 import threading
 import time
 from contextlib import suppress
-from pathlib import Path, PurePath
+from pathlib import PurePath
 
 from ..host import processes
 from ..host.processes import Process
@@ -57,13 +57,9 @@ def _next_to_end(members: dict[int, Process]) -> list[Process]:
         parent = members.get(process.parent)
         return parent is not None and (not _is_shell(parent) or is_supervised(parent))
 
-    def reads_pipe(process: Process) -> bool:
-        with suppress(OSError):
-            return Path(f"/proc/{process.pid}/fd/0").is_fifo()
-        return False
-
     free = [process for process in members.values() if not is_supervised(process)]
-    writers = [process for process in free if not reads_pipe(process)]
+    readers = processes.reading_pipes(free) if len(free) > 1 else ()
+    writers = [process for process in free if process.pid not in readers]
     return writers if not all(map(_is_shell, writers)) else free
 
 

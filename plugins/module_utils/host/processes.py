@@ -142,11 +142,28 @@ def paths_of(chosen: Collection[Process], proc: Path = PROC) -> dict[int, list[s
     """
     if not is_darwin():
         return {process.pid: paths for process in chosen if (paths := _paths(process, proc))}
+    return _by_lsof(chosen, "cwd,txt", "n")
+
+
+def reading_pipes(chosen: Collection[Process]) -> set[int]:
+    """The ids of those processes whose standard input is a pipe, as far as this account may look at them."""
+    if is_darwin():
+        return {pid for pid, types in _by_lsof(chosen, "0", "t").items() if {"PIPE", "FIFO"} & {*types}}
+    found = set()
+    for process in chosen:
+        with suppress(OSError):
+            if (PROC / f"{process.pid}/fd/0").is_fifo():
+                found.add(process.pid)
+    return found
+
+
+def _by_lsof(chosen: Collection[Process], descriptors: str, field: str) -> dict[int, list[str]]:
+    """{pid: one of lsof's fields for each of these descriptors of the process}."""
     pids = ",".join(str(process.pid) for process in chosen if os.geteuid() in (0, process.uid))
-    command = ["lsof", "-nPw", "-a", "-p", pids, "-d", "cwd,txt", "-Fpn"]
+    command = ["lsof", "-nPw", "-a", "-p", pids, "-d", descriptors, f"-Fp{field}"]
     output = programs.run(command, 20, env=programs.SYSTEM).stdout if pids else ""
     blocks = (block.splitlines() for block in f"\n{output}".split("\np")[1:])
-    return {int(pid): [line[1:] for line in lines if line[:1] == "n"] for pid, *lines in blocks}
+    return {int(pid): [line[1:] for line in lines if line[:1] == field] for pid, *lines in blocks}
 
 
 def _paths(process: Process, proc: Path) -> list[str]:

@@ -15,8 +15,6 @@ from . import dpkg, pins
 from .base_manager import Manager
 from .managers import for_host
 
-PARENTS = layout.HERE.parents
-
 
 @dataclass(frozen=True)
 class Host:
@@ -36,11 +34,11 @@ class Host:
 
     def directories(self) -> set[str]:
         """The paths of the directories directly below /etc, /var/lib and the other places where packages
-        create some (PARENTS).
+        create some.
         """
         return {
             f"/{parent}/{path.name}"
-            for parent in PARENTS
+            for parent in layout.HERE.parents
             if (self.root / parent).is_dir()
             for path in (self.root / parent).iterdir()
             if path.is_dir() and not path.is_symlink()

@@ -101,7 +101,7 @@ class Transactions:
                 self.host.manager.log = path.with_suffix(".log")
                 self.host.manager.install(missing, [Path(source) for source in document["sources"]])
             # The packages' scripts flush nothing that they write.
-            files.flush_filesystems(*(self.host.root / parent for parent in side_effects.PARENTS))
+            files.flush_filesystems(*(self.host.root / parent for parent in layout.HERE.parents))
             self._settle(path, document)
             _remove(path)
         except PackageError as error:

@@ -16,8 +16,7 @@ if not _CHOOSES_BINARIES:
         return "Darwin"
 
     def machine() -> str:
-        with open("/etc/standin-machine", encoding="ascii") as file:  # noqa: PTH123 - pathlib is slow to import
-            return file.read().strip()
+        return "MACHINE"  # filled in when this file is appended
 
     def mac_ver(*_: object) -> tuple[str, tuple[str, str, str], str]:
         return "15.1", ("", "", ""), machine()

@@ -1,6 +1,7 @@
 """Makes Python on the stand-in lack what it lacks on a Mac, and refuse what macOS refuses."""
 
 import errno
+import grp
 import importlib
 import os
 import socket
@@ -71,6 +72,17 @@ def shutdown(self: socket.socket, how: int) -> None:
     socket.SocketType.shutdown(self, how)
 
 
+def group_by_id(number: int, usual=grp.getgrgid) -> grp.struct_group:
+    """Root's group is called `wheel`."""
+    return usual(number) if number else grp.struct_group(("wheel", "*", 0, ["root"]))
+
+
+def group_by_name(name: str, usual=grp.getgrnam) -> grp.struct_group:
+    if name == "root":
+        raise KeyError(f"getgrnam(): name not found: {name!r}")
+    return group_by_id(0) if name == "wheel" else usual(name)
+
+
 def install() -> None:
     for module, names in LINUX_ONLY.items():
         for name in names.split():
@@ -78,4 +90,5 @@ def install() -> None:
     os.__all__[:] = [name for name in os.__all__ if hasattr(os, name)]
     os.process_cpu_count = os.cpu_count  # as the module `os` decides without `sched_getaffinity`
     socket.socket.shutdown = shutdown
+    grp.getgrgid, grp.getgrnam = group_by_id, group_by_name
     sys.addaudithook(audit)

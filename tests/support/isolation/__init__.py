@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import functools
 import os
+import platform
 import re
 import sys
 import tempfile
@@ -12,6 +13,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils import layout
 from ansible_collections.rabbitry.stack.plugins.module_utils import programs as host_programs
 
 from tests.support.isolation import hidden_machine
@@ -51,6 +53,14 @@ def isolated(*programs: str) -> Iterator[None]:
             yield
         finally:
             hidden_machine.show_only(None)
+
+
+def pretend_linux(patch: pytest.MonkeyPatch) -> None:
+    """Let the code take this machine for Linux. Paths that a module has derived at its import stay a Mac's."""
+    patch.setattr(platform, "system", lambda: "Linux")
+    # Many modules have imported this object.
+    for name, value in vars(layout.LINUX).items():
+        patch.setitem(vars(layout.HERE), name, value)
 
 
 @functools.cache

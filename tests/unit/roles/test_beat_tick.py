@@ -35,6 +35,7 @@ def process(proc: Path, pid: int, command: str, pids: str = "") -> None:
     (proc / str(pid) / "status").write_text(f"Name:\tcelery\nNSpid:\t{pids or pid}\n")
 
 
+@pytest.mark.as_linux
 def test_only_another_beat_of_the_same_application_is_a_rival(
     rabbitry_beat: ModuleType, tmp_path: Path
 ) -> None:

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import settings
 
@@ -21,13 +22,18 @@ GIVEN = {"watch_host": "localhost", "watch_secrets": SECRETS, "watch_notify": [S
 def given(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Any]:
     folder = tmp_path_factory.mktemp("watch")
     (folder / "stack.json").write_text(json.dumps(document()))
-    return noted("watch", folder, {**GIVEN, "watch_stack_file": str(folder / "stack.json")})
+    here = {"ansible_facts": {"rabbitry": {"layout": HERE.facts()}}}
+    return noted("watch", folder, {**GIVEN, **here, "watch_stack_file": str(folder / "stack.json")})
 
 
 @pytest.mark.ci
 def test_its_settings_are_those_that_the_watcher_reads(given: dict[str, Any], tmp_path: Path) -> None:
     (secret,) = given["place"]["secret_files"]
-    assert (secret["path"], secret["mode"], secret["user"]) == (str(settings.FILE), "0600", "root")
+    assert (secret["path"], secret["mode"], secret["user"]) == (
+        str(settings.FILE),
+        "0600",
+        HERE.owner["user"],
+    )
     (tmp_path / "watch.json").write_text(secret["content"])
     read = settings.Settings.read(tmp_path / "watch.json")
     assert (read.notify, read.restart, read.secrets) == ((SECRET,), True, SECRETS)

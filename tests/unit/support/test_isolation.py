@@ -82,7 +82,7 @@ def test_a_port_of_a_service_is_closed_and_free(monkeypatch: pytest.MonkeyPatch)
         assert not table.exists() or f":{address[1]:04X} 00000000:0000" not in table.read_text()
 
 
-@pytest.mark.skipif(sys.platform != "linux", reason="needs /proc")
+@pytest.mark.linux("/proc, by which other processes are hidden")
 def test_only_own_processes_are_seen_and_signalled() -> None:
     assert not Path(f"/proc/{os.getppid()}/stat").exists()
     with pytest.raises(ProcessLookupError):

@@ -15,6 +15,7 @@ def test_a_packed_program_is_not_printed() -> None:
     assert (diff["before"], diff["after"]) == ("old\n", "(800000 characters, not shown)\n")
 
 
+@pytest.mark.as_linux
 @pytest.mark.parametrize("supervisor", [systemd, supervisord, launchd])
 def test_the_command_of_a_users_program_is_not_printed_and_its_change_is_seen(supervisor) -> None:
     before, after = (

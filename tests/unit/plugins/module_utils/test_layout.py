@@ -19,6 +19,7 @@ MAC = layout.darwin("/opt/homebrew", "ann", "staff", "/Users/ann")
 GATHERED = {"os_family": "Darwin", "user_id": "ann", "user_gid": 20, "user_dir": "/Users/ann"}
 
 
+@pytest.mark.linux("these paths")
 def test_linux_has_the_paths_that_it_always_had() -> None:
     assert str(ledger.ROOT) == "/var/lib/rabbitry/ledger"
     assert str(transaction.STATE) == "/var/lib/rabbitry/packages"

@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
 
 from rabbitry.controller import programs
 from rabbitry.errors import StackError
@@ -67,8 +68,7 @@ def test_a_program_says_how_it_ended() -> None:
 
 def is_alive(pid: str) -> bool:
     """Say whether a process runs; one that only waits to be collected does not."""
-    status = Path(f"/proc/{pid}/stat")
-    return status.exists() and ") Z " not in status.read_text()
+    return processes.find(int(pid)) is not None
 
 
 BECOMING = "from rabbitry.controller import programs; print('before'); programs.replace_process({argv!r})"

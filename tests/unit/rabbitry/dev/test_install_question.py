@@ -41,6 +41,7 @@ def ask(stack: Environment, *urls: str, is_agreed: bool = True) -> list[str]:
     return [line.partition("  #")[0] for line in path.read_text().splitlines()] if path.exists() else []
 
 
+@pytest.mark.as_linux
 @pytest.mark.parametrize(
     ("running", "urls", "installed", "lines"),
     [
@@ -62,6 +63,7 @@ def test_only_what_is_missing_and_needed(stack, servers, capsys, running, urls, 
     assert f"yet. {installed} will be installed" in capsys.readouterr().err
 
 
+@pytest.mark.as_linux
 def test_the_first_project_that_needs_rabbitmq_is_asked_for_it(stack, capsys) -> None:
     ask(stack, "redis://")
     stack.prepare()
@@ -92,6 +94,7 @@ def test_variables_of_the_user_stay_and_those_of_a_failed_run_do_not(stack) -> N
     assert ask(stack, "redis://") == ["stack_redis_port: 7000"]
 
 
+@pytest.mark.as_linux
 def test_a_server_that_the_user_has_made_a_managed_one_is_not_announced(stack, capsys) -> None:
     path = redis_only.path(stack)
     path.parent.mkdir()
@@ -103,6 +106,7 @@ def test_a_server_that_the_user_has_made_a_managed_one_is_not_announced(stack, c
     assert "installed" not in capsys.readouterr().err
 
 
+@pytest.mark.as_linux
 def test_a_stopped_server_comes_first(stack, monkeypatch, capsys) -> None:
     monkeypatch.setattr(install_question, "start_command", lambda *_: "brew services start redis")
     monkeypatch.setattr("sys.argv", ["rabbitry", "dev"])

@@ -45,6 +45,7 @@ def test_nothing_else_is_taken_for_one(line: str) -> None:
     assert beats([(7, line.split())], "sample") == []
 
 
+@pytest.mark.as_linux
 @pytest.mark.parametrize(
     ("sender", "line", "state", "works"),
     [
@@ -85,6 +86,8 @@ def test_the_processes_of_a_host_are_read_without_a_password(tmp_path: Path) -> 
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
         process.stdout.readline()
         try:
-            assert dict(running(connection))[process.pid] == command
+            # A Mac's `ps` does not tell where an argument ends.
+            words = " ".join(command).split() if sys.platform == "darwin" else command
+            assert dict(running(connection))[process.pid][1:] == words[1:]
         finally:
             process.kill()

@@ -26,7 +26,7 @@ SSH = """#!/bin/sh
 printf '%s\\n' "$@" >"${0%/*}/words"
 echo $$ >"${0%/*}/pid"
 read -r first <"${0%/*}/says"
-sed -i 1d "${0%/*}/says"
+sed -i.old 1d "${0%/*}/says"
 if [ "$first" = fine ]; then echo Welcome; echo 'rabbitry: the tunnel is there'; cat >/dev/null
 else echo "$first" >&2; exit 255; fi
 """

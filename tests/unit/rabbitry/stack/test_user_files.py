@@ -25,7 +25,7 @@ def test_links_and_the_mode_stay(path):
     assert path.with_name("hard").read_bytes() == b"b\n" and path.stat().st_mode & 0o777 == 0o640
 
 
-@pytest.mark.skipif(not hasattr(os, "listxattr"), reason="a Mac always writes in place")
+@pytest.mark.linux("extended attributes in Python")
 @pytest.mark.parametrize("number", [errno.ENOSPC, errno.EDQUOT, errno.EPERM, errno.EBUSY])
 def test_a_file_that_cannot_be_replaced_is_written_in_place_unless_the_disk_is_full(
     path, monkeypatch, number
@@ -40,10 +40,11 @@ def test_a_file_that_cannot_be_replaced_is_written_in_place_unless_the_disk_is_f
     assert path.read_bytes() == (b"a long line\n" if is_full else b"b\n")
 
 
+@pytest.mark.linux("extended attributes in Python")
 def test_attributes_such_as_an_acl_stay(path):
     try:
         os.setxattr(path, "user.team", b"x")
-    except (AttributeError, OSError):
+    except OSError:
         pytest.skip("this file system has no attributes")
     user_files.write(path, b"b\n")
     assert (path.read_bytes(), os.getxattr(path, "user.team")) == (b"b\n", b"x")

@@ -14,6 +14,7 @@ from tests.unit.fake_host import process
 from tests.unit.stack_document import stack
 
 
+@pytest.mark.as_linux
 def test_a_program_text_that_mentions_celery_is_not_a_worker(tmp_path: Path) -> None:
     process(tmp_path, 7, "python", ["/venv/bin/python", "/venv/bin/celery", "-A", "shop", "worker"])
     process(tmp_path, 8, "python", ["/venv/bin/python", "-c", "import sys\nimport celery\n", "shop"])

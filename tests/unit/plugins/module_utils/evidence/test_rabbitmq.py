@@ -93,6 +93,7 @@ def test_a_broker_that_does_not_listen_is_told() -> None:
     assert rabbitmq.login("127.0.0.1", port, "app", "pw", "app")["code"] == -1
 
 
+@pytest.mark.as_linux
 def test_what_a_start_reads_is_collected_without_passwords(tmp_path: Path) -> None:
     etc, lib, log = tmp_path / "etc/rabbitmq", tmp_path / "var/lib/rabbitmq", tmp_path / "var/log/rabbitmq"
     for one in (etc, lib / "mnesia/rabbit@localhost/quorum", log):

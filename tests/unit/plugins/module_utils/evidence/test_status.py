@@ -240,7 +240,6 @@ def test_redis_refuses_the_password() -> None:
     thread.join(5)
 
 
-@pytest.mark.skipif(not Path("/proc/net/tcp").exists(), reason="needs /proc")
 def test_a_process_is_known_by_its_ports() -> None:
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]

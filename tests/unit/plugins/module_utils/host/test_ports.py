@@ -6,6 +6,7 @@ import os
 import socket
 from pathlib import Path
 
+import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.accounts import name_of_id
 from ansible_collections.rabbitry.stack.plugins.module_utils.host.ports import (
     clients_of,
@@ -28,6 +29,7 @@ TABLE6 = """\
 """
 
 
+@pytest.mark.as_linux
 def test_listening_sockets_are_read_with_their_addresses(tmp_path: Path) -> None:
     write(tmp_path / "proc/net/tcp", TABLE)
     write(tmp_path / "proc/net/tcp6", TABLE6)
@@ -36,6 +38,7 @@ def test_listening_sockets_are_read_with_their_addresses(tmp_path: Path) -> None
     assert found == [("::1", 80, users[0]), ("::", 4369, users[1]), ("127.0.0.1", 5672, users[2])]
 
 
+@pytest.mark.as_linux
 def test_a_listener_is_named_with_its_process_service_and_unit(tmp_path: Path) -> None:
     write(tmp_path / "proc/net/tcp", TABLE)
     write(tmp_path / "proc/net/tcp6", TABLE6)
@@ -68,6 +71,7 @@ def test_a_listener_is_named_with_its_process_service_and_unit(tmp_path: Path) -
     assert (found[80]["pid"], found[80]["user"], found[80]["suspects"]) == (None, name_of_id("user", 33), [])
 
 
+@pytest.mark.as_linux
 def test_processes_of_the_account_are_suspected_where_the_holder_may_not_be_seen(tmp_path: Path) -> None:
     me = str(os.geteuid())
     write(tmp_path / "proc/net/tcp", TABLE.replace(" 102 0 111 ", f" {me} 0 111 "))

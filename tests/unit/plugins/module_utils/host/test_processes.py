@@ -49,6 +49,7 @@ def proc(tmp_path: Path) -> FakeProc:
     return FakeProc(tmp_path / "proc")
 
 
+@pytest.mark.as_linux
 def test_the_supervisor_comes_before_what_it_would_start_again(proc: FakeProc) -> None:
     proc.add(900001, "python", env="RABBITRY_SERVICE=stack-beat")
     proc.add(900002, "supervisord", "supervisord", "-c", CONFIGURATION)
@@ -56,12 +57,14 @@ def test_the_supervisor_comes_before_what_it_would_start_again(proc: FakeProc) -
     assert proc.leftovers(set()) == [900002, 900001]
 
 
+@pytest.mark.as_linux
 def test_containers_and_ancestors_are_spared(proc: FakeProc) -> None:
     proc.add(900001, "redis-server", namespaces=2)
     proc.add(900002, "redis-server")
     assert proc.leftovers({os.geteuid()}) == [900002]
 
 
+@pytest.mark.as_linux
 def test_a_process_whose_environment_is_closed_is_seen(proc: FakeProc) -> None:
     """As a container's root sees those of other accounts."""
     proc.add(900001, "celery", env="RABBITRY_SERVICE=stack-beat")
@@ -69,6 +72,7 @@ def test_a_process_whose_environment_is_closed_is_seen(proc: FakeProc) -> None:
     assert [(one.pid, one.service) for one in processes.running(proc.root)] == [(900001, "")]
 
 
+@pytest.mark.as_linux
 def test_epmd_goes_unless_a_node_of_others_needs_it(proc: FakeProc) -> None:
     proc.add(900001, "epmd")
     assert proc.leftovers(set()) == []

@@ -24,6 +24,7 @@ def debian(tmp_path: Path) -> Path:
     return tmp_path
 
 
+@pytest.mark.as_linux
 @pytest.mark.parametrize(
     ("said", "packages"),
     [
@@ -53,6 +54,7 @@ def test_debian_has_a_package_for_it(said: str, packages: list[str], debian: Pat
     assert libraries.packages_for(said, debian) == packages
 
 
+@pytest.mark.as_linux
 def test_a_hint_has_names_that_hold_on_every_system(tmp_path: Path) -> None:
     (tmp_path / "usr/bin").mkdir(parents=True)
     assert libraries.packages_for("pg_config", tmp_path) == []

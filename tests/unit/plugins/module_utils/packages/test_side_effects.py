@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import side_effects
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.apt import Apt
@@ -20,6 +21,7 @@ def write(root: Path, texts: dict[str, str]) -> None:
         (root / name).write_text(text)
 
 
+@pytest.mark.as_linux
 def test_an_installation_beside_files_of_others(tmp_path: Path) -> None:
     write(tmp_path, {"etc/passwd": "", "etc/group": "", "etc/redis/blog.conf": ""})
     (tmp_path / "etc/redis").chmod(0o755)

@@ -57,6 +57,7 @@ def test_one_runs_after_the_other(fake: FakeApt, transactions: Transactions) -> 
     assert [call.split()[-1] for call in fake.calls] == ["rabbit", "redis"]
 
 
+@pytest.mark.as_linux
 def test_what_came_with_it_is_recorded_and_nothing_else(fake: FakeApt, transactions: Transactions) -> None:
     transactions.start("rabbitmq", ["rabbit", "adduser"], [])
     transactions.join(SECONDS)

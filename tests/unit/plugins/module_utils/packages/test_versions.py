@@ -58,6 +58,7 @@ def host(path: Path, installed: str) -> None:
 NAMES = ["rabbitmq-server", "erlang-base"]
 
 
+@pytest.mark.as_linux
 def test_what_apt_prefers_to_an_installed_broker_is_its_candidate(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -236,14 +236,14 @@ def test_rules_hold_where_they_fit(data: Path) -> None:
 
 
 def test_no_descriptor_is_left_open(data: Path) -> None:
-    before = len(list(Path("/proc/self/fd").iterdir()))
+    before = len(list(Path("/dev/fd").iterdir()))
     for path in data.rglob("*"):
         path.chmod(0o777)
     found = iter(Walk(Tree.from_options({"path": str(data), **MINE}), Owners()))
     next(found)
     found.close()  # type: ignore[attr-defined]
     walk(data, act=True)
-    assert len(list(Path("/proc/self/fd").iterdir())) == before
+    assert len(list(Path("/dev/fd").iterdir())) == before
 
 
 def test_a_link_to_the_very_thing_that_was_seen_is_not_followed_either(data: Path) -> None:

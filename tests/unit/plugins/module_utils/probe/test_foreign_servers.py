@@ -21,6 +21,7 @@ def found(root: Path, listeners=()):
     return with_contents(root, foreign_servers.find(root, BOTH, set()), [], listeners)
 
 
+@pytest.mark.as_linux
 def test_a_stopped_redis_is_in_use_if_its_configuration_was_changed(tmp_path: Path) -> None:
     digest = hashlib.md5(SHIPPED.encode(), usedforsecurity=False).hexdigest()
     write(tmp_path / "var/lib/dpkg/status", f"Conffiles:\n /etc/redis/redis.conf {digest}\n")
@@ -35,6 +36,7 @@ def test_a_stopped_redis_is_in_use_if_its_configuration_was_changed(tmp_path: Pa
     assert redis["contents"] == {"port": 6391, "addresses": [], "has_password": True}
 
 
+@pytest.mark.as_linux
 def test_valkey_is_named_with_its_own_unit_and_files_and_no_earlier_copy_is_replaced(tmp_path: Path) -> None:
     for path in (
         "var/lib/valkey/dump.rdb",
@@ -47,6 +49,7 @@ def test_valkey_is_named_with_its_own_unit_and_files_and_no_earlier_copy_is_repl
     assert (valkey["paths"], valkey["suffix"]) == (["/var/lib/valkey/dump.rdb"], ".before1")
 
 
+@pytest.mark.as_linux
 @pytest.mark.parametrize(("port", "count"), [(6379, 1), (6390, 0)])
 def test_a_second_redis_of_the_same_account_is_no_conflict(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, port: int, count: int
@@ -56,6 +59,7 @@ def test_a_second_redis_of_the_same_account_is_no_conflict(
     assert len(foreign_servers.find(tmp_path, BOTH, set())) == count
 
 
+@pytest.mark.as_linux
 def test_without_guest_the_login_is_a_user_of_the_fullest_virtual_host(tmp_path: Path) -> None:
     answers = {
         "list_vhosts": [{"name": "/"}, {"name": "shop"}],

@@ -15,6 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import br
 from tests.unit.fake_host import process, write
 
 
+@pytest.mark.as_linux
 def test_the_release_is_read_as_the_shell_would(tmp_path: Path) -> None:
     text = '# x\nID=debian\nVERSION_ID="12"\nPRETTY_NAME=\'Debian GNU/Linux 12\'\nID_LIKE="a b"\nBROKEN=\'x\n'
     write(tmp_path / "usr/lib/os-release", text)
@@ -42,6 +43,7 @@ def test_a_container_is_known_by_what_its_runtime_leaves(
     assert machine.container(tmp_path) == expected
 
 
+@pytest.mark.as_linux
 @pytest.mark.parametrize(
     ("files", "total", "available"),
     [
@@ -106,6 +108,7 @@ Version: 4.0.5-6+deb13u10
 """
 
 
+@pytest.mark.as_linux
 def test_versions_come_from_dpkg_and_the_lists_of_apt(tmp_path: Path) -> None:
     write(tmp_path / "var/lib/dpkg/status", STATUS)
     write(tmp_path / "var/lib/apt/lists/main_Packages", LIST)
@@ -121,6 +124,7 @@ def test_versions_are_ordered_like_debian_orders_them() -> None:
     assert sorted(ascending, key=versions.version_sort_key) == ascending
 
 
+@pytest.mark.as_linux
 def test_a_broker_that_nobody_recorded_is_a_stranger(tmp_path: Path) -> None:
     write(tmp_path / "var/lib/rabbitmq/mnesia/rabbit@web1/x", "")
     write(tmp_path / "etc/rabbitmq/rabbitmq.conf", "")

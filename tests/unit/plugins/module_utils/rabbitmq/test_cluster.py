@@ -88,6 +88,7 @@ def host(tmp_path: Path) -> Path:
     return tmp_path
 
 
+@pytest.mark.as_linux
 def test_a_single_broker_is_shown_the_way_into_a_cluster(host: Path) -> None:
     (host / "var/lib/rabbitmq/mnesia/rabbit@localhost/msg_stores").mkdir(parents=True)
     (fault,) = judge_cookie(erlang_cookie.cookie_facts(host), "NEW", "q1")
@@ -96,6 +97,7 @@ def test_a_single_broker_is_shown_the_way_into_a_cluster(host: Path) -> None:
     assert f"## {heading}\n" in text(f"docs/{page}")
 
 
+@pytest.mark.as_linux
 def test_data_of_another_cluster_is_not_parted_from_it(host: Path) -> None:
     data = host / "var/lib/rabbitmq/mnesia/rabbit@old/schema.DAT"
     assert judge_cookie(erlang_cookie.cookie_facts(host), "NEW", "q1") == []
@@ -111,6 +113,7 @@ def test_data_of_another_cluster_is_not_parted_from_it(host: Path) -> None:
     assert "OLD" not in str(erlang_cookie.cookie_facts(host))
 
 
+@pytest.mark.as_linux
 def test_nodes_speak_tls_if_they_are_started_with_it(host: Path) -> None:
     """The file with their certificates stays when they no longer do."""
     folder = host / "etc/rabbitmq"

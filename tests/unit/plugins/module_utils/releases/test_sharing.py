@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import shutil
+import sys
 import time
 from collections import Counter
 from pathlib import Path
@@ -189,7 +190,8 @@ def test_paths_that_go_or_change_their_kind_do_so_on_the_host(host: Host) -> Non
     (host.app / "rates").symlink_to("static")
     (host.app / "model.bin").unlink()
     (host.app / "static/a.css").chmod(0o700)
-    (host.app / os.fsdecode(b"caf\xe9 \n.txt")).touch()
+    # A Mac takes only names in UTF-8.
+    (host.app / os.fsdecode(b"caf\xe9 \n.txt" if sys.platform == "linux" else b"caf \n.txt")).touch()
     host.up(public=["."])
     arrived = archive.read(host.current, lambda name, _: name == ".rabbitry.json")
     assert archive.digest(arrived) == archive.digest(archive.read(host.app))

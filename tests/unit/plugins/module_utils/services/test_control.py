@@ -105,6 +105,7 @@ def test_the_start_of_a_process_and_the_end_of_a_log(tmp_path: Path) -> None:
     assert control.tail(str(tmp_path / "none"), 30) == []
 
 
+@pytest.mark.linux("hosts without an init system")
 def test_processes_that_nobody_looks_after_are_ended() -> None:
     def child(name: str) -> subprocess.Popen[bytes]:
         command = [sys.executable, "-c", "import signal; print(flush=True); signal.pause()"]

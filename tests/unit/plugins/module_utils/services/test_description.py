@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import request
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import (
+    LAUNCH,
     InvalidService,
     Service,
     launch_command,
@@ -95,7 +96,7 @@ def test_launch_gets_all_that_a_plain_command_cannot_say() -> None:
         }
     )
     assert launch_command(service) == [
-        "/opt/rabbitry/libexec/launch", "--wait", "127.0.0.1:5672", "--wait", "[::1]:6379", "--timeout", "60",
+        LAUNCH, "--wait", "127.0.0.1:5672", "--wait", "[::1]:6379", "--timeout", "60",
         "--environment-file", "/etc/x.env", "--open-files", "4096", "--remove", "/run/rabbitry/x/ready",
         "--", "/opt/bin/celery", "worker",
     ]  # fmt: skip

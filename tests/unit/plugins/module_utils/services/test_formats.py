@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import launchd, supervisord, systemd
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import (
+    LAUNCH,
     InvalidService,
     Service,
 )
@@ -91,14 +92,16 @@ def test_supervisord_refuses_control_characters(value: str) -> None:
             supervisord.render(service(**change))
 
 
+@pytest.mark.as_linux
 def test_everything_arrives_under_launchd() -> None:
     words = ["/bin/probe", *ONE_LINE, "line\nbreak"]
     job = plistlib.loads(launchd.render(service(command=words, environment={"A": ONE_LINE[-1]})).encode())
     python, *rest = job["ProgramArguments"]
-    assert python.startswith("/") and rest == ["-IS", "/opt/rabbitry/libexec/launch", "--", *words]
+    assert python.startswith("/") and rest == ["-IS", LAUNCH, "--", *words]
     assert job["EnvironmentVariables"].items() >= {"A": ONE_LINE[-1], "RABBITRY_SERVICE": "probe"}.items()
 
 
+@pytest.mark.as_linux
 @pytest.mark.parametrize(
     ("render", "change", "words"),
     [
@@ -137,7 +140,7 @@ def test_a_unit_says_all_of_the_description() -> None:
         "StartLimitIntervalSec=0", "Type=exec", "User=app", "EnvironmentFile=/etc/x.env", "Restart=always",
         "RestartSec=2", "KillMode=mixed", "KillSignal=SIGINT", "TimeoutStopSec=330", "LimitNOFILE=4096",
         "RuntimeDirectory=rabbitry/probe", "ExecStartPre=-+/bin/rm -f /run/rabbitry/probe/ready",
-        "ExecStart=/opt/rabbitry/libexec/launch --wait 127.0.0.1:5672 --timeout 60 -- /bin/probe",
+        f"ExecStart={LAUNCH} --wait 127.0.0.1:5672 --timeout 60 -- /bin/probe",
         "NoNewPrivileges=yes", "Nice=5", "WantedBy=multi-user.target",
     ):  # fmt: skip
         assert line in text.splitlines()

@@ -7,6 +7,7 @@ import json
 import os
 import socket
 import socketserver
+import tempfile
 import threading
 import time
 from collections.abc import Iterator
@@ -167,7 +168,14 @@ def web() -> Iterator[str]:
         thread.join()
 
 
-def test_a_page_at_a_unix_socket(tmp_path: Path) -> None:
+@pytest.fixture
+def short_folder() -> Iterator[str]:
+    """On a Mac, `tmp_path` is too long for the path of a socket."""
+    with tempfile.TemporaryDirectory(dir="/tmp") as folder:
+        yield folder
+
+
+def test_a_page_at_a_unix_socket(short_folder: str) -> None:
     asked = []
 
     class Handler(http.server.BaseHTTPRequestHandler):
@@ -179,11 +187,11 @@ def test_a_page_at_a_unix_socket(tmp_path: Path) -> None:
         def log_message(self, *_: object) -> None:
             pass
 
-    url = f"http://unix:{tmp_path}/socket:/healthz?a=1"
+    url = f"http://unix:{short_folder}/socket:/healthz?a=1"
     assert "does not answer (No such file or directory)" in readiness.why_not_ready(Ready(http=url)).replace(
         "[Errno 2] ", ""
     )
-    with socketserver.UnixStreamServer(f"{tmp_path}/socket", Handler) as server:
+    with socketserver.UnixStreamServer(f"{short_folder}/socket", Handler) as server:
         thread = threading.Thread(target=server.handle_request)
         thread.start()
         assert readiness.why_not_ready(Ready(http=url)) == ""

@@ -6,6 +6,7 @@ import plistlib
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permission_rules import Tree
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import (
     converge,
@@ -33,8 +34,8 @@ def test_every_tree_is_one_and_programs_can_be_run_by_all() -> None:
     assert len(trees) == len(items)
     assert trees[str(LEDGERS)].standard.mode(0o755, directory=True) == 0o700
     assert trees[str(LEDGERS)].standard.mode(0o644, directory=False) == 0o600
-    assert trees["/opt/rabbitry/libexec"].standard.mode(0o777, directory=False) == 0o755
-    assert trees["/etc/rabbitry"].standard.mode(0o777, directory=True) == 0o755
+    assert trees[HERE.libexec].standard.mode(0o777, directory=False) == 0o755
+    assert trees[HERE.configuration].standard.mode(0o777, directory=True) == 0o755
     assert trees[RUN].depth == 0
     own = trees[f"{RUN}/probe"]
     assert (own.standard.user, own.guarded) == ("app", True)

@@ -148,6 +148,7 @@ def test_links_and_other_names_of_a_file_stay(home: Home) -> None:
     assert (target.read_bytes(), twin.read_bytes()) == (b"a\n", b"b\n")
 
 
+@pytest.mark.linux("extended attributes in Python")
 def test_attributes_stay(home: Home) -> None:
     path = home.write(".profile", b"a\n")
     try:

@@ -24,7 +24,7 @@ def params(tmp_path: Path) -> dict[str, Any]:
     files = [archive.Entry(name, "file", b"zip") for name in (WHEEL, "ab12/rates-1.2-py3-none-any.whl")]
     (tmp_path / "files.tar.gz").write_bytes(archive.pack(files))
     names = ("lock", "requirements", "leading", "own_lock", "python", "ca_file", "index", "package_digest")
-    sent = {"archive": f"{tmp_path}/files.tar.gz", "package": WHEEL, "uv": "/bin/true"}
+    sent = {"archive": f"{tmp_path}/files.tar.gz", "package": WHEEL, "uv": "/usr/bin/true"}
     return {**dict.fromkeys(names, ""), **sent}
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import hashlib
 import json
 import os
-import platform
 import socket
 import sys
 import tarfile
@@ -95,7 +94,8 @@ def mirror(tmp_path: Path) -> str:
     )
     with tarfile.open(tmp_path / "cpython.tar.gz", "w:gz") as packed:
         packed.add(tmp_path / "python", "python")
-    system, machine = platform.system().lower(), platform.machine().replace("arm64", "aarch64")
+    # uv goes by the kernel, also on the stand-in for a Mac.
+    system, machine = os.uname().sysname.lower(), os.uname().machine.replace("arm64", "aarch64")
     entry = {
         "name": "cpython", "arch": {"family": machine, "variant": None}, "os": system, "variant": None,
         "libc": "gnu" if system == "linux" else "none", "major": 3, "minor": 12, "patch": 9, "prerelease": "",

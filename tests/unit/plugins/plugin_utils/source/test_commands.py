@@ -103,6 +103,7 @@ def test_decisions_have_their_forms_and_a_secret_is_not_shown(
     assert all("s3cret" not in fault.message + fault.hint for fault in faults)
 
 
+@pytest.mark.as_linux
 @pytest.mark.parametrize(
     ("wanted", "path"), [("/opt/python", "/opt/python"), ("3.99", "/usr/bin/python3.99")]
 )

@@ -42,6 +42,7 @@ def test_a_folder_tells_its_commit_and_what_it_sends_beside_it(clone: Clone) -> 
     assert told(clone, exclude=["!gen/", ".env", "instance/"])[3] == ["gen"]
 
 
+@pytest.mark.linux("file names that are not UTF-8")
 def test_a_name_that_is_not_in_utf8_is_recorded_as_text(clone: Clone) -> None:
     clone.commit()
     clone.write({os.fsdecode(b"\xe4.py"): ""})
