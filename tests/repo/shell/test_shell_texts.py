@@ -20,6 +20,8 @@ EXCEPTIONS = {
     ("plugins/module_utils/health/known.py", "overcommit_memory"): "only Linux has that setting",
     ("troubleshooting/redis/overcommit/README.md", "overcommit_memory"): "only Linux has that setting",
     ("rabbitry/env/formats.py", "$(printf"): "it is the first half of a word",
+    ("roles/rabbitmq/vars/main.yml", "$nrconf"): "needrestart's configuration is Perl",
+    ("roles/redis/vars/main.yml", "$nrconf"): "needrestart's configuration is Perl",
     ("plugins/plugin_utils/stack/prometheus.py", "X"): "these are queries of Prometheus",
 }
 

@@ -56,7 +56,7 @@ def isolated(*programs: str) -> Iterator[None]:
 
 
 def pretend_linux(patch: pytest.MonkeyPatch) -> None:
-    """Let the code take this machine for Linux. Paths that a module has derived at its import stay a Mac's."""
+    """Let the code take this machine for Linux. Paths that were derived at an import stay a Mac's."""
     patch.setattr(platform, "system", lambda: "Linux")
     # Many modules have imported this object.
     for name, value in vars(layout.LINUX).items():

@@ -160,6 +160,7 @@ def test_collect_tells_ours_from_theirs(root: Path, monkeypatch: pytest.MonkeyPa
         {**common, "port": 6, "pid": None, "user": "www-data"},
     ]
     monkeypatch.setattr(host_facts, "listeners", lambda _: sockets)
+    monkeypatch.setattr(host_facts, "set_services", lambda *_: None)  # on a Mac it asks launchd
     seen = host_facts.collect({"ledgers": str(root), "servers": ["redis"], **LOGIN})
     assert [entry["ours"] for entry in seen["listeners"]] == [True, True, False, False, True, False]
     assert (seen["uid"], seen["drift"], seen["strangers"]) == (os.geteuid(), [], [])

@@ -120,6 +120,8 @@ def test_uv_downloads_into_the_home_for_all_to_read(system, mirror, tmp_path) ->
 def test_an_obstacle_is_known_before_the_download(mirror, tmp_path, monkeypatch) -> None:
     for name in (*python_download.VARIABLES, "http_proxy", "HTTP_PROXY"):
         monkeypatch.delenv(name, raising=False)
+    monkeypatch.setattr("platform.system", lambda: os.uname().sysname)
+    monkeypatch.setattr("platform.machine", lambda: os.uname().machine)
     assert (
         python_download.obstacle("3.12", mirror)
         == python_download.obstacle("3.12", f"file://{tmp_path}")
