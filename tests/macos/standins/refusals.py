@@ -31,7 +31,7 @@ def audit(event: str, arguments: tuple) -> None:
     if event in ("socket.bind", "socket.connect"):
         check_address(event, arguments[1])
     elif event in ("socket.gethostbyaddr", "socket.gethostbyname", "socket.getaddrinfo"):
-        if os.getuid() and (event == "socket.gethostbyaddr" or arguments[0] == socket.gethostname()):
+        if event == "socket.gethostbyaddr" or arguments[0] == socket.gethostname():
             record_lookup(event, arguments[0])
     elif event == "os.mkdir" or (event == "open" and arguments[2] & os.O_CREAT):
         check_name(arguments[0])

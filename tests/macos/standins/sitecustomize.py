@@ -1,7 +1,6 @@
 """Python's sitecustomize on the stand-in: what Homebrew's own does, and the platform of a Mac."""
 
 import os
-import platform  # noqa: F401 - with platform_darwin.py appended, it hides /proc
 import sys
 
 import standin_refusals
@@ -25,6 +24,10 @@ def _platform(name: str) -> str:
     return "darwin" if is_told else "linux"
 
 
-standin_refusals.install()
+# Root runs the tests' own scripts, which look at the host through /proc.
+if os.getuid():
+    import platform  # noqa: F401 - with platform_darwin.py appended, it hides /proc
+
+    standin_refusals.install()
 vars(sys)["__getattr__"] = _platform
 del vars(sys)["platform"]
