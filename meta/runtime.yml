@@ -4,6 +4,7 @@ plugin_routing:
   # Each module that has no action of its own name.
   modules:
     backup_inventory: {action_plugin: rabbitry.stack.from_disk}
+    beat_history: {action_plugin: rabbitry.stack.from_disk}
     broker: {action_plugin: rabbitry.stack.from_disk}
     containers: {action_plugin: rabbitry.stack.from_disk}
     cookie: {action_plugin: rabbitry.stack.from_disk}

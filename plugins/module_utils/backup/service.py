@@ -17,10 +17,12 @@ from pathlib import Path
 from typing import Any
 
 from .. import programs, tls
+from ..errors import HintedError
 from ..host import trees
 from ..packing import pack
 from ..rabbitmq.management_api import Management
-from . import age, archive, controller_copy, folder, listing, redis_keys, writer
+from ..releases import user_command
+from . import age, archive, beat_history, controller_copy, folder, listing, redis_keys, writer
 from .folder import NOT_BACKED_UP
 from .listing import suffix
 from .owner import Owner
@@ -154,11 +156,11 @@ def _history(settings: Settings, remarks: list[str]) -> writer.History:
     history = {}
     for name, path in _directories(settings, "beat").items():
         home = settings["applications"][name]
-        command = [f"{home}/venv/bin/python", "-B", f"{home}/lib/rabbitry_schedule.py", "read", str(path)]
         try:
-            done = subprocess.run(command, capture_output=True, check=True, timeout=120)
-            history[name] = json.loads(done.stdout)
-        except (OSError, ValueError, subprocess.SubprocessError) as error:
+            # Without a service of the application on this host, the folder is that of an earlier beat.
+            if user := user_command.service(home).get("user"):
+                history[name] = json.loads(beat_history.run(home, str(path), user))
+        except (OSError, ValueError, HintedError) as error:
             remarks.append(f"{NOT_BACKED_UP}: the last runs of the schedule of `{name}`: {error}")
     return history
 

@@ -67,10 +67,10 @@ def _ask(question: Question) -> AppFacts:
     workers = [worker.name for worker in question.app.workers]
     program = (*pack.program(facts), question.app.module, *workers)
     file = definition.get("environment_file", "")
+    # A failed `up` may have left an environment without a service, and root must not run that.
+    user = definition.get("user") or "nobody"
     try:
-        done = import_check.run(
-            python, program, directory, definition.get("user", ""), file, deadline(question)
-        )
+        done = import_check.run(python, program, directory, user, file, deadline(question))
     except (KeyError, OSError) as error:
         return {"fault": f"the application cannot be asked: {error}"}
     return read(done.stdout, done.stderr, question.app.module)

@@ -93,12 +93,14 @@ class AppPython(TypedDict, total=False):
     """The Python interpreter of an application on the host. `version` is like "3.13", or "" when the
     application's account cannot run it.
 
-    Only one that uv would download has `obstacle`: why uv cannot, or "".
+    Only one that uv would download has `obstacle`: why uv cannot, or "". `writable` is the file or folder by
+    which the application's account could change it.
     """
 
     path: str
     version: str
     obstacle: str
+    writable: str
 
 
 class AppDirectory(TypedDict):

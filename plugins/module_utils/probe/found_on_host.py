@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import pwd
+import stat
 import subprocess
 from contextlib import suppress
 from pathlib import Path
@@ -103,6 +104,10 @@ def interpreter(application: AppRequest, mirror: str, user: str) -> AppPython:
     """
     wanted = str(application.get("python") or "")
     home = Path(application.get("home") or HERE.home, application.get("folder") or "")
+    # Choosing a Python starts it as root, and so does building an environment with it.
+    for path in uv.of_version(wanted) if wanted else ():
+        if writable := writable_part(Path(path), user):
+            return {"path": path, "version": version(path, user), "writable": writable}
     try:
         python = chosen_python.for_application(home, wanted, application.get("wish"))
     except DeploymentError:
@@ -113,6 +118,24 @@ def interpreter(application: AppRequest, mirror: str, user: str) -> AppPython:
             return {"path": python.path, "version": python.version, "obstacle": obstacle}
         path = python.path
     return {"path": path, "version": version(path, user)}
+
+
+def writable_part(program: Path, user: str) -> str:
+    """The file or folder by which `user` could replace a program that root starts; "" without one.
+
+    The account that has become root for this run gains nothing by that, and does not count.
+    """
+    ids = import_check.account(user)
+    if not ids.get("user") or user == os.environ.get("SUDO_USER"):
+        return ""
+    groups, real = {ids["group"], *ids["extra_groups"]}, Path(os.path.realpath(program))
+    for path in (real, *real.parents, *program.parents):
+        with suppress(OSError):
+            status = path.stat()
+            bits = stat.S_IWOTH | (stat.S_IWGRP if status.st_gid in groups else 0)
+            if status.st_uid == ids["user"] or (status.st_mode & bits and not status.st_mode & stat.S_ISVTX):
+                return str(path)
+    return ""
 
 
 def account(user: str) -> str:

@@ -161,13 +161,13 @@ def run(
 
 
 def run_as(
-    user: str, words: Sequence[str], directory: Path, seconds: float
+    user: str, words: Sequence[str], directory: Path, seconds: float, stdin: str = ""
 ) -> subprocess.CompletedProcess[str]:
     """Run a command as the account `user`, with few environment variables, and capture its output.
 
     Raises TimeoutExpired after `seconds`, KeyError for a missing account, OSError for a missing program.
     """
-    return programs.run(words, seconds, env=ENVIRONMENT, cwd=directory, **account(user))
+    return programs.run(words, seconds, input=stdin, env=ENVIRONMENT, cwd=directory, **account(user))
 
 
 def account(user: str) -> Account:

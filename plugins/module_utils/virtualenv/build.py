@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import platform
+import re
 import subprocess
 from collections.abc import Mapping
 from contextlib import suppress
@@ -207,7 +208,10 @@ def given(path: str) -> str:
     """Check the existing virtual environment that `celery_app_venv` names, and return its `path`. Raises
     DeploymentError when its Python is missing or too old.
     """
-    if uv.python_version(f"{path}/bin/python") < uv.OLDEST:
+    # Another account may own it, so it is not started here. The trial import starts it as the application.
+    minors = (re.search(r"3\.(\d+)", folder.name) for folder in Path(path).glob("lib*/py*"))
+    newest = max((int(found[1]) for found in minors if found), default=0)
+    if not Path(path, "bin/python").is_file() or (3, newest) < uv.OLDEST:
         raise DeploymentError(
             f"celery_app_venv is `{path}`, which has no Python 3.11 or newer",
             f"{path}/bin/python --version",

@@ -98,6 +98,13 @@ def judge_application(seen: AppOnHost, app: App, groups: tuple[str, ...], host: 
             f'write a version, as `{variable_of(app, "python")}: "3.12"`: uv downloads one that a host lacks'
         )
         yield Fault(f"{message}, and 3.11 or newer is needed", hint)
+    elif python and python.get("writable") and not app["venv"]:
+        variable = variable_of(app, "python")
+        yield Fault(
+            f"`{variable}` is `{app['python']}`: on host {host} the application's account can change "
+            f"`{python['writable']}`, and root would run that Python to build the environment",
+            f'write `{variable}: "{python["version"]}"`: uv downloads one that a host lacks',
+        )
     directory = seen.get("existing")
     if directory and directory["fault"]:
         path = existing_directory(app)

@@ -1,9 +1,11 @@
 # Entry point: beat continues with the times in `celery_beat_history`, such as those from a backup.
 - name: Write the times for the next start of beat
-  ansible.builtin.command:
-    argv: "{{ __celery_beat_history + ['leave', celery_beat_schedule_dir] }}"
-    stdin: "{{ celery_beat_history | to_json }}"
-  changed_when: true
+  rabbitry.stack.beat_history:
+    home: "{{ celery_beat_home }}"
+    directory: "{{ celery_beat_schedule_dir }}"
+    user: "{{ celery_beat_user }}"
+    through: "{{ __celery_beat_in_container }}"
+    history: "{{ celery_beat_history }}"
 
 - name: Start beat again
   rabbitry.stack.services:

@@ -48,6 +48,4 @@ __celery_beat_service:
     timeout: 60
   watch: "{{ celery_beat_home | rabbitry.stack.celery_watched(beat=true) }}"
 
-# Runs where beat does: on the host, or in its container.
-__celery_beat_history: "{{ ([celery_beat_control_dir ~ '/exec', __celery_beat_name] if celery_beat_control_dir else [])
-  + [celery_beat_home ~ '/venv/bin/python', celery_beat_home ~ '/lib/rabbitry_schedule.py'] }}"
+__celery_beat_in_container: "{{ [celery_beat_control_dir ~ '/exec', __celery_beat_name] if celery_beat_control_dir else [] }}"

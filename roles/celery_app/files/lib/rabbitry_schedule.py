@@ -111,8 +111,10 @@ def take_over(scheduler: Scheduler) -> None:
 
 
 def main(verb: str, folder: Path) -> None:
-    """Run the verb `read` or `leave` on beat's folder. Started as root, it first becomes the
-    folder's owner.
+    """Run the verb `read` or `leave` on beat's folder.
+
+    Rabbitry up to 1.5.0 starts this as root, and a colleague may still have that. It then becomes the
+    folder's owner before it unpickles the schedule.
     """
     if os.geteuid() == 0:
         owner = folder.stat()

@@ -225,9 +225,8 @@ def test_a_backup_that_fails_leaves_nothing(
     assert list(killed.parent.iterdir()) == []
 
 
-def test_one_that_lacks_a_part_fails_and_pushes_out_no_whole_one(
-    settings: dict[str, Any], tmp_path: Path
-) -> None:
+def test_one_that_lacks_a_part_fails_and_pushes_out_no_whole_one(settings, tmp_path, monkeypatch) -> None:
+    monkeypatch.setattr(service.user_command, "service", lambda home: {"user": "nobody"})
     owner = {"name": "blog", "db": 2, "vhost": "posts", "user": "blog"}
     settings |= {"keep": {"days": 1, "weeks": 0, "months": 0}, "owners": [owner]}
     service.back_up(settings, NIGHT)

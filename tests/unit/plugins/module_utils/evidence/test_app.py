@@ -16,6 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services.environmen
 from celery import Celery
 
 from rabbitry.stack.model import Stack
+from tests.unit.places import MINE
 from tests.unit.stack_document import SECRETS, document
 
 pytestmark = pytest.mark.ci
@@ -138,7 +139,7 @@ def test_an_application_that_takes_too_long_is_named_without_the_program(
     python.parent.mkdir(parents=True)
     python.write_text("#!/bin/sh\nexec sleep 5\n")
     python.chmod(0o755)
-    monkeypatch.setattr(app, "_definition", lambda _: {})
+    monkeypatch.setattr(app, "_definition", lambda _: {"user": MINE["user"]})
     monkeypatch.setattr(app, "DEADLINE", 0.2)
     name = next(one["name"] for one in stack["hosts"] if any("stack-" in s["name"] for s in one["services"]))
     with pytest.raises(TimeoutError, match=r"^the application took longer than 0\.2 s$"):

@@ -172,3 +172,46 @@ def test_the_table_of_a_lone_beat_is_what_its_application_says(
     monkeypatch.setattr(supervisor, "recorded", lambda names: recorded)
     assert found_on_host.own_beat_scheduler("stack-beat") == table
     assert found_on_host.own_beat_scheduler("stack-beat-other") == ""
+
+
+@pytest.mark.parametrize(
+    ("mode", "is_own", "sudo_user", "is_refused"),
+    [
+        (0o755, False, "", False),
+        (0o1777, False, "", False),
+        (0o775, False, "", True),
+        (0o555, True, "", True),
+        (0o755, True, "nobody", False),
+    ],
+)
+def test_root_starts_no_python_that_the_account_can_replace(
+    tmp_path, monkeypatch, mode, is_own, sudo_user, is_refused
+):
+    tmp_path = tmp_path.resolve()
+    python, link = tmp_path / "own/python", tmp_path / "python"
+    python.parent.mkdir()
+    python.touch(0o755)
+    link.symlink_to(python)
+    python.parent.chmod(mode)
+    ids = {"user": 4711, "group": 4711, "extra_groups": [python.parent.stat().st_gid]}
+    real_stat, started = Path.stat, []
+
+    def stat(path, **options):
+        fields = list(real_stat(path, **options))
+        if path == python.parent and is_own:
+            fields[4] = ids["user"]
+        if tmp_path not in path.parents:
+            fields[0] &= ~0o022
+        return os.stat_result(fields)
+
+    monkeypatch.setattr(Path, "stat", stat)
+    monkeypatch.setenv("SUDO_USER", sudo_user)
+    monkeypatch.setattr(found_on_host.import_check, "account", lambda user: ids)
+    monkeypatch.setattr(found_on_host, "version", lambda path, user: "3.13")
+    monkeypatch.setattr(found_on_host.uv, "full_version", lambda path: started.append(path) or (3, 13, 0))
+    seen = found_on_host.inspect_application({"python": str(link), "user": "nobody"})
+    faults = list(
+        application.judge_application(seen, app_with({"name": "", "python": str(link)}), GROUPS, "web1")
+    )
+    assert (bool(faults), bool(started)) == (is_refused, not is_refused)
+    assert all(f"can change `{python.parent}`" in fault.message for fault in faults)
