@@ -13,12 +13,13 @@ COLOURS |= {"blue": "34", "magenta": "35", "cyan": "36"}
 MARKERS = {name: chr(0xFDD0 + number) for number, name in enumerate((*COLOURS, "end"))}
 SEQUENCES = {ord(marker): f"\033[{COLOURS.get(name, '0')}m" for name, marker in MARKERS.items()}
 # By ECMA-48: control sequences, control strings (as for a window's title), other escape sequences, and single
-# control characters except tab and newline.
+# control characters except tab and newline. Then those of Unicode that reverse the text after them.
 CONTROLS = re.compile(
     r"(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]"
     r"|\x1b[\]PX^_][^\x07\x1b\x9c\n]*(?:\x07|\x1b\\|\x9c)"
     r"|\x1b[ -/]*[0-~]"
     r"|[\x00-\x08\x0b-\x1f\x7f-\x9f]"
+    r"|[\u202a-\u202e\u2066-\u2069]"
 )
 # The first words of a command of ours.
 PROGRAM = r"(?:\./inv|\b(?:uv run )?(?:rabbitry|invoke|inv)|\beval)"

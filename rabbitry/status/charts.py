@@ -6,7 +6,8 @@ import math
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from html import escape
+
+from rabbitry.status.markup import escape
 
 MINUTE, HOUR, DAY = 60, 3600, 86400
 # The shortest axis of time, and the seconds that may be between its labels.

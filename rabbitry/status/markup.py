@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
+import html
 import re
 from collections.abc import Mapping
-from html import escape
 
+from rabbitry import terminal_text
 from rabbitry.table import Row, Table
 
 
 class Html(str):
     """A string that is HTML already, and so is not escaped again."""
+
+
+def escape(text: str) -> str:
+    """A text as HTML, without the control characters that a terminal would obey if it printed the page."""
+    return html.escape(terminal_text.cleaned(text))
 
 
 def tag(name: str, *content: str, css: str = "", **attributes: str) -> Html:

@@ -76,6 +76,17 @@ def test_texts_of_others_are_no_markup() -> None:
     assert read.text.count(NASTY) >= 8
 
 
+def test_texts_of_others_have_no_control_characters() -> None:
+    text = "a\x1b[2Jb\x07c\x1b]0;title\x07d\x9b1me\x00f\u202eg"
+    history = {
+        "alerts": [Sent(NOW, "localhost", "new", f"`{text}`")],
+        "queues": {f"app/{text}": [(int(NOW), 3, 0)]},
+    }
+    written = page({text: BROKEN}, history, text, [entry(text)], answer=with_queue(text, ready=3))
+    assert written.replace("\n", "").isprintable()
+    assert written.count("abcdefg") >= 8
+
+
 def test_it_needs_nothing_else_and_links_to_flower() -> None:
     text = page({TASK: BROKEN})
     assert not re.search(r"src=|url\(|@import|<link", text)
