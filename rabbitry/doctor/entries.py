@@ -14,6 +14,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import
 from rabbitry.errors import StackError
 from rabbitry.installation import PRODUCT
 
+# `status` reads all pages when it has a finding, and libyaml is ten times as fast.
+LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+
 
 @functools.cache
 def entries(root: Path = PRODUCT) -> Mapping[str, Entry]:
@@ -29,7 +32,7 @@ def load(page: Path) -> Entry:
     slug = f"{page.parent.parent.name}/{page.parent.name}"
     try:
         _, matter, _ = page.read_text(encoding="utf-8").split("---\n", 2)
-        return _entry(slug, yaml.safe_load(matter))
+        return _entry(slug, yaml.load(matter, LOADER))
     except (ValueError, TypeError, KeyError, yaml.YAMLError) as error:
         raise StackError(f"`{page}` cannot be used: {error}", f"$EDITOR {page}") from error
 

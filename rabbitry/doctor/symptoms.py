@@ -238,8 +238,8 @@ def _match_part(line: str, entry: Entry) -> Match | None:
     for part in parts:
         common.set_seq1(part.lower())
         in_part, start, size = common.find_longest_match()
-        # `signal 6` is no part of `signal 9`.
-        goes_on_otherwise = part[in_part + size :].strip(" .'") and line[start + size :].strip(" .'")
+        # `signal 6` is no part of `signal 9`, nor `'celery_once'` of `'celery'`.
+        goes_on_otherwise = part[in_part + size :].strip(" .") and line[start + size :].strip(" .'")
         telling = _telling(line[start : start + size])
         if len(telling) >= SHORTEST_PART and not goes_on_otherwise:
             length = max(length, size)

@@ -50,6 +50,8 @@ class Overview:
     others: tuple[App, ...] = ()
     full: tuple[Finding, ...] = ()
     """The findings of `doctor`, which explain those of the `states`."""
+    annotate: Callable[[Finding], Finding] = lambda finding: finding
+    """Adds to a finding what the pages of known problems say about it."""
 
     @cached_property
     def _filled(self) -> Mapping[str, Status]:
@@ -167,7 +169,7 @@ class Overview:
         found = [finding for finding in self._judged if not finding.blind]
         return [
             *(unreachable_finding(name, f"host {name} gave no answer", "./inv doctor") for name in gone),
-            *judge_of(self.stack, self.others).explained(found, self.full),
+            *map(self.annotate, judge_of(self.stack, self.others).explained(found, self.full)),
         ]
 
     @property

@@ -23,8 +23,12 @@ TEXTS = {
     "celery/serializer": [
         "Can't decode message body: ContentDisallowed('Refusing to deserialize untrusted content of type "
         "pickle (application/x-python-serialize)') [type:'application/x-python-serialize']",
-        RAISED + "EncodeError(TypeError('Object of type User is not JSON serializable'))",
     ],
+    "celery/not_json": [
+        RAISED + "EncodeError(TypeError('Object of type User is not JSON serializable'))",
+        RAISED + "EncodeError(TypeError('keys must be str, int, float, bool or None, not tuple'))",
+    ],
+    "python/celery_missing": ["No module named 'celery'", "/usr/bin/python3: No module named celery"],
     "celery/unregistered_task": ["celery.exceptions.NotRegistered: 'shop.x'", "NotRegistered('shop.x')"],
     "celery/result_disabled": [
         "NotImplementedError: Starting chords requires a result backend to be configured.",
@@ -84,7 +88,12 @@ TEXTS = {
     "beat/double": ["Removing corrupted schedule file 'beat': error(11, 'Resource temporarily unavailable')"],
     "celery/too_many_files": [RAISED + "OSError(24, 'Too many open files')"],
     "celery/heartbeats_missed": ["ConnectionForced(None, 'Too many heartbeats missed')"],
-    "beat/schedule_file": ["beat raised exception <class 'EOFError'>: EOFError('Ran out of input')"],
+    "beat/schedule_file": [
+        "beat raised exception <class 'EOFError'>: EOFError('Ran out of input')",
+        "_gdbm.error: [Errno 13] Permission denied: 'celerybeat-schedule'",
+        "PermissionError: [Errno 13] Permission denied: '/app/celerybeat-schedule.db'",
+        "PermissionError: [Errno 13] Permission denied: '/var/lib/rabbitry/beat/schedule'",
+    ],
     "flower/state_file": ["dbm.error: db type could not be determined"],
     "rabbitmq/data_unreadable": ["BOOT FAILED\nError during startup: wal_checksum_validation_failure"],
     "": [
@@ -101,6 +110,7 @@ TEXTS = {
         "psycopg.OperationalError: [Errno -2] Name or service not known",
         "ConnectionRefusedError: [Errno 111] Connection refused",
         "ModuleNotFoundError: No module named 'pandas'",
+        "ModuleNotFoundError: No module named 'celery_progress'",
         "Task handler raised error: WorkerLostError('Worker exited prematurely: exitcode 155.',)",
         "Unrecoverable error: TypeError('__init__() takes exactly 3 arguments (1 given)')",
         "Unrecoverable error: EOFError()",

@@ -25,6 +25,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import coun
 from rabbitry import report
 from rabbitry.doctor import collect
 from rabbitry.doctor.collect import StackEvidence
+from rabbitry.doctor.quoted_errors import with_known_error
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.stack import pins
 from rabbitry.stack.environment import Environment
@@ -103,7 +104,7 @@ def examine(collected: StackEvidence, chosen: Mapping[str, Check], host: str = "
             findings.insert(0, replace(finding, host=name, evidence=(silence.wrong,)))
         else:
             findings.append(silence)
-    return [finding for finding in findings if host in ("", finding.host)]
+    return [with_known_error(finding) for finding in findings if host in ("", finding.host)]
 
 
 def _unreachable(host: str, faults: Sequence[Fault]) -> Finding:

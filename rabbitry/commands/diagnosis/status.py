@@ -14,6 +14,7 @@ from rabbitry import report
 from rabbitry.ansible.current_model import current
 from rabbitry.commands.diagnosis import doctor
 from rabbitry.doctor import collect
+from rabbitry.doctor.quoted_errors import with_known_error
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.ask import host_states
 from rabbitry.projects import scope
@@ -39,6 +40,7 @@ def status(environment: Environment, as_json: bool = False, html: str = "", verb
     others = scope.other_apps(environment, stack)
     overview = Overview(stack, host_states(environment, stack)).without(others)
     changing = _changing(environment, overview)
+    overview = replace(overview, annotate=with_known_error)
     overview = overview if changing else _with_causes(environment, overview)
     apps = overview.stack.apps
     of_dev = [fault for app in apps for fault in dev_state.faults(environment, app.name, only_workers=False)]
