@@ -67,6 +67,8 @@ class Facts(TreeOptions, total=False):
     names: dict[str, list[list[str]]]
     # A block in a shell's startup file: the line ends that were put before it.
     glue: str
+    # Whether its user has asked for it by `fix`, so that no variable names them.
+    asked: bool
     # The further groups to which Rabbitry has added a user.
     joined: list[str]
     # Labels of SELinux.

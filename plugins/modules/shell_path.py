@@ -11,7 +11,7 @@ version_added: "0.2.0"
 author: The Rabbitry contributors
 description:
   - Writes one file that the login shells of all users read, and a block between two marker lines into the
-    startup files of the given users, for bash, zsh, and shells like sh.
+    startup files of the given users, for bash, zsh, fish, and shells like sh.
   - A new block is added at the end of a file, and a changed one is replaced where it is. Removing it restores
     the file exactly. A user's file is read and written with that user's permissions. A link is followed only
     to a file in the user's home that belongs to the user.
@@ -56,6 +56,14 @@ options:
     type: list
     elements: str
     default: []
+  asking:
+    description: >-
+      Further users, who have asked for it themselves. Their blocks move to the end of the files, behind lines
+      that set PATH anew. Later runs keep these blocks, also without this option.
+    type: list
+    elements: str
+    default: []
+    version_added: "1.6.0"
   bash_login:
     description: The file to create for a bash user without a startup file for login shells.
     type: str

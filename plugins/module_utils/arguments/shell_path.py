@@ -14,5 +14,6 @@ ARGUMENTS: Spec = {
     'file_user': {'type': 'str', 'default': 'root'},
     'file_group': {'type': 'str', 'default': 'root'},
     'users': {'type': 'list', 'elements': 'str', 'default': []},
+    'asking': {'type': 'list', 'elements': 'str', 'default': []},
     'bash_login': {'type': 'str', 'default': '.profile', 'choices': ['.profile', '.bash_profile']},
 }

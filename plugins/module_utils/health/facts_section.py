@@ -23,6 +23,16 @@ class RunMark(TypedDict, total=False):
     whole: bool
 
 
+class CallersShell(TypedDict):
+    """The shell of the user who has typed the command on this host, if that shell does not find `tool`."""
+
+    user: str
+    shell: str
+    tool: str
+    lacking: str | None
+    """The PATH of a new shell, which was started as `shell`; None if new shells find the tool."""
+
+
 class FactsSection(TypedDict, total=False):
     """The facts of a host. A stack in containers has only `drift` and `additions`."""
 
@@ -35,6 +45,8 @@ class FactsSection(TypedDict, total=False):
     env: str | None
     """It is "" until the first `up` has ended."""
     vendor: bool
+    caller: CallersShell | None
+    """The command adds it, for the machine on which it runs."""
 
 
 # What stands for absent keys, see sections.py.
@@ -44,5 +56,5 @@ NO_RUN: RunMark = {
 }  # fmt: skip
 NO_FACTS: FactsSection = {
     "listeners": (), "drift": (), "additions": (), "by_hand": (), "suspicions": (), "run": None, "env": None,
-    "vendor": False,
+    "vendor": False, "caller": None,
 }  # fmt: skip

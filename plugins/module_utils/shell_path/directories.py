@@ -46,6 +46,23 @@ PATH=${{rabbitry_path%:}}
 export PATH
 unset rabbitry_directory rabbitry_path
 """
+FISH = """\
+for rabbitry_directory in {words}
+  if test -d $rabbitry_directory; and not contains -- $rabbitry_directory $PATH
+    set -gx PATH {order}
+  end
+end
+set -e rabbitry_directory
+"""
+
+
+def fish_script(directories: Sequence[str], front: bool) -> str:
+    """The same as `script` for a shell that is no login shell, in the language of fish."""
+    quoted = ["'" + re.sub(r"['\\]", r"\\\g<0>", directory) + "'" for directory in directories]
+    words = " ".join(reversed(quoted) if front else quoted)
+    return HEAD + FISH.format(
+        words=words, order="$rabbitry_directory $PATH" if front else "$PATH $rabbitry_directory"
+    )
 
 
 def script(directories: Sequence[str], front: bool, login: bool) -> str:
@@ -101,15 +118,21 @@ class ShellPath:
     def all(self, options: Mapping[str, Any]) -> None:
         """Apply the options of the module `shell_path`; raises Refused for invalid directories, OSError."""
         if options["state"] == "present":
-            directories, front = options["directories"], options["front"]
-            check_directories(directories, front)
+            check_directories(options["directories"], options["front"])
             if options["file"]:
                 self.file(options)
-            for name in dict.fromkeys(options["users"]):
+            asking = options.get("asking") or []
+            named = [*options["users"], *asking]
+            asked = [entry["user"] for entry in self.ledger.entries if entry.get("asked")]
+            for name in dict.fromkeys([*named, *filter(User.of, asked)]):
                 try:
-                    self.user(name, directories, front, options["bash_login"])
+                    self.user(name, options, asked=name in (*asking, *asked), last=name in asking)
                 except Refused as refused:
-                    self.refusals.append(refused)
+                    # What a user has once asked for must not stop the runs of others.
+                    if name in named:
+                        self.refusals.append(refused)
+                    else:
+                        self.notes.append(f"`{name}` is left out: {refused.message}")
                     self._untouched.add(name)
         for entry in reversed(self.ledger.entries):
             if (entry["kind"], entry["name"]) not in self._wanted:
@@ -126,11 +149,12 @@ class ShellPath:
         )
         self._wanted.add(("file", options["file"]))
 
-    def user(self, name: str, directories: Sequence[str], front: bool, bash_login: str) -> None:
-        """Write a block that adds `directories` to PATH, with `front` at its beginning, into the shell
-        startup files of the user `name`. `bash_login` is the login file to create if there is none. Raises
-        Refused.
+    def user(self, name: str, options: Mapping[str, Any], *, asked: bool, last: bool) -> None:
+        """Write the block that the module's `options` describe into the startup files of the user `name`.
+
+        `asked` records that the user has asked for it, and `last` moves it to the end. Raises Refused.
         """
+        directories, front = options["directories"], options["front"]
         user = User.of(name)
         if user is None:
             raise Refused(
@@ -141,9 +165,15 @@ class ShellPath:
                 f"`{name}` is left out: the startup files of its shell `{user.shell}` are not known"
             )
             return
-        for startup in startup_files.startup_files(user, bash_login):
-            text, key = managed_block.block(script(directories, front, startup.login)), str(startup.path)
-            facts = managed_block.put(startup.path, user, text, self.ledger.find("block", key), self.changes)
+        for startup in startup_files.startup_files(user, options["bash_login"]):
+            is_fish, key = startup.path.suffix == ".fish", str(startup.path)
+            body = fish_script(directories, front) if is_fish else script(directories, front, startup.login)
+            entry = self.ledger.find("block", key)
+            facts = managed_block.put(
+                startup.path, user, managed_block.block(body), entry, self.changes, last
+            )
+            if asked:
+                facts["asked"] = True
             self.ledger.record("block", key, **facts)
             self._wanted.add(("block", key))
 

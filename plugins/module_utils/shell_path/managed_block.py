@@ -68,24 +68,27 @@ def without_block(content: bytes, newline: str, path: Path) -> bytes:
     return before + after if old is None or after else before.removesuffix(newline.encode())
 
 
-def put(path: Path, user: User, text: bytes, entry: Entry | None, changes: Changes) -> Facts:
+def put(
+    path: Path, user: User, text: bytes, entry: Entry | None, changes: Changes, last: bool = False
+) -> Facts:
     """Write Rabbitry's PATH block `text` into a user's shell startup file. Returns the facts for its new
-    ledger entry; `entry` is the present one.
+    ledger entry; `entry` is the present one. With `last` a block that lines follow moves to the end.
 
     The diff shows only the block, because the rest of the file may have secrets. Raises Refused.
     """
     with user_files.rights_of(user):
         content = user_files.read(path, user)
-        _, old_block, _ = split(content or b"", path)
-        new_content, newline = with_block(content or b"", text, path)
-        if old_block != text:
+        before, old_block, after = split(content or b"", path)
+        moves = bool(last and after)
+        new_content, newline = with_block(before + after if moves else content or b"", text, path)
+        if old_block != text or moves:
             changes.make(
                 str(path),
                 _decode(old_block),
                 _decode(text),
                 lambda: user_files.write(path, new_content, user),
             )
-    newline = entry["glue"] if entry and old_block is not None else newline
+    newline = entry["glue"] if entry and old_block is not None and not moves else newline
     return {"created": content is None, "user": user.name, "sha256": files.digest(text), "glue": newline}
 
 

@@ -11,7 +11,9 @@ from typing import Any, NamedTuple
 from .. import files, programs
 from .user_files import User, rights_of
 
-KNOWN = {"bash", "zsh", "sh", "dash", "ksh"}
+KNOWN = {"bash", "zsh", "sh", "dash", "ksh", "fish"}
+# Every fish reads it, after the files in conf.d.
+OF_FISH = ".config/fish/config.fish"
 BASH_LOGIN = (".bash_profile", ".bash_login", ".profile")  # bash reads only the first that exists
 ZSHENVS = ("/etc/zsh/zshenv", "/etc/zshenv")
 STANDARD_PATH = "/usr/local/bin:/opt/homebrew/bin:/usr/bin:/bin"
@@ -32,9 +34,7 @@ def shell_name(user: User) -> str:
 
 def startup_files(user: User, bash_login: str) -> list[Startup]:
     """The shell startup files in which to set a user's PATH: those of the user's own shell, and the existing
-    ones of other shells. `bash_login` names bash's login file if the user has none.
-
-    `bash_login` is the file for bash's login shells if the user has none yet.
+    ones of bash and zsh. `bash_login` names bash's login file if the user has none.
     """
     shell = shell_name(user)
     zsh = zsh_directory(user)
@@ -46,7 +46,9 @@ def startup_files(user: User, bash_login: str) -> list[Startup]:
             Startup(user.home / ".bashrc", False),
         ]
         own_files, other_files = (of_zsh, of_bash) if shell == "zsh" else (of_bash, of_zsh)
-        if shell not in ("bash", "zsh"):  # sh, dash and ksh read only .profile
+        if shell == "fish":
+            own_files, other_files = [Startup(user.home / OF_FISH, False)], of_bash + of_zsh
+        elif shell not in ("bash", "zsh"):  # sh, dash and ksh read only .profile
             own_files, other_files = [Startup(user.home / ".profile", True)], of_bash + of_zsh
         existing = [
             file for file in other_files if file not in own_files and files.status(file.path) is not None

@@ -94,6 +94,8 @@ def write(path: Path, content: bytes, user: User) -> None:
     target = real(path, user)
     try:
         if files.status(target) is None:
+            # That of fish may be missing. It stays, as if fish had made it.
+            target.parent.mkdir(parents=True, exist_ok=True)
             files.write(target, content)
         else:
             files.rewrite(target, content)

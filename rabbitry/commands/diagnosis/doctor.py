@@ -23,6 +23,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
 
 from rabbitry import report
+from rabbitry.controller import own_shell
 from rabbitry.doctor import collect
 from rabbitry.doctor.collect import StackEvidence
 from rabbitry.doctor.quoted_errors import with_known_error
@@ -78,6 +79,11 @@ def doctor(
     if not slug and not from_ and not collected.stack.found:
         has_vendor = any(host.facts["vendor"] for host in collected.evidence)
         report.warnings(pins.ended(environment, datetime.now(UTC).date(), has_vendor=has_vendor))
+        callers = (host.facts["caller"] for host in collected.evidence)
+        # For the others there is a finding.
+        report.warnings(
+            own_shell.advice(next((one for one in callers if one and one["lacking"] is None), None))
+        )
     if not findings:
         return 0
     return BLIND if all(finding.blind for finding in findings) else FAULT

@@ -129,7 +129,9 @@ def _carry_out(environment: Environment, entry: Entry, found: Sequence[Finding],
     hosts = dict.fromkeys("" if _is_for_all(entry) else one.host for one in found if one not in stalled)
     with alerts_silenced(environment, stack, "fix"):
         for name in hosts:
-            playbooks.run(entry.playbook, environment, listen=progress.hear, only=name)
+            subjects = [one.subject for one in found if one.host == name and one.subject]
+            extra = {"rabbitry_subjects": subjects} if subjects else {}
+            playbooks.run(entry.playbook, environment, extra=extra, listen=progress.hear, only=name)
         for finding in stalled:
             with progress.step(f"Restart {finding.service}") as phase:
                 host = connect.to(environment, stack, stack.host(finding.host))

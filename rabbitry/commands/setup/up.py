@@ -15,9 +15,10 @@ from rabbitry import report
 from rabbitry.ansible import playbooks
 from rabbitry.ansible.inventory import abilities
 from rabbitry.commands.setup import addresses
+from rabbitry.controller import own_shell
 from rabbitry.dev import redis_only, servers
 from rabbitry.dev.pause_services import refuse_other_hosts
-from rabbitry.doctor import application_warnings
+from rabbitry.doctor import application_warnings, collect
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Event, unprinted
 from rabbitry.hosts import unchanged
@@ -93,10 +94,13 @@ def up(
     servers.refuse_beside_dev(environment, "up", builds=not servers_only)
     if new_passwords:
         secrets.forget(environment)
+    is_first = not environment.in_use.exists()
     if servers_only:
         _set_up_servers(environment, extra, logins, verbose=verbose)
     else:
         _set_up_stack(environment, extra, logins, adds_rabbitmq=adds_rabbitmq, verbose=verbose)
+    if is_first and collect.own_broker_host(membership.own_part(environment)):
+        report.warnings(own_shell.advice(own_shell.look()))
     if watch:
         _watch_code(environment, is_mounted=mounts_code)
 

@@ -11,7 +11,7 @@ shell_path_state: present
 # Whether to change PATH for all users' login shells. By default true on Linux, and false on macOS, where it needs root.
 shell_path_system: "{{ __shell_path_system | default(false) }}"
 
-# Users whose own startup files for bash, zsh or sh are changed. A user with another shell is skipped with a warning.
+# Users whose own startup files for bash, zsh, fish or sh are changed. A user with another shell is skipped with a warning.
 shell_path_users: []
 
 ## Directories

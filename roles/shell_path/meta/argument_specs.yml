@@ -18,7 +18,7 @@ argument_specs:
         description: Whether to change PATH for all users' login shells. By default true on Linux, and false on macOS, where it needs root.
         type: bool
       shell_path_users:
-        description: Users whose own startup files for bash, zsh or sh are changed. A user with another shell is skipped with a warning.
+        description: Users whose own startup files for bash, zsh, fish or sh are changed. A user with another shell is skipped with a warning.
         type: list
         elements: str
         default: []  # `./inv render` copies from plugins/plugin_utils/schema/: stack_shell_path_users

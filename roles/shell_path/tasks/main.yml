@@ -20,4 +20,5 @@
     file_format: "{{ __shell_path_file_format }}"
     file_group: "{{ __shell_path_file_group }}"
     users: "{{ shell_path_users }}"
+    asking: "{{ __shell_path_asking | default([]) }}"
     bash_login: "{{ __shell_path_bash_login }}"

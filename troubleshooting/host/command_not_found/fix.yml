@@ -1,4 +1,4 @@
-# Puts the tools on PATH again, as `up` does.
+# Puts the tools on PATH again, as `up` does, and into the startup files of a caller whose shell lacks them.
 - name: Put the tools on PATH
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false
@@ -10,3 +10,6 @@
     - name: Write the shells' lines again
       ansible.builtin.import_role:
         name: rabbitry.stack.shell_path
+      vars:
+        # A finding about the caller's own shell has their account as its subject.
+        __shell_path_asking: "{{ rabbitry_subjects | default([]) }}"

@@ -61,9 +61,19 @@ def _ports(stack: Stack, host: str) -> list[tuple[str, int]]:
 
 
 def command_not_found(stack: Stack, evidence: Evidence) -> Finding | None:
-    """The lines that put the servers' tools on PATH are missing in the shells' startup files."""
+    """The lines that put the servers' tools on PATH are missing, or the caller's startup files undo them."""
     lost = [drift["why"] for drift in evidence.facts["drift"] if drift["owner"] == "shell_path"]
-    return Finding(f"{lost[0]}: shells do not find the servers' tools", tuple(lost[1:])) if lost else None
+    if lost:
+        return Finding(f"{lost[0]}: shells do not find the servers' tools", tuple(lost[1:]))
+    caller = evidence.facts["caller"]
+    if not caller or caller["lacking"] is None:
+        return None
+    return Finding(
+        f"a new shell of `{caller['user']}` does not find `{caller['tool']}`",
+        (f"`{caller['shell']}` has PATH={caller['lacking']}",),
+        subject=caller["user"],
+        why="its startup files set PATH anew, or do not add the directory of the servers' tools",
+    )
 
 
 def changed_by_hand(stack: Stack, evidence: Evidence) -> list[Finding]:
