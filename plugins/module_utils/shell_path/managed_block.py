@@ -133,8 +133,7 @@ def drift(entry: Entry) -> str | None:
     if user is None:
         return f"the user `{entry['user']}`, whose `{path}` has a block, is gone"
     try:
-        with user_files.rights_of(user):
-            _, present, _ = split(user_files.read(path, user) or b"", path)
+        _, present, _ = split(user_files.read_beside_threads(path, user) or b"", path)
     except Refused as refused:
         return refused.message
     if present is None:

@@ -6,14 +6,18 @@ import os
 import pwd
 import shlex
 import stat
+import subprocess
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from pathlib import Path
+from typing import cast
 
-from .. import accounts, files
+from .. import accounts, files, programs
 from ..files import Refused
 
 FLAGS = os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC  # opening a FIFO must not block
+# The seconds that reading a file may take, and the exit code for one that does not exist.
+SECONDS, MISSING = 5, 3
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -41,9 +45,12 @@ def rights_of(user: User) -> AbstractContextManager[None]:
     """A block with the rights of `user`; Refused when this process is neither root nor that user."""
     if os.geteuid() not in (0, user.uid):
         raise Refused(f"only root and `{user.name}` may write the files of `{user.name}`", "./inv up")
+    return accounts.acting_as(user.uid, user.gid, _groups(user))
+
+
+def _groups(user: User) -> list[int]:
     # On a Mac, an account can be in more groups than a process.
-    groups = os.getgrouplist(user.name, user.gid)[: os.sysconf("SC_NGROUPS_MAX")]
-    return accounts.acting_as(user.uid, user.gid, groups)
+    return os.getgrouplist(user.name, user.gid)[: os.sysconf("SC_NGROUPS_MAX")]
 
 
 def real(path: Path, user: User) -> Path:
@@ -87,6 +94,24 @@ def read(path: Path, user: User) -> bytes | None:
         raise _unusable("read", target, user, error) from None
     with os.fdopen(descriptor, "rb") as stream:
         return stream.read()
+
+
+def read_beside_threads(path: Path, user: User) -> bytes | None:
+    """Like `read` with the user's rights, but by another process: `rights_of` takes root's rights from all
+    threads of this one, and `doctor` collects its sections in threads.
+    """
+    if os.geteuid() != 0 or user.uid == 0:
+        with rights_of(user):
+            return read(path, user)
+    ids = {"user": user.uid, "group": user.gid, "extra_groups": _groups(user)}
+    words = ["/bin/sh", "-c", f'[ -e "$0" ] || exit {MISSING}; [ -f "$0" ] && exec cat "$0"', str(path)]
+    try:
+        done = programs.run(words, SECONDS, text=False, errors=None, env=programs.SYSTEM, cwd="/", **ids)
+        if done.returncode in (0, MISSING):
+            return None if done.returncode else cast(bytes, done.stdout)
+    except subprocess.TimeoutExpired:
+        pass
+    raise Refused(f"`{path}` cannot be read by `{user.name}`", f"ls -ld {shlex.quote(str(path))}")
 
 
 def write(path: Path, content: bytes, user: User) -> None:

@@ -122,7 +122,9 @@ def test_up_and_the_daily_backup(checkout):
     wait_until(lambda: host.run("ls /var/lib/rabbitry/beat").out, 60, "beat has a schedule file")
     host.run("systemctl stop stack-backup && rm -rf /var/backups/rabbitry/2* && systemctl start stack-backup")
     wait_until(
-        lambda: host.run("grep -s tick /var/backups/rabbitry/2*/*.json", check=False).out, 120, "a backup"
+        lambda: host.run("grep -s tick /var/backups/rabbitry/2*/schedule.json", check=False).out,
+        120,
+        "a backup",
     )
     as_root, others = started(checkout)
     assert as_root == [] and any("rabbitry_schedule.py read" in line for line in others)

@@ -339,3 +339,34 @@ def test_zdotdir_is_asked_of_zsh(home: Home, tmp_path: Path) -> None:
     home()
     assert sorted(one.name for one in (home.path / ".config/zsh").iterdir()) == [".zprofile", ".zshrc"]
     assert home.names() == [".config", ".zshenv"]
+
+
+def test_a_user_who_has_asked_keeps_a_block_that_moves_behind_later_lines(home: Home) -> None:
+    path = home.write(".bashrc", b"first")
+    home(users=[], asking=["dev"])
+    path.write_bytes(path.read_bytes() + b"PATH=/bin\n")
+    assert home(users=[]).changes.names == []
+    home(users=[], asking=["dev"])
+    assert path.read_bytes().startswith(b"first\nPATH=/bin\n" + managed_block.BEGIN)
+    path.write_bytes(managed_block.END)
+    damaged = home(users=[])
+    assert damaged.refusals == [] and "`dev` is left out" in damaged.notes[0]
+
+
+def test_fish_gets_a_block_in_its_own_language(home: Home) -> None:
+    home.shell = "/usr/bin/fish"
+    home(directories=["/it's", "/a\\b"])
+    path = home.path / ".config/fish/config.fish"
+    assert "for rabbitry_directory in '/it\\'s' '/a\\\\b'\n" in path.read_text()
+    home.absent()
+    assert not path.exists()
+
+
+@pytest.mark.root("only root can read as another account")
+def test_a_look_at_a_block_leaves_other_threads_their_rights(home: Home, monkeypatch) -> None:
+    nobody = pwd.getpwnam("nobody")
+    user = User(name="nobody", uid=nobody.pw_uid, gid=nobody.pw_gid, home=home.path, shell="/bin/sh")
+    monkeypatch.setattr(os, "seteuid", None)
+    assert user_files.read_beside_threads(Path("/bin/sh"), user)
+    assert user_files.read_beside_threads(Path("/nowhere"), user) is None
+    assert user_files.read_beside_threads(home.write(".profile", b"root's", 0o600), user) is None
