@@ -17,7 +17,7 @@ from rabbitry.connections.ssh import Ssh
 from rabbitry.errors import Fault, StackError
 from rabbitry.stack import absent
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.model import COMPOSE, Endpoint, Host, Stack
+from rabbitry.stack.model import BROKER, COMPOSE, Endpoint, Host, Stack
 
 T = TypeVar("T")
 
@@ -142,6 +142,12 @@ def reachable(stack: Stack, endpoint: Endpoint) -> Endpoint:
 def names_hosts(stack: Stack) -> bool:
     """Whether a table of the stack's addresses has to say on which host each is."""
     return not stack.is_local
+
+
+def broker_here(stack: Stack) -> str:
+    """This machine's name in the stack, if it has RabbitMQ and its tools outside of containers; else ""."""
+    here = (host for host in stack.hosts if host.is_local and stack.runs_on != COMPOSE)
+    return next((host.name for host in here if BROKER in {one.name for one in host.services}), "")
 
 
 def tunnel_commands(environment: Environment, stack: Stack) -> list[tuple[str, str]]:

@@ -15,12 +15,13 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits impor
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import HostDocument
 
 from rabbitry.ansible.current_model import current
+from rabbitry.connections import connect
 from rabbitry.controller import own_shell
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import ask
 from rabbitry.projects import scope
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.model import BROKER, App, Stack
+from rabbitry.stack.model import App, Stack
 
 ROLES = ("app", "admin", "monitor", "redis", "flower")
 
@@ -49,7 +50,7 @@ def from_hosts(environment: Environment) -> StackEvidence:
     """Collect the evidence of every host of the environment, without changing a host."""
     stack = current(environment)
     answers, faults = ask.all_hosts(environment, stack, "evidence.collect", ROLES)
-    if (name := own_broker_host(stack)) in answers and (facts := answers[name]["sections"].get("facts")):
+    if (name := connect.broker_here(stack)) in answers and (facts := answers[name]["sections"].get("facts")):
         facts["caller"] = own_shell.look()
     document: SavedEvidence = {
         "schema": SCHEMA,
@@ -61,12 +62,6 @@ def from_hosts(environment: Environment) -> StackEvidence:
         scope.other_apps(environment, stack),
     )
     return StackEvidence(stack.without_apps(others), evidence, faults, document, others)
-
-
-def own_broker_host(stack: Stack) -> str:
-    """The name of this machine, if the stack has installed RabbitMQ and its tools here; else ""."""
-    here = (host for host in stack.hosts if host.is_local and stack.abilities.fixes)
-    return next((host.name for host in here if BROKER in {one.name for one in host.services}), "")
 
 
 def after_fix(environment: Environment) -> StackEvidence:

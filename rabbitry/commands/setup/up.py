@@ -15,10 +15,11 @@ from rabbitry import report
 from rabbitry.ansible import playbooks
 from rabbitry.ansible.inventory import abilities
 from rabbitry.commands.setup import addresses
+from rabbitry.connections import connect
 from rabbitry.controller import own_shell
 from rabbitry.dev import redis_only, servers
 from rabbitry.dev.pause_services import refuse_other_hosts
-from rabbitry.doctor import application_warnings, collect
+from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Event, unprinted
 from rabbitry.hosts import unchanged
@@ -99,7 +100,7 @@ def up(
         _set_up_servers(environment, extra, logins, verbose=verbose)
     else:
         _set_up_stack(environment, extra, logins, adds_rabbitmq=adds_rabbitmq, verbose=verbose)
-    if is_first and collect.own_broker_host(membership.own_part(environment)):
+    if is_first and connect.broker_here(membership.own_part(environment)):
         report.warnings(own_shell.advice(own_shell.look()))
     if watch:
         _watch_code(environment, is_mounted=mounts_code)
