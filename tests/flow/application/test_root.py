@@ -62,7 +62,7 @@ LINES = (
         "describe",
     ),
     *("call", "call gallery.tick", "schedule", "schedule --run tick", "run -- python -V", "tasks", "logs"),
-    *("dead-letters", "topology", "nodes", "certificates", "secrets", "env", "watch", "! explain unknown"),
+    *("dead-letters", "topology", "nodes", "! certificates", "secrets", "env", "watch", "! explain unknown"),
     *("backup", "! deploy", "! rollback", "! reboot --yes", "! rebuild --yes", "fix permissions --yes"),
     *("! fix --all --yes", "restart", "reset --yes", "maintenance localhost --yes"),
     *("maintenance localhost --end", "down", "! doctor", "up"),
