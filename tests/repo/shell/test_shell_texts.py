@@ -19,6 +19,7 @@ EXCEPTIONS = {
     ("plugins/module_utils/packages/dnf.py", "ps -C"): "only Linux has dnf",
     ("plugins/module_utils/health/known.py", "overcommit_memory"): "only Linux has that setting",
     ("troubleshooting/redis/overcommit/README.md", "overcommit_memory"): "only Linux has that setting",
+    ("plugins/module_utils/shell_path/directories.py", "set -gx"): "it is for fish",
     ("rabbitry/env/formats.py", "$(printf"): "it is the first half of a word",
     ("roles/rabbitmq/vars/main.yml", "$nrconf"): "needrestart's configuration is Perl",
     ("roles/redis/vars/main.yml", "$nrconf"): "needrestart's configuration is Perl",
