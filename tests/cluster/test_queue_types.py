@@ -32,10 +32,10 @@ KINDS = ("plain", "routed", "countdown", "short", "retried")
 IN_APPLICATION = "set -a; . /etc/rabbitry/celery.env; cd /opt/rabbitry/current; python -"
 BACKLOG = """
 import shop
+shop.app.send_task("shop.unknown", ["x" * 400_000], task_id="the-dead-one", ignore_result=True)
 for number in range(1500):
     (shop.note if number % 2 else shop.mail).delay(f"waiting-{number}")
 shop.note.apply_async(["waiting-later"], countdown=120)
-shop.app.send_task("shop.unknown", ["x" * 400_000], task_id="the-dead-one", ignore_result=True)
 """
 
 
@@ -163,7 +163,7 @@ class TestQueueTypes:
         for host in hosts:
             host.run(["touch", f"{FOLDER}/slow"])
         three.site.targets[NAMES[0]].run(IN_APPLICATION, stdin=BACKLOG)
-        wait_until(lambda: queues(three, "messages")["tasks.dead"] == "1", 120, "there is a dead letter")
+        wait_until(lambda: queues(three, "messages")["tasks.dead"] == "1", 120, "a dead letter", every=2)
         decide(three, "stack_queue_type: quorum\n")
         with sending(three, NAMES[0], "converted", ("plain", "routed", "countdown")) as sender:
             assert "without copies" not in three.inv("up", seconds=UP).text

@@ -150,7 +150,7 @@ EXCEPTIONS = {
     "the user has asked for exactly this": """
         backup/folder.py _prepare_database unpack
         rabbitmq/cluster.py recover_single_node
-        rabbitmq/conversion.py _admit_clients _close_clients _convert
+        rabbitmq/conversion.py _admit_clients _close_clients _convert _move_back
         rabbitmq/renewal.py _delete_when_empty carry_out end
         rabbitry/backup/controller_files.py unpack
         rabbitry/commands/diagnosis/tasks.py empty_queue

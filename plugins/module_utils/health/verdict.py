@@ -10,6 +10,7 @@ from ..durations import brief
 from ..outcomes.counts import Counts
 from ..outcomes.record_format import PROCESS_KILLED
 from ..phrases import counted, some, some_names
+from ..rabbitmq.objects import CONVERTING
 from .flow import Flow, tasks_wait
 from .work import Work, dead_letters
 
@@ -143,4 +144,7 @@ def _longest_wait(flows: Sequence[Flow]) -> str:
         return ""
     if delayed := sum(flow.delayed for flow in flows):
         return f"{tasks_wait(delayed)} for a countdown"
+    queues = (queue for flow in flows for queue in flow.evidence.broker.queues)
+    if any(queue.ready and queue.name.startswith(CONVERTING) for queue in queues):
+        return ""
     return "no task waits" if any(flow.task_queues for flow in flows) else ""

@@ -59,7 +59,8 @@ class Conversion:
             and with_type_of(actual[key], wanted[key]) == wanted[key]
         ]
         if self.changes:
-            possible = self._lengths().keys() - with_other_consumers(broker)
+            # After an interrupted run the workers keep connecting anew. Any client only gets an error.
+            possible = self._lengths().keys() - with_other_consumers(broker, in_doubt=False)
             is_cluster = len(broker.get(NODES)) > 1
             self.changes = [change for change in self.changes if is_cluster and change.identity in possible]
         self._existing = set(actual)
@@ -86,7 +87,10 @@ class Conversion:
             self._admit_clients(vhost)
             try:
                 with self._connect(port, vhost) as connection:
-                    self._convert(connection, vhost, names, others)
+                    self._convert(connection, vhost, others)
+                # A channel of RabbitMQ 3.10 fails at a queue that it has known with another type.
+                with self._connect(port, vhost) as connection:
+                    self._move_back(connection, vhost, names)
             except (amqp.AmqpError, BrokerError, OSError) as error:
                 message = f"the conversion of the queues on vhost `{vhost}` has stopped: {error}"
                 raise BrokerError(message, "./inv up   # goes on; no message is lost") from error
@@ -106,13 +110,11 @@ class Conversion:
         exchanges = self._document["exchanges"]
         self._broker.load({"exchanges": exchanges, "queues": [*missing.values()], "bindings": bindings})
 
-    def _convert(
-        self, connection: amqp.Connection, vhost: str, names: Sequence[str], others: Sequence[Change]
-    ) -> None:
+    def _convert(self, connection: amqp.Connection, vhost: str, others: Sequence[Change]) -> None:
+        """Move the messages of a virtual host's classic queues to temporary ones, and replace the queues."""
         classic = [change.identity[1] for change in self.changes if change.identity[0] == vhost]
         queues = [one for one in self._document["queues"] if one["vhost"] == vhost and one["name"] in classic]
-        policy = f"/api/policies/{quote(vhost, safe='')}/{CONVERTING}"
-        self._broker.put(policy, POLICY)
+        self._broker.put(_policy_path(vhost), POLICY)
         for queue in queues:
             # With the queue's own arguments, so that RabbitMQ refuses wrong ones before anything is deleted.
             if connection.count(temporary_name(queue["name"])) is None:
@@ -145,10 +147,12 @@ class Conversion:
         left_to_do = compare(self._declared, self._broker.read(0))
         self._broker.send(self._declared, [change for change in left_to_do if change in others])
         self._admit_clients(vhost)
+
+    def _move_back(self, connection: amqp.Connection, vhost: str, names: Sequence[str]) -> None:
         for name in names:
             self._move(connection, temporary_name(name), name)
             self._broker.delete(_path(vhost, temporary_name(name)))
-        self._broker.delete(policy)
+        self._broker.delete(_policy_path(vhost))
 
     def _move(self, connection: amqp.Connection, source: str, target: str, enough: float = math.inf) -> None:
         """Move messages until `source` has no ready one, or `enough` have moved."""
@@ -226,3 +230,7 @@ def _path(vhost: str, queue: str) -> str:
 
 def _limit_path(vhost: str) -> str:
     return f"/api/vhost-limits/{quote(vhost, safe='')}/{LIMIT}"
+
+
+def _policy_path(vhost: str) -> str:
+    return f"/api/policies/{quote(vhost, safe='')}/{CONVERTING}"

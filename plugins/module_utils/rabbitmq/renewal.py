@@ -148,19 +148,17 @@ def declared_queues(known: Entry | None) -> set[Identity]:
     return {tuple(queue) for queue in (known.get("names", {}) if known else {}).get("queues", ())}
 
 
-def with_other_consumers(broker: Broker) -> set[Identity]:
-    """The queues that have a consumer which is not a Celery worker. Raises BrokerError."""
-    clients = {
-        connection["name"]
-        for connection in broker.get(CONNECTIONS)
-        if _client_property(connection, "product") == CELERY
-    }
+def with_other_consumers(broker: Broker, *, in_doubt: bool = True) -> set[Identity]:
+    """The queues that have a consumer which is not a Celery worker. Raises BrokerError.
+
+    The API lists a new connection some seconds late; its consumers count as others if `in_doubt`.
+    """
+    is_other = {one["name"]: _client_property(one, "product") != CELERY for one in broker.get(CONNECTIONS)}
     others: set[Identity] = set()
     for consumer in broker.get(CONSUMERS):
-        one: Identity = (consumer["queue"]["vhost"], consumer["queue"]["name"])
         channel = consumer.get("channel_details")
-        if not isinstance(channel, dict) or channel.get("connection_name") not in clients:
-            others.add(one)
+        if is_other.get(channel.get("connection_name") if isinstance(channel, dict) else None, in_doubt):
+            others.add((consumer["queue"]["vhost"], consumer["queue"]["name"]))
     return others
 
 

@@ -32,7 +32,8 @@ def mail(number):
 @app.task(name="shop.report", bind=True, max_retries=RETRIES)
 def report(self, number):
     if self.request.retries < RETRIES:
-        raise self.retry(countdown=1)
+        # Three seconds pass two of the broker's queues for countdowns.
+        raise self.retry(countdown=3)
     note(number if self.request.delivery_info["routing_key"].endswith("reports") else f"{number}-misrouted")
 
 

@@ -75,7 +75,7 @@ class Cluster:
         client = {"name": "c", "vhost": "app", "user": "app", "client_properties": {"product": self.product}}
         return {
             NODES: [{}] * self.nodes,
-            CONNECTIONS: [client],
+            CONNECTIONS: [client] if self.product else [],
             CONSUMERS: [
                 {"queue": {"vhost": "app", "name": "jobs"}, "channel_details": {"connection_name": "c"}}
             ],
@@ -165,6 +165,7 @@ def assert_converted(cluster):
         ({}, declared("quorum", **{"x-max-length": 1}), KNOWN, ["dead"]),
         ({"nodes": 1}, declared("quorum"), KNOWN, []),
         ({"down": ["jobs"]}, declared("quorum"), KNOWN, ["dead"]),
+        ({"product": None}, declared("quorum"), KNOWN, ["dead", "jobs"]),
         ({"product": "Pika"}, declared("quorum"), KNOWN, ["dead"]),
     ],
 )
