@@ -156,7 +156,7 @@ from ..module_utils.placement.provisional import undone_by_failure
 from ..module_utils.releases import manifest, repair, side_by_side
 from ..module_utils.releases.error import DeploymentError
 from ..module_utils.releases.history import History
-from ..module_utils.virtualenv import build, chosen_python, pythons, rebuild, uv, uv_cache
+from ..module_utils.virtualenv import build, chosen_python, pythons, rebuild, uv
 from ..module_utils.virtualenv.build import Recipe, is_built
 
 
@@ -246,10 +246,7 @@ def converge(params: dict[str, Any], check: bool) -> dict[str, Any]:
                 side_by_side.switch(home, "venv", f"venvs/{digest}", ledger)
             used = {release.venv for release in History(home).used(params["keep"])}
             used |= {digest, environments.linked("venv")}
-            packages = uv_cache.packages(environments.root)
             result["removed"] = environments.prune(params["keep"], used - {""}, ledger)
-            if unused := uv_cache.unused(environments.root, packages):
-                uv_cache.forget(unused, program())
     chosen_python.record(environments, digest, python, pythons.asked(params["python"], wish), ledger)
     environments.record(digest, ledger)
     ledger.save()

@@ -20,7 +20,7 @@ from ..releases import archive, repair
 from ..releases.error import DeploymentError
 from ..releases.manifest import Manifest
 from ..releases.side_by_side import VersionedDirectory
-from . import contents, kept, pythons, requirements, uv
+from . import contents, kept, pythons, requirements, uv, uv_cache
 from .install import PackageInstaller
 
 SCHEMA = 1
@@ -125,6 +125,8 @@ def build(
         environments.discard(recipe.digest)
         raise
     environments.complete(recipe.digest, python=recipe.version, celery_set=kept.series(recipe.lock))
+    if old:
+        uv_cache.prune(environments.path(old), path, program)
     return kept.changed_version_notes(before, requirements.installed(path))
 
 
