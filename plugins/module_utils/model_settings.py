@@ -58,6 +58,8 @@ class Client:
     control_exchange: str = "celery"
     result_prefix: str = ""
     """What the keys of results in Redis begin with."""
+    has_chords: bool = True
+    """False without a result backend that workers share."""
     # kombu's transport options, where Redis is the broker.
     global_keyprefix: str = ""
     sep: str = "\x06\x16"

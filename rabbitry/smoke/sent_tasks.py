@@ -134,7 +134,8 @@ class SmokeTasks:
         self.named["stamp"] = self._try(lambda: probe_tasks.send("stamp", queue=first))
         self.named["add"] = self._try(lambda: probe_tasks.send("add", 20, 22, queue=first))
         self.named["flaky"] = self._try(lambda: probe_tasks.send("flaky", 2, RETRY_DELAY, queue=first))
-        self.named["chord"] = self._try(lambda: probe_tasks.chord(4, queue=first))
+        if self.stack.app.client.has_chords:
+            self.named["chord"] = self._try(lambda: probe_tasks.chord(4, queue=first))
         self.named["countdown"] = self._try(
             lambda: probe_tasks.send("stamp", queue=first, countdown=COUNTDOWN)
         )

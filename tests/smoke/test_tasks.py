@@ -76,6 +76,8 @@ def test_a_task_that_fails_twice_succeeds_the_third_time(
 
 def test_a_chord_gathers_its_results(smoke_tasks: SmokeTasks, probe_tasks: ProbeTasks) -> None:
     """A chord gathers its results."""
+    if not smoke_tasks.stack.app.client.has_chords:
+        pytest.skip("the application has no result backend for chords")
     total = probe_tasks.answer(smoke_tasks.get("chord"), seconds=1 + smoke_tasks.timeout)
     assert total == 12, f"0+0, 1+1, 2+2 and 3+3 gathered give {total!r} instead of 12"
 

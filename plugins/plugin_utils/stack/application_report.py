@@ -11,6 +11,8 @@ from ...module_utils.model_settings import PLAIN, TRANSPORT_OPTIONS, Client
 from .celery_settings import GRACE
 
 LIMITS = ("time_limit", "soft_time_limit")
+# Values of `result_backend` with which no chord can end.
+WITHOUT_CHORDS = (None, "", "disabled", "disabled://", "rpc", "rpc://")
 
 
 class SavedQueue(TypedDict, total=False):
@@ -177,6 +179,7 @@ def client_of(report: Report) -> dict[str, object]:
         serializer=str(settings.get("task_serializer", "json")),
         accepts_json="json" in accepted or PLAIN.content_type in (*accepted, report.wire.get("content_type")),
         control_exchange=str(settings.get("control_exchange", "celery")),
+        has_chords=settings.get("result_backend", True) not in WITHOUT_CHORDS,
         **report.wire,
         **{name: transport[name] for name in TRANSPORT_OPTIONS if transport.get(name)},
     )

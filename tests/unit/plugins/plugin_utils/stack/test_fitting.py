@@ -18,6 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shell_envi
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import environment_file
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.application_report import Report, client_of
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import apps_topology
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_workers import (
     celery_worker_services,
@@ -371,3 +372,9 @@ def test_each_variable_that_the_role_sets_is_among_the_changes(tmp_path):
     listed = Fit(tmp_path, **django).changes["environment variables"]["ours"]
     with_own_row = {"CELERY_BROKER_URL", "CELERY_RESULT_BACKEND"}
     assert {name for name in given if not name.startswith("RABBITRY_")} - with_own_row == set(listed)
+
+
+@pytest.mark.parametrize(("backend", "has_chords"), [(None, False), ("rpc://", False), ("redis://", True)])
+def test_smoke_sends_a_chord_only_to_an_application_that_can_end_one(backend, has_chords):
+    assert client_of(Report(settings={"result_backend": backend}))["has_chords"] == has_chords
+    assert client_of(Report())["has_chords"]
