@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import os
-import re
 from contextlib import suppress
 from functools import lru_cache
 from pathlib import Path
@@ -12,6 +10,7 @@ from ..health.sections import NewPython, OfferedBroker
 from ..packages import versions
 from ..packages.dpkg import Dpkg
 from ..packages.series_pins import FILE
+from ..releases.new_python import mismatch
 from ..version import numbers
 
 SERVER = versions.WATCHED[0]
@@ -38,18 +37,7 @@ def _offered_broker(root: Path, changed: tuple[int, ...]) -> OfferedBroker | Non
 
 
 def new_python(home: Path) -> NewPython | None:
-    """The two versions, if the virtualenv in an application's `home` links to another series of Python than
-    it was built for.
-    """
-    venv = home / "venv"
-    try:
-        text = (venv / "pyvenv.cfg").read_text(encoding="utf-8", errors="replace")
-    except OSError:
+    """What became of the Python of the virtualenv in an application's `home`; None if it is still there."""
+    if not (said := mismatch(home / "venv")):
         return None
-    built = re.search(r"^version(?:_info)? *= *(\d+\.\d+)", text, re.MULTILINE)
-    python = Path(os.path.realpath(venv / "bin/python"))
-    now = re.fullmatch(r"python(\d+\.\d+)t?", python.name) if python.exists() else None
-    if not built or (python.exists() and (not now or now[1] == built[1])):
-        return None
-    is_ours = venv.resolve().is_relative_to(home.resolve() / "venvs")
-    return {"built": built[1], "now": now[1] if now else "", "is_ours": is_ours}
+    return {"mismatch": said, "is_ours": (home / "venv").resolve().is_relative_to(home.resolve() / "venvs")}

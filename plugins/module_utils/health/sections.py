@@ -194,10 +194,9 @@ class OfferedBroker(TypedDict):
 
 
 class NewPython(TypedDict):
-    """The series that a virtualenv was `built` for, and that it links to `now`; "" if its Python is gone."""
+    """The words that say why a virtualenv has lost its Python, and whether Rabbitry has built it."""
 
-    built: str
-    now: str
+    mismatch: str
     is_ours: bool
 
 

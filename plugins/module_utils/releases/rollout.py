@@ -18,6 +18,7 @@ from .error import DeploymentError
 from .handover import temporary_of
 from .history import History, Release
 from .import_check import account, import_check
+from .new_python import mismatch
 from .origin import SHORT
 from .rolling import Failed, Rolling, alone_in
 from .side_by_side import VersionedDirectory
@@ -138,6 +139,9 @@ class Rollout:
         """
         releases, application = VersionedDirectory(self.home, "release"), self.application
         release, venv = releases.path(pair.release), VersionedDirectory(self.home, "venv").path(pair.venv)
+        if said := mismatch(venv):
+            what = f"the virtualenv of release {pair.release[:SHORT]} on {socket.gethostname()}"
+            raise DeploymentError(f"{what} {said}", "./inv deploy   # from a checkout of that release")
         if application.module:
             python = venv / "bin" / "python"
             import_check(application.module, release, python, application.user, application.environment_file)

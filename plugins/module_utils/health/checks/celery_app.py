@@ -42,8 +42,7 @@ def new_python(stack: Stack, evidence: Evidence) -> Finding | None:
     python = evidence.status["new_python"].get(stack.app.name)
     if not python:
         return None
-    now = f"and the host now has Python {python['now']}" if python["now"] else "which is gone"
-    wrong = f"the virtualenv of `{stack.app.module}` was built for Python {python['built']}, {now}"
+    wrong = f"the virtualenv of `{stack.app.module}` {python['mismatch']}"
     if python["is_ours"]:
         return Finding(wrong, command="./inv up", by_hand=True)
     return Finding(wrong, command="./inv up   # after you have built `stack_app_venv` again", by_hand=True)

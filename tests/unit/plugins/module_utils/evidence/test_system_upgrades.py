@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import yaml
@@ -11,6 +12,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import upg
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import series_pins
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import Release
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.rollout import Rollout
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import rabbitmq_releases
 
 from tests.support.checkout import REPOSITORY
@@ -110,11 +114,12 @@ def home_with(folder, program, place="home/venvs/a"):
 
 
 @pytest.mark.parametrize(
-    ("program", "now"), [("python3.13", "3.13"), ("", ""), ("python3.11", None), ("python", None)]
+    ("program", "now"),
+    [("python3.13", "now has Python 3.13"), ("", "is gone"), ("python3.11", None), ("python", None)],
 )
 def test_a_virtualenv_is_dead_when_its_python_is_another_or_gone(tmp_path, program, now):
     found = upgrades.new_python(home_with(tmp_path, program))
-    assert found == (None if now is None else {"built": "3.11", "now": now, "is_ours": True})
+    assert found["mismatch"].endswith(now) if now else found is None
 
 
 @pytest.mark.parametrize(("place", "is_ours"), [("home/venvs/a", True), ("srv/venv", False)])
@@ -124,3 +129,9 @@ def test_the_new_python_is_named_in_place_of_the_crashing_worker(tmp_path, place
     (found,) = findings(crashing, new_python={stack().app.name: python})
     assert found.wrong.endswith("was built for Python 3.11, and the host now has Python 3.13")
     assert (found.command == "./inv up") == is_ours
+
+
+def test_a_rollback_to_a_release_of_the_old_python_is_refused_with_that_cause(tmp_path):
+    rollout = SimpleNamespace(home=home_with(tmp_path, "python3.13"), application=None)
+    with pytest.raises(DeploymentError, match=r"was built for Python 3\.11, and the host now has"):
+        Rollout._try(rollout, Release("earlier", "a"))
