@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 import time
 from collections import Counter
@@ -22,6 +23,8 @@ OOM_KILL, PROCESS_EXIT = "fe6faa94e7774663a0da52717891d8ef", "98e322203f7a4ed290
 KILLED = (("killed", "9"), ("exited", "137"))
 IN_FILES = "files in memory, as in a tmpfs"
 MOST_USERS = 3
+# Per cent of the last minutes in which processes have waited for memory. A busy host has a tenth of it.
+MUCH_WAITING = 0.3
 
 
 def collect(states: Mapping[str, ServiceState], root: Path = Path("/")) -> HostMemory:
@@ -43,6 +46,7 @@ def collect(states: Mapping[str, ServiceState], root: Path = Path("/")) -> HostM
         "users": _users(states, root, 0 if is_limited else figures.get("Shmem", 0)) if is_short else {},
         "kills": kills,
         "are_kills_own": is_own,
+        "was_short": is_short or _waiting(root) >= MUCH_WAITING,
         "killed": [*_killed(states)] if kills else [],
     }
 
@@ -51,6 +55,14 @@ def _zfs_cache(root: Path) -> int:
     """The bytes that ZFS gives back on demand; the kernel does not count them as available."""
     figures = machine.figures(root / "proc/spl/kstat/zfs/arcstats")
     return max(0, figures.get("size", 0) - figures.get("c_min", 0))
+
+
+def _waiting(root: Path) -> float:
+    """Per cent of about the last five minutes in which a process of this host has waited for memory."""
+    with suppress(OSError):
+        text = (root / "sys/fs/cgroup/memory.pressure").read_text(encoding="ascii")
+        return max(map(float, re.findall(r"avg300=([\d.]+)", text)), default=0.0)
+    return 0.0
 
 
 def _kill_count(root: Path) -> tuple[int, bool]:

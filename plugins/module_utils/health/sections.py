@@ -182,6 +182,8 @@ class HostMemory(TypedDict, total=False):
     """How many processes the kernel has killed since the boot."""
     are_kills_own: bool
     """False in a container that sees only the count of the whole machine."""
+    was_short: bool
+    """Whether memory is short, or processes have lately waited for it. A kill frees memory at once."""
     killed: list[Kill]
 
 
@@ -358,6 +360,7 @@ NO_STATUS: Status = {
 }  # fmt: skip
 NO_MEMORY: HostMemory = {
     "total": 0, "available": 0, "users": {}, "kills": 0, "are_kills_own": False, "killed": [],
+    "was_short": False,
 }  # fmt: skip
 NO_SYSTEM: System = {
     "clock": 0.0, "overcommit": "", "disks": [], "selinux": {"enforcing": False, "denials": []}, "flower": {},

@@ -30,7 +30,7 @@ def oom_kill(stack: Stack, evidence: Evidence) -> list[Finding]:
     """In the last hour the kernel has killed a process of a service, which nobody has restarted since."""
     memory = NO_MEMORY | evidence.status["memory"]
     # In a container the kernel's count may be that of the whole machine.
-    is_likely = memory["are_kills_own"] or is_short_of_memory(memory["available"], memory["total"])
+    is_likely = memory["are_kills_own"] or memory["was_short"]
     kills = [kill for kill in memory["killed"] if (kill["is_sure"] or is_likely) and _counts(kill, evidence)]
     found = []
     for service in dict.fromkeys(kill["service"] for kill in kills):

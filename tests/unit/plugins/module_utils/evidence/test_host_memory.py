@@ -159,3 +159,10 @@ def test_a_kill_explains_a_service_that_is_down_unless_that_has_another_reason()
     assert "redis/server_down" in findings(killed(), CRASHING | {"reason": "exit status 1"})
     down = findings(killed(2, is_sure=False, are_own=False), CRASHING)["redis/server_down"]
     assert "2 out-of-memory kills since its boot, in this container or outside" in down.evidence[-1]
+
+
+@pytest.mark.parametrize(("waiting", "is_named"), [("1.51", True), ("0.04", False)])
+def test_a_container_that_has_waited_for_memory_takes_the_kills_for_its_own(tmp_path, waiting, is_named):
+    pressure = {"sys/fs/cgroup/memory.pressure": f"some avg10=0.96 avg60=2.58 avg300={waiting} total=3469\n"}
+    memory = collected(tmp_path, meminfo(976, 450) | pressure) | killed(is_sure=False, are_own=False)
+    assert ("host/oom_kill" in findings(memory)) == is_named
