@@ -151,6 +151,7 @@ SEEN: dict[str, Any] = {
     "strangers": [],
     "data": {"rabbitmq": False},
     "recorded": {},
+    "running": [],
     "vendor": False,
     "seal": None,
     "env": "",

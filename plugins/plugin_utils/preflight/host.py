@@ -63,7 +63,8 @@ def judge(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault], list[str]]:
         faults += broker.judge_cookie(seen["cookie"], wanted.cookie, wanted.host)
         options = wanted.rebuilds, wanted.upgrades
         faults += broker.judge_broker(seen, wanted.host, wanted.vendor_version, *options)
-    is_new = not seen["seal"]
+    # The first run checks a host again when its services have started, and have taken their memory.
+    is_new = not (seen["seal"] or seen["running"])
     faults += judge_trust(seen, {port.number for port in wanted.ports}, wanted.host)
     faults += judge_ports(other_listeners, wanted.ports, wanted.host, is_mac(seen))
     faults += judge_disks(seen, wanted, wanted.releases)

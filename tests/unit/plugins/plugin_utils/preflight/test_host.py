@@ -164,6 +164,7 @@ def test_problem_on_the_host_is_refused(changes: dict[str, Any], message: str, h
         {"env": "local"},
         {"seal": {"env": "local", "digest": ""}, "disks": SMALL_DISK},
         {"seal": {"env": "local", "digest": ""}, "memory": {"total": 2**30, "available": 0}},
+        {"running": ["rabbitmq", "redis"], "memory": {"total": 2**30, "available": 494 * 2**20}},
         {**DATA_OF_310, "data": {"rabbitmq": False}},
         {**DATA_OF_310, "recorded": {"rabbitmq-server": "3.13.7"}},
     ],
