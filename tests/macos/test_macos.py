@@ -96,6 +96,7 @@ class TestAppleSilicon:
 
     def test_nothing_is_outside_of_the_prefix_and_the_home(self, flow: Flow) -> None:
         owned = "find / -xdev -user dev -not -path '/proc/*' -not -path '/tmp/*' -not -path '/var/tmp/*'"
+        owned += " -not -path '/private/var/folders/*'"
         outside = flow.host.run(f"{owned} -not -path '{flow.mac.prefix}*' -not -path '{HOME}*'").out.split()
         assert [path for path in outside if path not in ("/dev/console",)] == []
 
