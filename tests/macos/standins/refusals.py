@@ -60,6 +60,9 @@ def record_lookup(event: str, name: str) -> None:
     while frame:
         callers.append(str(frame.f_globals.get("__name__")))
         frame = frame.f_back
+    # What the user's application looks up, as Django's server does, is its own matter.
+    if not any("rabbitry" in caller or caller.startswith("ansible") for caller in callers):
+        return
     starter = " < ".join(list(dict.fromkeys(callers))[:4])
     # An isolated unit test does not see this folder.
     with suppress(FileNotFoundError), open(f"{RECORDS}/{os.getpid()}", "a", encoding="utf-8") as file:  # noqa: PTH123
