@@ -76,7 +76,8 @@ def test_up_refuses_to_upgrade_to_it(whole: Checkout) -> None:
 def test_tasks_wait_while_the_new_python_is_named_and_up_runs_them(whole: Checkout) -> None:
     whole.host.run("systemctl stop stack-worker-default")
     number = application.send(whole.host, "sample.tasks.add", 20, 22)
-    whole.host.run(f"{INSTALL} python3 python3-venv && systemctl start stack-worker-default", seconds=600)
+    whole.host.run(f"{INSTALL} python3 python3-venv python3-pip-whl", seconds=600)
+    whole.host.run("systemctl start stack-worker-default")
     said = whole.inv("doctor", check=False, seconds=400).text
     assert "was built for Python 3.11, and the host now has Python 3.13" in said and "wrong_app" not in said
     whole.inv("up", seconds=600)
