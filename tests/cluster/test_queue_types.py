@@ -127,10 +127,10 @@ def sending(three: Three, name: str, prefix: str, kinds: tuple[str, ...] = KINDS
 
 
 @contextmanager
-def lost(three: Three, name: str) -> Iterator[None]:
-    """Shut a host down until the block ends; of the second one only the broker is killed."""
+def lost(three: Three, name: str, is_killed: bool) -> Iterator[None]:
+    """Shut a host down until the block ends, or kill only its broker."""
     host = three.site.targets[name]
-    if name == NAMES[1]:
+    if is_killed:
         host.run("systemctl kill -s KILL rabbitmq-server; systemctl stop rabbitmq-server", seconds=90)
     else:
         docker("stop", "-t", "90", host.name, seconds=150)
@@ -189,7 +189,7 @@ class TestQueueTypes:
         assert are_all(three, "quorum")
         for name in NAMES:
             with sending(three, others(name)[0], f"{celery}-{name}") as sender:
-                with lost(three, name):
+                with lost(three, name, is_killed=name == NAMES[1]):
                     before = sender.lines("returned")
                     sender.wait_for_more("returned", count=100)
                     # The lost host's file cannot be read, and a worker there may run on.
@@ -209,21 +209,19 @@ class TestQueueTypes:
         assert are_all(three, "classic", QUEUES[:3])
 
     def test_with_classic_queues_each_send_that_returned_runs_later(self, three: Three) -> None:
-        stopped_queues = set()
-        for name in NAMES:
-            node, homes = f"rabbit@{three.addresses[name]}.", queues(three, "pid")
-            own = [queue for queue in QUEUES[:3] if node in homes[queue]]
-            stopped_queues |= set(own)
+        homes = three.site.targets[NAMES[0]].run("rabbitmqctl -q list_queues -p app name pid").out
+        [home] = (name for name in NAMES if f"\ncelery\t<rabbit@{three.addresses[name]}." in homes)
+        for is_killed in (True, False):
             # A retry whose send fails is an error of its task.
-            with sending(three, others(name)[0], f"5.4-{name}", KINDS[:-1]) as sender:
-                with lost(three, name):
-                    sender.wait_for_more("returned", "refused")
-                    if own:
-                        found = findings(three, "status")
-                        assert f"`{own[0]}`" in found["rabbitmq/queue_down"], found
-                        assert not found.keys() & {"celery/worker_down", "celery/queue_not_consumed"}, found
-                        assert "no task waits" not in three.inv("status", check=False).out
+            with sending(three, others(home)[0], f"5.4-{is_killed}", KINDS[:-1]) as sender:
+                with lost(three, home, is_killed):
+                    # RabbitMQ takes many seconds to refuse a task for a node that was killed.
+                    sender.wait_for_more("refused", count=3 if is_killed else 50)
+                    found = findings(three, "status")
+                    assert "`celery`" in found["rabbitmq/queue_down"], found
+                    assert not found.keys() & {"celery/worker_down", "celery/queue_not_consumed"}, found
+                    said = three.inv("status", check=False)
+                    assert "an unknown number of tasks wait in `celery`" in said.out, said
                 sender.wait_for_more("returned")
             assert_all_run(three, sender.lines("returned"))
             wait_until(lambda: three.inv("nodes", check=False).rc == 0, 300, "the cluster is whole", every=5)
-        assert stopped_queues == set(QUEUES[:3])

@@ -130,17 +130,11 @@ def _full_answer(question: Question) -> BrokerAnswer | None:
 
 def _lists(api: Management, question: Question) -> BrokerAnswer:
     """Read the nodes, users, vhosts, permissions, queues and connections from RabbitMQ. Raises ApiError."""
-    nodes, users, vhosts, permissions, queues, connections = (
+    nodes, users, vhosts, permissions, connections = (
         api.request("GET", f"/api/{path}")
-        for path in (
-            "nodes",
-            "users",
-            "vhosts",
-            "permissions",
-            "queues?disable_stats=true&enable_queue_totals=true",
-            "connections",
-        )
+        for path in ("nodes", "users", "vhosts", "permissions", "connections")
     )
+    queues = figures.all_queues(lambda path: api.request("GET", f"/api/{path}"), "queues", nodes)
     consumers = None
     try:
         consumers = api.request("GET", "/api/consumers")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import functools
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, Final
 from urllib.parse import quote
@@ -74,7 +74,7 @@ def by_api(api: management_api.Management, vhosts: Collection[str], apps: Sequen
         queues, consumers, lists_consumers = [], [], True
         for vhost in vhosts:
             path = quote(vhost, safe="")
-            queues += _entries(get(f"queues/{path}?disable_stats=true&enable_queue_totals=true", 404))
+            queues += all_queues(lambda asked: _entries(get(asked, 404)), f"queues/{path}", nodes)
             listed = get(f"consumers/{path}", 404, NO_STATISTICS)
             lists_consumers &= isinstance(listed, list) or "bad_request" not in str(listed)
             consumers += _entries(listed)
@@ -103,6 +103,19 @@ def by_api(api: management_api.Management, vhosts: Collection[str], apps: Sequen
     if not lists_consumers:
         del answer["consumers"]
     return answer
+
+
+def all_queues(get: Callable[[str], list[Any]], path: str, nodes: ApiList) -> list[Any]:
+    """The queues that the API lists at `path`, with their totals unless they are down.
+
+    The list with totals lacks the classic queues of a node that was killed or cut off.
+    """
+    queues = get(f"{path}?disable_stats=true&enable_queue_totals=true")
+    if all(node.get("running") for node in nodes):
+        return queues
+    listed = {(queue["vhost"], queue["name"]) for queue in queues}
+    down = (queue for queue in get(f"{path}?disable_stats=true") if queue.get("state") in DOWN)
+    return [*queues, *(queue for queue in down if (queue["vhost"], queue["name"]) not in listed)]
 
 
 def _alarm_name(alarm: Mapping[str, str]) -> str:

@@ -269,3 +269,16 @@ def test_versions_are_read_from_the_environment(tmp_path: Path) -> None:
     for name in ("celery-5.7.0.dist-info", "kombu-5.7.0.dist-info", "celery_once-3.0.1.dist-info", "vine"):
         (site / name).mkdir(parents=True)
     assert status.versions(tmp_path) == {"celery": "5.7.0", "kombu": "5.7.0"}
+
+
+@pytest.mark.parametrize(("is_running", "down"), [(True, {}), (False, {"jobs": "rabbit@q3"})])
+def test_the_queue_of_a_killed_node_is_listed_although_it_has_no_totals(is_running, down) -> None:
+    lost = {"vhost": "v", "name": "jobs", "node": "rabbit@q3", "state": "down"}
+    mails = {"vhost": "v", "name": "mails", "node": "rabbit@q1", "state": "running"}
+    answers = {
+        "queues?disable_stats=true&enable_queue_totals=true": [{**mails, "messages_ready": 2}],
+        "queues?disable_stats=true": [lost, mails],
+    }
+    queues = rabbitmq_figures.all_queues(answers.__getitem__, "queues", [{"running": is_running}])
+    figures = [rabbitmq_figures.queue_figures(one, rabbitmq_figures.consumer_counts([])) for one in queues]
+    assert {one["name"]: one.get("down_on") for one in figures} == {"mails": None, **down}
