@@ -31,9 +31,9 @@ class Figures:
     gap: float = 0.0
 
 
-def set_up(site: ssh.Site) -> Three:
+def set_up(site: ssh.Site, celery: str = "") -> Three:
     """The stack after its first `up`, with TLS only and with watchers."""
-    three = Three(site, brokers=NAMES, tls=True)
+    three = Three(site, brokers=NAMES, tls=True, celery=celery)
     three.prepare()
     three.decide(DECISIONS)
     write_release(three, "first")

@@ -21,7 +21,7 @@ Record = Callable[[str, object], None]
 @pytest.fixture(scope="module")
 def three() -> Iterator[Three]:
     with ssh.site("trixie", NAMES, label="failover") as site:
-        built = Three(site)
+        built = Three(site, celery="5.4.0")
         built.prepare()
         yield built
 

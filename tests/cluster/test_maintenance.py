@@ -25,7 +25,7 @@ RESENT = 1
 @pytest.fixture(scope="module")
 def three() -> Iterator[Three]:
     with ssh.site("trixie", NAMES, label="maintenance") as site:
-        yield orders.set_up(site)
+        yield orders.set_up(site, celery="5.5.3")
 
 
 def findings(three: Three) -> list[tuple[str, str]]:

@@ -69,7 +69,7 @@ def host_that_is_gone(three: Three) -> None:
 @pytest.mark.long
 def test_each_alert_is_sent_once_and_ended() -> None:
     with ssh.site("trixie", NAMES, label="watch") as site:
-        three = Three(site, brokers=NAMES)
+        three = Three(site, brokers=NAMES, celery="5.6.3")
         three.prepare()
         three.decide(WATCHED)
         for host in site.targets.values():

@@ -33,6 +33,7 @@ GROUPS = {
 DECISIONS = {
     "stack_app_source": f"{CLONE}/tests/faults/app",
     "stack_app_module": "ledger",
+    "stack_celery_set": "5.6",
     "stack_app_environment": {"LEDGER_BOOK": BOOK},
     "stack_queues": [QUEUE],
     "stack_workers": [{"name": "default", "queues": [QUEUE], "concurrency": 2}],
