@@ -22,7 +22,7 @@ from tests.support.wait import wait_until
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
 # test_site_stays.py has the case before these steps.
-GUIDE = text("docs/moving.md").partition("\n## 1. ")[2]
+GUIDE = text("docs/moving.md").partition("\n## Move step by step\n")[2]
 PROJECT, PYTHON = "/srv/shop", "/srv/venv/bin/python"
 # The password is the name of the user, the virtual host and the project too, as it often is.
 OLD = "SIDE=old CELERY_BROKER_URL=amqp://shop:shop@localhost/shop CELERY_RESULT_BACKEND=redis://localhost:6379/0"
