@@ -11,7 +11,7 @@ from rabbitry.cli import help_text
 from rabbitry.errors import StackError
 from tests.support.repository import ROOT, files, text
 
-MOST_WORDS_OF_GUIDES = 15_000
+MOST_WORDS_OF_MANUAL = 62_500
 MOST_WORDS_OF_README = 1_000
 # Pages that the source of a released version names.
 RELEASED = """
@@ -82,9 +82,10 @@ def test_the_commands_page_lists_each_check_of_smoke() -> None:
     assert [title for title in titles if title not in text("docs/reference/commands.md")] == []
 
 
-def test_the_guides_are_short() -> None:
-    words = sum(len(text(guide).split()) for guide in GUIDES)
-    assert words < MOST_WORDS_OF_GUIDES, "rules and exceptions belong in docs/reference/"
+def test_the_manual_is_short() -> None:
+    for_users = [Path("README.md"), *(page for page in ALL if page.parts[1] != "contributing")]
+    words = sum(len(text(page).split()) for page in for_users)
+    assert words < MOST_WORDS_OF_MANUAL, "cut topics, not words; internals belong in docs/contributing/"
 
 
 def test_guides_write_the_installed_command() -> None:
