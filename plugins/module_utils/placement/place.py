@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import stat
 from contextlib import suppress
 from functools import partial
@@ -18,6 +19,7 @@ from .permission_walk import describe
 from .permissions import Trees
 
 SECRET = "(secret content, not shown)\n"
+PYTHON_PROGRAM = re.compile(r"#!.*python")
 
 
 class Placement:
@@ -155,6 +157,8 @@ class Placement:
             old, new = (before or b"").decode(errors="replace"), item["content"]
             if secret:
                 old, new = ("" if before is None else SECRET), SECRET
+            elif path.suffix == ".py" or PYTHON_PROGRAM.match(new):
+                old, new = _program(before), _program(content)
             if before == content:
                 old, new = _attributes(status), f"{item['user']}:{item['group']} {item['mode']}\n"
             self.changes.make(str(path), old, new, lambda: self._write(path, content, mode, uid, gid))
@@ -228,6 +232,13 @@ class Placement:
                     f"`{item['path']}` must belong to the {kind} `{name}`, which does not exist"
                 )
         return uid, gid
+
+
+def _program(content: bytes | None) -> str:
+    """What a diff shows of one of Rabbitry's programs, whose text would bury the configuration."""
+    if content is None:
+        return ""
+    return f"(program {files.digest(content)[:6]}, {len(content.splitlines())} lines, not shown)\n"
 
 
 def _existing(number: int | None, path: Path) -> int:

@@ -106,6 +106,22 @@ def test_a_secret_is_in_no_difference(place: Place, tmp_path: Path) -> None:
     assert entry["secret"]
 
 
+@pytest.mark.parametrize(
+    ("name", "head", "is_shown"),
+    [
+        ("rabbitry_loader.py", "", False),
+        ("launch", "#!/usr/bin/env -S python3 -IS\n", False),
+        ("rabbitmq-env.conf", "#!/bin/sh\n", True),
+        ("python.conf", "# for python\n", True),
+    ],
+)
+def test_a_diff_shows_configuration_and_only_names_a_program(place, tmp_path, name, head, is_shown):
+    (first,) = place(files=[file(tmp_path / name, f"{head}size = one\n")]).changes.diff
+    (second,) = place(files=[file(tmp_path / name, f"{head}size = two\n")]).changes.diff
+    assert first["before"] == "" and first["after"] == second["before"] != second["after"]
+    assert ("size" in str(second)) == is_shown
+
+
 def test_what_a_file_held_before_is_kept(place: Place, tmp_path: Path) -> None:
     path = tmp_path / "a.conf"
     path.write_text("theirs\n")
