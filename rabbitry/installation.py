@@ -210,6 +210,9 @@ def _first(wanted: str) -> str:
 
 def install_hint(wanted: str) -> str:
     """The command that installs a version in the range `wanted`, from the same source as this one."""
+    from packaging.specifiers import SpecifierSet
+    from packaging.version import Version
+
     if Path(sys.prefix, "uv-receipt.toml").is_file():
         command = "uv tool install --force"
     elif Path(sys.prefix, "pipx_metadata.json").is_file():
@@ -221,12 +224,21 @@ def install_hint(wanted: str) -> str:
     except metadata.PackageNotFoundError:
         origin = {}
     release = ".".join([*_first(wanted).split("."), "0", "0"][:3])
+    is_running, todo = SpecifierSet(wanted).contains(version(), prereleases=True), ""
     if "vcs_info" in origin:
-        source = f"git+{origin['url']}@v{release}"
+        # Releases have no tags, so only the commit of the running one is known.
+        source = f"git+{origin['url']}"
+        if is_running:
+            source += f"@{origin['vcs_info']['commit_id']}"
+        elif Version(release) <= Version(version()):
+            source, todo = f"{source}@COMMIT", f"   # COMMIT is a commit that has Rabbitry {wanted}"
+    elif "dir_info" in origin:
+        source = origin["url"]
+        todo = "" if is_running else f"   # first check out Rabbitry {wanted} in that clone"
     else:
         # The URL of a wheel has the version in its name; without a URL the package index chooses one.
         source = origin["url"].replace(version(), release) if origin else f"rabbitry{wanted}"
-    return f"{command} {shlex.quote(source)}"
+    return f"{command} {shlex.quote(source)}{todo}"
 
 
 ROOT = team_folder()

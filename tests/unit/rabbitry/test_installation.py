@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -29,33 +31,33 @@ def test_a_hint_is_for_the_command_that_runs(text: str, monkeypatch: pytest.Monk
     assert installation.for_this_installation(text) == TEXTS[text].replace("/site", str(installation.PRODUCT))
 
 
+VERSION, NEWER, OLDER = installation.version(), ">=77.1,<78", ">=0.1,<0.2"
+URL = "https://git.example.org/rabbitry"
+GIT = json.dumps({"url": URL, "vcs_info": {"vcs": "git", "commit_id": "0a1b"}})
+CLONE = json.dumps({"url": "file:///srv/rabbitry", "dir_info": {}})
+WHEEL = json.dumps({"url": f"file:///srv/rabbitry-{VERSION}-py3-none-any.whl", "archive_info": {}})
+
+
+@pytest.mark.parametrize(
+    ("origin", "wanted", "source"),
+    [
+        (GIT, NEWER, f"git+{URL}"),
+        (GIT, f"=={VERSION}", f"git+{URL}@0a1b"),
+        (GIT, OLDER, f"git+{URL}@COMMIT   # COMMIT is a commit that has Rabbitry {OLDER}"),
+        (CLONE, NEWER, f"file:///srv/rabbitry   # first check out Rabbitry {NEWER} in that clone"),
+        (CLONE, f"=={VERSION}", "file:///srv/rabbitry"),
+        (WHEEL, NEWER, "file:///srv/rabbitry-77.1.0-py3-none-any.whl"),
+        ("", NEWER, "'rabbitry>=77.1,<78'"),
+    ],
+)
 def test_the_release_that_a_folder_asks_for_is_installed_from_where_this_one_came(
-    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+    origin: str, wanted: str, source: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    class Distribution:
-        def __init__(self, origin: str) -> None:
-            self.origin = origin
-
-        def read_text(self, name: str) -> str:
-            return self.origin
-
     monkeypatch.setattr(installation.sys, "prefix", str(tmp_path))
     (tmp_path / "uv-receipt.toml").touch()
-    version = installation.version()
-    commands = {
-        '{"url": "https://git.example.org/rabbitry", "vcs_info": {"vcs": "git"}}': (
-            "git+https://git.example.org/rabbitry@v77.1.0"
-        ),
-        f'{{"url": "file:///srv/rabbitry-{version}-py3-none-any.whl"}}': (
-            "file:///srv/rabbitry-77.1.0-py3-none-any.whl"
-        ),
-        "": "'rabbitry>=77.1,<78'",
-    }
-    for origin, source in commands.items():
-        monkeypatch.setattr(
-            installation.metadata, "distribution", lambda name, text=origin: Distribution(text)
-        )
-        assert installation.install_hint(">=77.1,<78") == f"uv tool install --force {source}"
+    distribution = SimpleNamespace(read_text=lambda name: origin)
+    monkeypatch.setattr(installation.metadata, "distribution", lambda name: distribution)
+    assert installation.install_hint(wanted) == f"uv tool install --force {source}"
 
 
 @pytest.mark.parametrize(("wanted", "is_newer"), [(">=0.1,<0.2", True), (">=77.1,<78", False)])
