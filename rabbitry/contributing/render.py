@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import fields
 from itertools import groupby
 from pathlib import Path
@@ -31,6 +31,7 @@ from rabbitry.stack.environment import ROOT
 
 START, END = "<!-- spec:start -->", "<!-- spec:end -->"
 TABLE, RELEASES = "plugins/plugin_utils/supported.json", "docs/reference/supported-releases.md"
+ERLANG = "troubleshooting/rabbitmq/erlang_incompatible/README.md"
 STATES = {"expected": "expected to work"}
 OTHER_SYSTEMS = """## Python
 
@@ -78,7 +79,9 @@ def outdated(root: Path = ROOT) -> dict[Path, str]:
         wanted[root / PAGE] = index(entries(root))
         wanted[root / KNOWN] = known_problems(entries(root))
     if (root / TABLE).exists():
-        wanted[root / RELEASES] = releases(json.loads((root / TABLE).read_text(encoding="utf-8")))
+        table = json.loads((root / TABLE).read_text(encoding="utf-8"))
+        wanted[root / RELEASES] = releases(table)
+        wanted[root / ERLANG] = _with_block(root / ERLANG, erlang_versions(table["erlang"]))
     if (root / settings.WIRING).exists():
         wanted[root / inventory_variables.PAGE] = inventory_variables.page()
         wanted[root / command_page.PAGE] = command_page.page()
@@ -113,7 +116,6 @@ def releases(table: Mapping[str, Any]) -> str:
         for row, following in zip(known, [*known[1:], None], strict=True)
         if row["state"] != "unknown"
     ]
-    erlang = [f"| {row['rabbitmq']} | {row['oldest']} | {row['beyond']} |\n" for row in table["erlang"]]
     pins = [
         f"| {pin['what']} | {pin['release']} | {pin['ends']} | {pin.get('kept', '')} |\n"
         for pin in table["pins"]
@@ -121,8 +123,9 @@ def releases(table: Mapping[str, Any]) -> str:
     opens = [f"| {series} | {', '.join(older)} |\n" for series, older in OPENS.items()]
     return (
         f"# Supported versions\n\n<!-- Written by `./inv render` from {TABLE}; edit that. -->\n\n"
-        "`up` accepts unlisted versions, with a note for an operating system, RabbitMQ or Redis. "
-        "It refuses unrelated systems, such as Arch, openSUSE and Alpine.\n\n"
+        "`up` accepts newer versions than the listed ones, except where the table says otherwise. For an "
+        "operating system, RabbitMQ or Redis, it then prints a note. It refuses Celery before 5.2, and "
+        "unrelated systems, such as Arch, openSUSE and Alpine.\n\n"
         f"| software | versions | status |\n| --- | --- | --- |\n{''.join(rows)}\n"
         f"{OTHER_SYSTEMS}\n"
         "## Pinned versions\n\nRabbitry pins the following versions. `doctor` warns you if you use one "
@@ -130,13 +133,19 @@ def releases(table: Mapping[str, Any]) -> str:
         "the distribution maintains them.\n\n"
         "| software | version | receives fixes until | why Rabbitry still uses it after that |\n"
         f"| --- | --- | --- | --- |\n{''.join(pins)}\n"
-        "## Erlang versions\n\nEach version of RabbitMQ runs only on certain versions of Erlang.\n\n"
-        "| RabbitMQ, starting with version | needs at least Erlang | needs an Erlang older than |\n"
-        f"| --- | --- | --- |\n{''.join(erlang)}\n"
+        "## Erlang versions\n\n"
+        f"Each version of RabbitMQ runs only on [certain versions of Erlang](../../{ERLANG}#why).\n\n"
         "## RabbitMQ upgrades\n\nA new RabbitMQ can open the data files of only some older versions. "
         "For any upgrade that is not in this table, use `rabbitry rebuild`."
         f"\n\n| RabbitMQ | can open the data of |\n| --- | --- |\n{''.join(opens)}"
     )
+
+
+def erlang_versions(rows: Iterable[Mapping[str, str]]) -> str:
+    """Return the Markdown table of the Erlang versions that each RabbitMQ runs on."""
+    head = "| RabbitMQ, starting with version | needs at least Erlang | needs an Erlang older than |"
+    lines = (f"| {row['rabbitmq']} | {row['oldest']} | {row['beyond']} |" for row in rows)
+    return "\n".join([head, "| --- | --- | --- |", *lines])
 
 
 def _note(row: Mapping[str, str]) -> str:

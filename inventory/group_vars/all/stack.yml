@@ -235,7 +235,8 @@ stack_celery_set: ""
 stack_queue_type: "{{ {'5.7': 'quorum', '5.6': 'classic'}[stack_celery_set] | default('') | rabbitry.stack.unasked }}"
 # How many brokers have a copy of each quorum queue. 0 means three, and five from five brokers on.
 stack_quorum_group_size: 0
-# The topic exchange that tasks are published to.
+# The stack's topic exchange, after which the queue of dead letters is named. Tasks go through it with quorum queues or
+# `stack_settings`, and otherwise keep Celery's own exchange.
 stack_exchange: tasks
 # How many dead letters RabbitMQ keeps. The limit is for each application; beyond it the oldest are deleted. A stack that was set up
 # without a limit keeps all until you set one.

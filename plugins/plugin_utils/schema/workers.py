@@ -128,7 +128,11 @@ WORKERS = {
         more="0 means three, and five from five brokers on.",
     ),
     "stack_exchange": Setting(
-        "the topic exchange that tasks are published to", "tasks", form="queue", scope="shared"
+        "the stack's topic exchange, after which the queue of dead letters is named. Tasks go through it "
+        "with quorum queues or `stack_settings`, and otherwise keep Celery's own exchange",
+        "tasks",
+        form="queue",
+        scope="shared",
     ),
     "stack_dead_letter_limit": Setting(
         "how many dead letters RabbitMQ keeps",
