@@ -12,6 +12,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.errors import editi
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import not_reached as not_reached
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import paging as paging
 
+# The exit code of a command that Ctrl-C or another signal has ended.
+INTERRUPTED = 130
+
 
 def listed(names: Iterable[str]) -> str:
     """Join names for a message, each in backticks, with commas between them; "none" if there are none."""

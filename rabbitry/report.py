@@ -21,7 +21,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.errors import Hinte
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 
 from rabbitry import terminal_text
-from rabbitry.errors import Fault, StackError
+from rabbitry.errors import INTERRUPTED, Fault, StackError
 from rabbitry.events import Event, Play, Result, Task, Waiting, unprinted
 from rabbitry.installation import as_typed, for_this_installation
 
@@ -49,6 +49,8 @@ class Phase:
     """A text that replaces the number of changes."""
     is_unproven: bool = False
     """Whether it has neither failed nor succeeded."""
+    after: BaseException | None = None
+    """The interruption that was being handled when it began."""
 
     @property
     def title(self) -> str:
@@ -333,8 +335,8 @@ class Progress:
         phase.results = 1
         try:
             yield phase
-        except StackError:
-            phase.failed = 1
+        except StackError as error:
+            phase.failed = int(error.exit_code != INTERRUPTED)
             raise
         finally:
             self.end()
@@ -349,18 +351,28 @@ class Progress:
 
     def _begin(self, name: str, in_turn: bool = False) -> Phase:
         self.end()
-        self._phase = Phase(name, self._clock(), in_turn=in_turn)
+        self._phase = Phase(name, self._clock(), in_turn=in_turn, after=_interruption())
         return self._phase
 
     def end(self) -> None:
         """Print the current phase, unless it had no results, or is an inner one that has succeeded."""
         phase, self._phase = self._phase, None
+        # A phase that has begun after an interruption cleans up, and is not itself interrupted.
+        if phase and _interruption() not in (None, phase.after):
+            phase.is_unproven, phase.remark = True, "interrupted"
         if phase and phase.results and (self.verbose or phase.failed or not phase.is_inner):
             phase.seconds = self._clock() - phase.began
             note(paint(str(phase), MARKS[phase.mark], sys.stderr))
         for text in self._remarks[self._printed :]:
             note(wrapped(f"  {terminal_text.one_line(text)}"))
         self._printed = len(self._remarks)
+
+
+def _interruption() -> BaseException | None:
+    """The exception that is being handled, if it comes from Ctrl-C or another signal."""
+    error = sys.exception()
+    is_wrapped = isinstance(error, StackError) and error.exit_code == INTERRUPTED
+    return error if is_wrapped or isinstance(error, KeyboardInterrupt) else None
 
 
 @contextmanager

@@ -17,6 +17,8 @@ PREFIXES = {"arm64": "/opt/homebrew", "x86_64": "/usr/local"}
 KEG = re.compile(r"/Cellar/([^/]+)/[^/]+/(?:Frameworks/Python\.framework/Versions/[^/]+/(?=bin/))?")
 # The names of the directories of RabbitMQ and Redis below /etc, /var/lib and /var/log: {name: its role}.
 SERVERS = {"rabbitmq": "rabbitmq", "redis": "redis", "valkey": "redis"}
+# The module of the application that runs until the user names one.
+SAMPLE_MODULE = "sample"
 
 
 # Not kw_only: the probe also runs on Pythons older than 3.10, to say so.

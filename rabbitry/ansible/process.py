@@ -14,12 +14,12 @@ from typing import IO
 
 from rabbitry.ansible.inventory import cause, command_line_variables, program, sources, variables
 from rabbitry.controller import programs
+from rabbitry.errors import INTERRUPTED as INTERRUPTED
 from rabbitry.errors import Fault, StackError, not_reached, paging
 from rabbitry.events import Event, Result, beside_log, faults, parse
 from rabbitry.installation import product
 from rabbitry.stack.environment import Environment
 
-INTERRUPTED = 130
 # What `ansible` prints for a host that it cannot reach.
 UNREACHABLE = re.compile(r'UNREACHABLE!.*?"msg": "(.*?)(?:\\r|\\n|(?<!\\)")', re.DOTALL)
 

@@ -52,7 +52,9 @@ ALL = """
     --all: in a project's folder, apply the command to all projects on the stack
 """
 # A line of a command's docstring that tells about an option, with the deeper indented lines that continue it.
-OPTION = re.compile(r"^(?P<indent> *)--(?P<name>[\w-]+): (?P<help>.*(?:\n(?P=indent) +\w.*)*)\n?", re.M)
+OPTION = re.compile(
+    r"^(?P<indent> *)--(?P<name>[\w-]+): (?P<help>.*(?:\n(?P=indent) +(?!--[\w-]+: )\S.*)*)\n?", re.M
+)
 # {a command of other tools: ours for the same purpose}.
 ELSEWHERE = {"start": "up", "install": "up", "stop": "down", "ps": "status", "uninstall": "destroy"}
 # {a command: its options that may be given several times}.
@@ -337,7 +339,7 @@ def start(tasks: ModuleType) -> None:
     binary = completion.NAME
     commands = Commands.from_module(tasks)
     program = CommandLine(
-        name=binary.removeprefix("./"),
+        name="rabbitry",
         binary=binary,
         binary_names=[binary],
         namespace=commands,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Container, Iterable, Sequence
 from typing import Any
 
 from invoke.collection import Collection
@@ -37,6 +37,8 @@ WORDS = {
 }
 # The arguments of a task that begin as options do: a negative number, a text with a blank, standard input.
 NO_OPTION = re.compile(r"-\.?\d|-[^=]*\s|-$")
+# What is an option of `explain`. Any other word is text, such as `-bash:` or Redis's `-NOAUTH`.
+OF_EXPLAIN = re.compile(r"--[a-z][a-z-]*(=.*)?|-[a-z]|-[ft](?![a-z]*:).+|-", re.S)
 
 
 def value_options(one: Task[Any]) -> set[str]:
@@ -59,16 +61,18 @@ def with_option_names(argv: Iterable[str], commands: Collection | None = None) -
     # What follows `--` is a program of the user's.
     end = whole.index("--") if "--" in whole else len(whole)
     words, rest = whole[:end], whole[end:]
-    option = WORDS.get(words[0], "") if words else ""
-    if not option or (commands and words[0] not in commands.task_names):
+    if not words or (commands and words[0] not in commands.task_names):
         return whole
     valued = value_options(commands[words[0]]) if commands else set()
+    words = _with_bare_help(words, valued)
+    if not (option := WORDS.get(words[0])):
+        return words + rest
     changed, place, is_value = words[:1], 0, False
     for word in words[1:]:
         if words[0] == "call" and not is_value and (NO_OPTION.match(word) or not word.startswith("-")):
             # Each stays one word, whatever it has in it.
             word = "'" + word.replace("'", "'\\''") + "'"
-        if is_value or word.startswith("-"):
+        if is_value or (OF_EXPLAIN.fullmatch(word) if words[0] == "explain" else word.startswith("-")):
             is_value = not is_value and word in valued
             changed.append(word)
         elif place:
@@ -77,6 +81,15 @@ def with_option_names(argv: Iterable[str], commands: Collection | None = None) -
             place = len(changed)
             changed.append(f"--{option}={word}")
     return changed + rest
+
+
+def _with_bare_help(words: Sequence[str], valued: Container[str]) -> list[str]:
+    """Replace a `-h` without a value by `--help`; with a value it is `--host` or `--html`."""
+    neighbours = zip(["", *words], words, [*words[1:], "--"], strict=False)
+    return [
+        "--help" if word == "-h" and before not in valued and re.match("-.", after) else word
+        for before, word, after in neighbours
+    ]
 
 
 def own_and_passed_on(words: Sequence[str]) -> tuple[list[str], list[str]]:
@@ -98,4 +111,8 @@ def as_invoke_reads(typed: Sequence[str]) -> list[str]:
         del words[:count]
     if not words or words[0] in ("help", "version"):
         return [f"--{words[0]}", *words[1:]] if words else ["--help"]
+    if words[0] == "explain" and "--" in words:
+        # Invoke would drop the text that follows.
+        end = words.index("--")
+        words[end:] = [f"--text={' '.join(words[end + 1 :])}"]
     return [words[0], *choosing, *words[1:]]

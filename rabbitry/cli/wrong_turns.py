@@ -6,12 +6,17 @@ import shlex
 import sys
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
+from dataclasses import replace
 
 from rabbitry.cli.words import as_invoke_reads
-from rabbitry.errors import NoStack, StackError, UnknownEnvironment, listed
+from rabbitry.errors import INTERRUPTED, NoStack, StackError, UnknownEnvironment, listed
 from rabbitry.installation import IS_INSTALLED, ROOT, link_around, project_around
 from rabbitry.stack import machine
 from rabbitry.stack.environment import DEFAULT, known_names, plain, server_names
+
+# The commands whose hint may be the same command for servers: those that only look, and `deploy`, which is
+# for servers. Any other was meant for this machine, and must not reach production by a pasted hint.
+FOR_SERVERS_TOO = ("status", "logs", "doctor", "describe", "deploy")
 
 
 @contextmanager
@@ -27,6 +32,13 @@ def explained(command: str, options: Mapping[str, object]) -> Iterator[None]:
         if options.get("env") or options.get("inventory"):
             raise
         raise _with_other_stacks(error, command) from error
+    except StackError as error:
+        if command != "up" or error.exit_code != INTERRUPTED or options.get("check"):
+            raise
+        first, *rest = error.faults
+        message = "`up` was interrupted; a package manager that it has started finishes in the background"
+        fault = replace(first, message=message, hint=f"{_repeated(command, '')}   # does the rest")
+        raise StackError.of([fault, *rest], INTERRUPTED) from error
 
 
 def _with_other_stacks(error: NoStack, command: str) -> StackError:
@@ -45,8 +57,9 @@ def _with_other_stacks(error: NoStack, command: str) -> StackError:
     if not others:
         return StackError(message, hint)
     message += f"; other environments: {listed(others)}"
-    if command == "up":
-        return StackError(message, f"{hint}   # or, for servers: {_repeated(command, others[0])}")
+    if command not in FOR_SERVERS_TOO:
+        remark = error.hint.partition("   # ")[2] if error.hint.startswith(hint) else ""
+        return StackError(message, f"{hint}   # {remark or 'for this machine'}; servers need `--env NAME`")
     return StackError(message, f"{_repeated(command, others[0])}   # or, for this machine: {hint}")
 
 

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import difflib
 import functools
+import math
 import os
 import re
 import string
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from errno import errorcode
 from typing import NamedTuple
 
@@ -109,10 +110,12 @@ def rank(text: str | Iterable[str], known: Mapping[str, Entry]) -> list[Match]:
     """Return the known problems whose symptoms occur in `text`, the likeliest first: by the longest symptom,
     and causes before their effects. `text` may come in chunks.
 
-    Weak symptoms only count without other symptoms in the text, and not in the words of another program.
+    Weak symptoms only count without other symptoms in the text, and not in the words of another program;
+    `_with_other_causes` has the exceptions.
     Parts of symptoms only count without any symptom.
     """
     symptoms = {wanted for entry in known.values() for wanted in (*_strong(entry), *_weak(entry))}
+    symptoms |= {Symptom(text) for entry in known.values() for text in entry.sure_with}
     lines: dict[Symptom, str] = {}
     plain, length = "", 0
     for part in [text] if isinstance(text, str) else text:
@@ -120,8 +123,7 @@ def rank(text: str | Iterable[str], known: Mapping[str, Entry]) -> list[Match]:
         length += len(part)
         lines |= _first_lines(plain, symptoms - lines.keys())
     found = [match for entry in known.values() if (match := _match(lines, entry, _strong(entry), True))]
-    if not found:
-        found = [match for entry in known.values() if (match := _match(lines, entry, _weak(entry), False))]
+    found = _with_other_causes(found, lines, known.values())
     if not found and length <= OVERLAP and (message := PREFIX.sub("", plain).strip()):
         found = [match for entry in known.values() if (match := _match_part(message, entry))]
     found.sort(key=lambda match: (-match.weight, match.entry.slug))
@@ -129,6 +131,23 @@ def rank(text: str | Iterable[str], known: Mapping[str, Entry]) -> list[Match]:
     slugs = {match.entry.slug for match in found}
     followers = {slug for match in found for slug in match.entry.explains if slug in slugs}
     return sorted(found, key=lambda match: match.entry.slug in followers)
+
+
+def _with_other_causes(
+    strong: list[Match], lines: Mapping[Symptom, str], known: Iterable[Entry]
+) -> list[Match]:
+    """Add to the `strong` matches the problems that have one of the same texts as a weak symptom, or without
+    any strong match all that have a weak one. A problem whose `sure_with` is in the text too comes first.
+    """
+    seen = {text for match in strong for text in match.entry.symptoms if Symptom(text) in lines}
+    found, slugs = list(strong), {match.entry.slug for match in strong}
+    for entry in (entry for entry in known if entry.slug not in slugs):
+        match = _match(lines, entry, [one for one in _weak(entry) if not strong or one.text in seen], False)
+        if match and any(Symptom(text) in lines for text in entry.sure_with):
+            found.append(replace(match, weight=math.inf, is_sure=True))
+        elif match:
+            found.append(replace(match, weight=0) if strong else match)
+    return found
 
 
 @functools.cache

@@ -42,6 +42,8 @@ def check(environment: Environment, command: str) -> None:
     meant = [app for app in stack.apps if name in ("", app.name)]
     if command in FOR_RELEASES and all(app.servers_only for app in meant):
         message = f"`{command}` needs a release, and {listed(app.name for app in meant)} has only the servers"
+        if command == "run":
+            raise NoStack(message, 'eval "$(./inv env)"   # then type your command without `run`')
         hint = "./inv init && ./inv up" if environment.project and IS_INSTALLED else "./inv up"
         raise NoStack(message, f"{hint}   # runs it as in production")
     if command == "env":

@@ -49,17 +49,18 @@ ADDRESSES = ("broker_url", "result_backend")
 def show_new(environment: Environment, stack: Stack, *, verbose: bool = False) -> None:
     """Print what the stack changes for each application's tasks, except what was printed before.
 
-    With `verbose` each changed setting is a row of a table.
+    With `verbose` each changed setting is a row of a table; without it the sample is left out.
     """
     path = environment.stack.with_name(SHOWN)
     try:
         before = dict(json.loads(path.read_text(encoding="utf-8")))
     except (OSError, TypeError, ValueError):
         before = {}
+    apps = [app for app in stack.apps if verbose or not app.is_sample]
     now = before | {
-        app.name: [[change.setting, change.ours, change.why] for change in app.changes] for app in stack.apps
+        app.name: [[change.setting, change.ours, change.why] for change in app.changes] for app in apps
     }
-    for app in stack.apps:
+    for app in apps:
         rows = zip(app.changes, now[app.name], strict=True)
         if new := tuple(change for change, row in rows if row not in before.get(app.name, ())):
             (_table if verbose else _sentences)(app, new)

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
+from itertools import pairwise
 from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.default_logins import GUEST
 
 from rabbitry import report
 from rabbitry.errors import Fault, StackError, editing
@@ -19,6 +22,9 @@ WHO = (
     "account of this machine, which can then read and change the keys of all projects in Redis."
 )
 ON = "on: `guest`, and Redis without a password; `./inv up --no-default-logins` turns them off"
+FOR_TUTORIALS = "Code from tutorials logs in as `guest`, which works after `./inv up --default-logins`."
+# RabbitMQ's line about a wrong login.
+REFUSED_USER = re.compile(r"login refused: user '(.*?)' - invalid credentials")
 # {what a client prints when its login is refused: what that means}. pika's error has no text when its
 # next try, at ::1, finds no server.
 REFUSALS = {
@@ -38,15 +44,36 @@ def are_possible(stack: Stack) -> bool:
     return len(stack.hosts) == 1 and not stack.managed and stack.endpoints.redis.is_loopback
 
 
+def may_help(stack: Stack) -> bool:
+    """Whether the default logins are off, and could be turned on."""
+    return not stack.default_logins and are_possible(stack)
+
+
 def refusal(stack: Stack, text: str, command: str) -> Fault | None:
     """Return a fault that suggests `--default-logins` if a client's output `text` shows that a default login
     was refused; else None. `command` is `dev` or `up`, for the hint.
     """
     meaning = next((meaning for shown, meaning in REFUSALS.items() if shown.search(text)), "")
-    if not meaning or stack.default_logins or not are_possible(stack):
+    if not meaning or not may_help(stack):
         return None
     hint = f"./inv {command} --default-logins   # lets in every account of this machine"
     return Fault(f"{meaning}: `{VARIABLE}` is off", hint)
+
+
+def refused_guest(stack: Stack, log: Iterable[str]) -> list[Fault]:
+    """A warning if RabbitMQ's recent `log` shows that a program has tried to log in as `guest`.
+
+    `smoke` tries that too, directly after a wrong password of an application's user; that does not count.
+    """
+    users = [found[1] for found in map(REFUSED_USER.search, log) if found]
+    own = {app.account.username for app in stack.apps}
+    is_seen = any(user == GUEST and before not in own for before, user in pairwise(["", *users]))
+    if not is_seen or stack.default_logins:
+        return []
+    way = "./inv up --default-logins   # lets in every account of this machine"
+    if not (are_possible(stack) and stack.is_local):
+        way = "./inv env   # prints the addresses that the program needs"
+    return [Fault("in the last hour a program has tried to log in as `guest`, which this stack lacks", way)]
 
 
 @contextmanager

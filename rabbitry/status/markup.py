@@ -52,10 +52,15 @@ def table(shown: Table, more: Mapping[str, Mapping[str, str]] | None = None) -> 
         """Render one row. Each cell names its column for phones, which leave out cells without a value."""
         cells = (*one.cells, *(column.get(one.key, "") for column in more.values()))
         each = (
-            tag("td", cell, css=css[name], data_head="" if cell == "-" else name)
+            tag("td", cell, css=css[name] or _breaking(cell), data_head="" if cell == "-" else name)
             for name, cell in zip(head, cells, strict=True)
         )
         return Html(tag("tr", *each, css="wrong" if one.is_wrong else "") + "\n")
 
     names = tag("thead", tag("tr", *(tag("th", name, css=css[name]) for name in head)))
     return tag("table", names, tag("tbody", *map(row, shown.rows)))
+
+
+def _breaking(cell: str) -> str:
+    """The class of a cell that may break within a word: only one too long for a narrow column needs that."""
+    return "long" if re.search(r"\S{16}", cell) else ""

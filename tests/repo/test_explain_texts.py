@@ -207,3 +207,19 @@ def test_a_prefix_changes_no_guess(log: str, text: str) -> None:
 @pytest.mark.parametrize("between", [" fine\n", "\none\ntwo\nthree\n"])
 def test_parts_of_different_messages_are_no_symptom(between: str) -> None:
     assert answer(AS_ROOT.replace("\n", between), LOGS["journalctl"]) == []
+
+
+@pytest.mark.parametrize(
+    ("user", "error", "found"),
+    [
+        ("guest", True, [("celery/default_login", True), ("rabbitmq/bad_credentials", True)]),
+        ("shop", True, [("rabbitmq/bad_credentials", True), ("celery/default_login", False)]),
+        ("guest", False, []),
+    ],
+)
+def test_a_refused_login_leads_to_the_default_logins_first_if_it_is_guests(user, error, found):
+    text = f"celery@laptop v5.6.3\n.> transport:   amqp://{user}:**@127.0.0.1:5672//\n"
+    if error:
+        text += "amqp.exceptions.AccessRefused: (0, 0): (403) ACCESS_REFUSED - Login was refused using "
+        text += "authentication mechanism PLAIN. For details see the broker logfile.\n"
+    assert [(match.entry.slug, match.is_sure) for match in rank(text, entries())] == found

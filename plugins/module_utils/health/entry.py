@@ -55,6 +55,8 @@ class Entry(Problem):
     platforms: tuple[str, ...]
     symptoms: tuple[str, ...]
     weak: tuple[str, ...] = ()
+    sure_with: tuple[str, ...] = ()
+    """Texts that make a weak symptom a sure one, wherever they stand in the same output."""
     check: bool = True
     fixed_by: str = ""
     """The playbook that fixes the problem; "" for `fix.yml` beside the entry's page."""

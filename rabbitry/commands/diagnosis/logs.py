@@ -114,6 +114,12 @@ def moment(since: str, now: float) -> float:
     """
     if not since:
         return 0.0
+    if re.fullmatch(r"\d{1,7}", since):
+        # In tail and journalctl `-n` is the number of lines. Eight digits are a date.
+        raise StackError(
+            f"`{since}` is no time: `-n` means `--since`, and `--lines` sets the number of lines",
+            f"./inv logs --lines {since}",
+        )
     if ago := re.fullmatch(r"(\d+) ?([smhd])", since):
         return now - int(ago[1]) * UNITS[ago[2]]
     today = datetime.fromtimestamp(now).date().isoformat()

@@ -11,8 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
 
 from rabbitry import report
 from rabbitry.connections import connect
-from rabbitry.stack import changes, size
-from rabbitry.stack.default_logins import ON
+from rabbitry.stack import changes, default_logins, size
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Account, App, Endpoint, Stack
 
@@ -133,7 +132,9 @@ def show(environment: Environment, stack: Stack, log: Path | None = None, *, ver
         steps += (
             ", ./inv watch" if stack.watched else "; alerts are off until `stack_watch_notify` has an address"
         )
-    logins = [("default logins", ON)] if stack.default_logins else []
+    logins = [("default logins", default_logins.ON)] if stack.default_logins else []
+    if log and default_logins.may_help(stack) and stack.is_local and all(app.is_sample for app in stack.apps):
+        report.line(f"\n{default_logins.FOR_TUTORIALS}")
     lines = report.aligned([*(details if verbose else []), *logins, ("next", steps)])
     report.line("\n" + report.wrapped("\n".join(lines)))
     workers = sum(len(app.workers) for app in stack.apps)

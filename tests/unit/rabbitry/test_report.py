@@ -71,6 +71,20 @@ def test_phases_are_lines_with_times(capsys: Capture) -> None:
     ]
 
 
+@pytest.mark.parametrize("error", [KeyboardInterrupt(), StackError("interrupted", exit_code=130)])
+def test_an_interrupted_phase_says_so_and_the_clean_up_after_it_does_not(capsys, error):
+    with pytest.raises(type(error)), report.progress() as progress:
+        for event in (Play("Packages"), result(), Play("Application"), result()):
+            progress.hear(event)
+        try:
+            raise error
+        finally:
+            with progress.step("Roll back"):
+                pass
+    said = [(line[0], line.split()[-1]) for line in capsys.readouterr().err.splitlines()]
+    assert said == [("=", "unchanged"), ("?", "interrupted"), ("=", "unchanged")]
+
+
 def test_a_failed_result_is_shown_as_it_comes(capsys: Capture) -> None:
     with report.progress() as progress:
         for event in (Play("Broker"), Task("Install", ""), result("failed")):

@@ -13,6 +13,7 @@ from typing import Any
 
 from ...arguments.release import ReleaseArguments
 from ...changes import removal
+from ...layout import SAMPLE_MODULE
 from ...ledger import Ledger
 from ...masking import masked
 from ...model_settings import is_own_backend, replaced_backend
@@ -143,13 +144,18 @@ def trial_run(
         named_by_manifest=facts.get("named_by_manifest", False),
     )
     privacy.close(releases, ids)
-    if ids and not old and note is None:
+    if ids and note is None and _is_first_own(params["module"], releases.note(old) if old else None):
         # No import shows what a task will write, and a task may hide its PermissionError.
         message = (
             "the deployed code is read-only: list the folders that tasks write to in `stack_app_writable`"
         )
         build.notes.append({"message": message, "hint": ""})
     return replace(imported, notes=[*imported.notes, *build.notes]), is_built
+
+
+def _is_first_own(module: str, in_use: Note | None) -> bool:
+    """Whether `module` is the user's own, and follows no release or the sample's, whose note is `in_use`."""
+    return module != SAMPLE_MODULE and (not in_use or SAMPLE_MODULE in (in_use.get("tried") or [[]])[-1])
 
 
 def _broker_notes(imported: Imported, earlier: Note) -> list[dict[str, str]]:

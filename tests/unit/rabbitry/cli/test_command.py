@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import signal
 import subprocess
 import sys
@@ -18,9 +19,9 @@ from invoke.context import Context
 
 import tasks as developers
 from rabbitry import tasks
-from rabbitry.cli import command
+from rabbitry.cli import command, wrong_turns
 from rabbitry.cli.command import OPTION, Command, with_option_names
-from rabbitry.errors import Fault, StackError
+from rabbitry.errors import Fault, NoStack, StackError
 from rabbitry.stack.environment import Environment
 from tests.support.repository import ROOT
 
@@ -45,6 +46,20 @@ from tests.support.repository import ROOT
         # One of the developers' commands, which an installed Rabbitry has not.
         (["bench", "scale"], ["bench", "scale"]),
         ([], []),
+        # Without a value `-h` asks for help.
+        (["status", "-h"], ["status", "--help"]),
+        (["doctor", "redis", "-h", "-e", "prod"], ["doctor", "--slug=redis", "--help", "-e", "prod"]),
+        (["run", "-h", "--", "df", "-h"], ["run", "--help", "--", "df", "-h"]),
+        (["status", "-h", "page.html"], ["status", "-h", "page.html"]),
+        (["fix", "-h", "web1", "--all"], ["fix", "-h", "web1", "--all"]),
+        (["explain", "--text", "-h"], ["explain", "--text", "-h"]),
+        # An error message may begin with a dash.
+        (["explain", "-bash: x: not found"], ["explain", "--text=-bash: x: not found"]),
+        (["explain", "-fish:", "Unknown", "command"], ["explain", "--text=-fish: Unknown command"]),
+        (["explain", "--- Logging error ---"], ["explain", "--text=--- Logging error ---"]),
+        (["explain", "-f", "a.log"], ["explain", "-f", "a.log"]),
+        (["explain", "-fa.log"], ["explain", "-fa.log"]),
+        (["explain", "--fiel=a.log"], ["explain", "--fiel=a.log"]),
     ],
 )
 def test_a_bare_word_is_the_name(words: list[str], meant: list[str]) -> None:
@@ -200,6 +215,42 @@ def test_every_parameter_of_a_command_s_function_is_an_option_with_its_help(verb
     told = {found["name"].replace("-", "_") for found in OPTION.finditer(verb.help_text)}
     assert told == parameters - {"environment", *NO_OPTIONS.get(verb.name, [])}
     assert all(option.help for option in verb.get_arguments()) and len(COMMANDS) > 30
+
+
+@pytest.mark.parametrize("verb", COMMANDS, ids=lambda verb: str(verb.name))
+def test_no_line_of_an_options_help_is_dropped(verb):
+    options = re.search(r"(?ms)^ *--[\w-]+: .*", verb.function.__doc__)
+    assert not options or OPTION.sub("", options[0]).split() == []
+
+
+def test_the_text_of_explain_may_follow_two_dashes():
+    assert command.as_invoke_reads(["explain", "--", "-ERR", "x"]) == ["explain", "--text=-ERR x"]
+
+
+@pytest.mark.parametrize(
+    ("typed", "hint"),
+    [
+        ("status --json", "./inv status --env prod --json   # or, for this machine: ./inv dev"),
+        *(
+            (typed, "./inv dev   # for this machine; servers need `--env NAME`")
+            for typed in ("run -- python manage.py flush", "call shop.wipe", "tasks --empty mail", "env")
+        ),
+    ],
+)
+def test_only_a_command_that_looks_is_hinted_for_production(monkeypatch, typed, hint):
+    monkeypatch.setattr(sys, "argv", ["inv", *typed.split()])
+    monkeypatch.setattr(wrong_turns, "other_environments", lambda: ["prod"])
+    with pytest.raises(StackError) as refused, wrong_turns.explained(sys.argv[1], {}):
+        raise NoStack("no stack", "./inv dev")
+    assert refused.value.hint == hint and "`prod`" in refused.value.message
+
+
+@pytest.mark.parametrize(("code", "hint"), [(130, "./inv up --full   # does the rest"), (1, "less site.log")])
+def test_an_interrupted_up_is_continued_by_itself(monkeypatch, code, hint):
+    monkeypatch.setattr(sys, "argv", ["inv", "up", "--full"])
+    with pytest.raises(StackError) as ended, wrong_turns.explained("up", {}):
+        raise StackError("it has ended", "less site.log", exit_code=code)
+    assert (ended.value.hint, ended.value.exit_code) == (hint, code)
 
 
 def test_a_command_that_is_not_named_is_not_imported() -> None:

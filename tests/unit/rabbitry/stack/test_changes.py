@@ -19,7 +19,7 @@ KEPT = [Change(f"setting_{number}", None, number, "as before", "stack_app_defaul
 
 
 def having(*rows):
-    return replace(stack(), apps=(replace(stack().app, changes=rows),))
+    return replace(stack(), apps=(replace(stack().app, module="shop", changes=rows),))
 
 
 @pytest.fixture
@@ -33,12 +33,12 @@ def printed(tmp_path, capsys):
 
 def test_only_a_new_change_that_alters_how_tasks_run_gets_a_sentence(printed):
     assert printed(LATE, *KEPT) == [
-        "What the stack changes for the tasks of `sample` (all settings: ./inv describe):",
+        "What the stack changes for the tasks of `shop` (all settings: ./inv describe):",
         "  A task that is interrupted runs again, so it may run twice (stack_acknowledge).",
     ]
     assert printed(LATE, *KEPT) == []
     further = Change("include", [], ["probe"], "", "")
-    assert printed(LATE, further) == ["The stack changes 1 setting of `sample` from now on: ./inv describe"]
+    assert printed(LATE, further) == ["The stack changes 1 setting of `shop` from now on: ./inv describe"]
 
 
 def test_the_workers_values_of_one_setting_share_a_sentence(printed):

@@ -23,6 +23,22 @@ def test_each_symptom_of_the_known_problem_is_named_while_the_logins_are_off(sym
     assert default_logins.refusal(replace(stack(), default_logins=True), symptom, "dev") is None
 
 
+@pytest.mark.parametrize(
+    ("users", "is_named"),
+    [
+        ("guest", True),
+        ("app guest guest", True),
+        ("app guest", False),
+        ("app guest app guest", False),
+        ("ann", False),
+    ],
+)
+def test_a_refused_guest_is_named_unless_it_is_the_check_of_smoke(users, is_named):
+    log = [f"PLAIN login refused: user '{user}' - invalid credentials" for user in users.split()]
+    assert bool(default_logins.refused_guest(stack(), log)) == is_named
+    assert default_logins.refused_guest(replace(stack(), default_logins=True), log) == []
+
+
 def test_a_wrong_password_is_no_default_login() -> None:
     assert default_logins.refusal(stack(), "WRONGPASS invalid username-password pair", "up") is None
 

@@ -263,7 +263,12 @@ def test_a_folder_that_a_task_writes_to_gets_its_line(host: Host, monkeypatch: p
 
 
 @as_root
-def test_the_first_release_alone_says_that_it_is_read_only(host: Host) -> None:
+@pytest.mark.parametrize("follows_sample", [False, True])
+def test_the_users_first_release_alone_says_that_it_is_read_only(host: Host, follows_sample) -> None:
+    if follows_sample:
+        host.ships({"sample.py": ""})
+        assert not host.up(module="sample")["notes"]
+        host.ships({"own.py": ""})
     (note,) = host.up()["notes"]
     assert "read-only" in note["message"] and "stack_app_writable" in note["message"]
     assert not host.up("two")["notes"]

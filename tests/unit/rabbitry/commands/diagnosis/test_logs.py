@@ -88,6 +88,12 @@ def test_a_time_can_be_said_in_several_ways(since: str, before: int) -> None:
     assert verb.moment(since, NOW) == NOW - before
 
 
+def test_a_number_for_the_time_leads_to_the_option_for_lines():
+    with pytest.raises(StackError) as refused:
+        verb.moment("100", NOW)
+    assert refused.value.hint == "./inv logs --lines 100"
+
+
 @pytest.mark.parametrize("since", ["10 minutes ago", "yesterday", "25:00", "9:3", "-5m"])
 def test_another_word_is_no_time(environment: Environment, since: str) -> None:
     with pytest.raises(StackError, match=f"`{since}` is no time"):

@@ -61,8 +61,6 @@ def test_servers_end_tls_when_no_client_needs_it(
 
 # Preflight, Packages, Application, Tools on PATH, RabbitMQ, Redis, Workers, Beat, Flower, Start, Test tasks.
 STEPS = 11
-# The note that the deployed code is read-only, and an empty line.
-NOTE = 2
 OF_THE_SAMPLE = (
     Change("worker_concurrency", None, 2, "", "stack_workers"),
     Change("stop timeout", None, 315, "", "stack_longest_task"),
@@ -80,13 +78,17 @@ def local(tmp_path):
     return environment
 
 
-def test_the_first_screen_has_25_lines_and_one_name_for_the_application(local, capsys):
+def test_the_first_screen_has_25_lines_and_names_guest_instead_of_the_samples_settings(local, capsys):
     addresses.show(
         local, replace(stack(), apps=(replace(stack().app, changes=OF_THE_SAMPLE),)), Path("site.log")
     )
     said = capsys.readouterr().out
-    assert STEPS + len(said.splitlines()) + NOTE <= 25 and max(map(len, said.splitlines())) <= 100
-    assert said.startswith("\nwhat  ") and "`sample`" in said and "`app`" not in said
+    assert STEPS + len(said.splitlines()) <= 25 and max(map(len, said.splitlines())) <= 100
+    assert said.startswith("\nwhat  ") and "--default-logins" in said and "What the stack changes" not in said
+    own = replace(stack().app, module="shop", changes=OF_THE_SAMPLE)
+    addresses.show(local, replace(stack(), apps=(own,)), Path("site.log"))
+    said = capsys.readouterr().out
+    assert "guest" not in said and "`shop`" in said and "2 at a time" in said and "`app`" not in said
 
 
 @pytest.mark.parametrize("fails", [False, True])
