@@ -85,6 +85,11 @@ class Client:
         """The Redis key of the unacknowledged messages: running and reserved tasks, and countdowns."""
         return self.global_keyprefix + self.unacked_key
 
+    @property
+    def held_since(self) -> str:
+        """The Redis key of the times at which workers took the `held` messages."""
+        return self.global_keyprefix + self.unacked_index_key
+
 
 # That of an application with Celery's defaults.
 PLAIN = Client()

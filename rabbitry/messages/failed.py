@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record, summary
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts, by_task, rows_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.kept import Kept
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import UNFINISHED
@@ -34,6 +34,17 @@ class Group:
     failed: int
     ended: int
     kept: int
+    latest: record.Failure | None
+    traceback: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class Retried:
+    """A task of which each run has been retried after an exception `since` a time; `latest` as in Group."""
+
+    app: str
+    task: str
+    since: float
     latest: record.Failure | None
     traceback: str
 
@@ -88,6 +99,23 @@ def groups(redis: record.Reader, app: str, wanted: Sequence[str], now: float) ->
         for task, of_task in counts.items()
         for exception, failed in of_task.exceptions.items()
         if is_chosen(task, exception, wanted) or sizes[task, exception]
+    ]
+
+
+def only_retried(redis: record.Reader, app: str, wanted: Sequence[str], now: float) -> list[Retried]:
+    """Read the tasks whose latest runs were all retried after exceptions, if they match the filter words."""
+    minutes = record.buckets(redis, record.MINUTE, now, record.KEPT[record.MINUTE])
+    found = summary.only_retrying(minutes, record.totals(redis), record.failures(redis, record.RETRIES))
+    return [
+        Retried(
+            app=app,
+            task=task,
+            since=one.since,
+            latest=one.latest,
+            traceback=record.traceback_of(redis, one.latest, record.RETRIES) if one.latest else "",
+        )
+        for task, one in found.items()
+        if is_chosen(task, one.latest.exception if one.latest else "", wanted)
     ]
 
 

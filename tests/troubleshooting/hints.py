@@ -22,7 +22,7 @@ START = (
 # Seconds in which tasks flow after a hint: Celery waits up to 32 s between two attempts to connect.
 FLOW = 60
 # What a trouble has done to the sender's tasks is rightly reported for long after it.
-AFTERMATH = ("celery/task_failing", "celery/task_lost", "celery/task_repeats")
+AFTERMATH = ("celery/task_failing", "celery/task_lost", "celery/task_repeats", "celery/tasks_stranded")
 
 
 class Advice(NamedTuple):

@@ -64,6 +64,9 @@ class FakeRedis:
         self.expiring |= {key} & self.data.keys()
 
     def call(self, command, *words):
+        if command == "ZADD" and words[1] == "XX":
+            pairs = zip(words[3::2], map(float, words[2::2]), strict=True)
+            return self.zadd(words[0], {one: score for one, score in pairs if one in self.data[words[0]]})
         if command == "ZADD":
             return self.zadd(words[0], dict(zip(words[2::2], map(float, words[1::2]), strict=True)))
         if command == "DEL":
@@ -71,6 +74,8 @@ class FakeRedis:
         return None if command == "SELECT" else getattr(self, command.lower())(*words)
 
     def pairs(self, command, key, *words):
+        if command == "ZRANGE":
+            return {one: str(self.data[key][one]) for one in self.zrange(key, *words[:2])}
         if command == "ZRANGEBYSCORE":
             return {one: str(self.data[key][one]) for one in self.zrangebyscore(key, *words[:2])}
         return {field: str(value) for field, value in self.data.get(key, {}).items()}

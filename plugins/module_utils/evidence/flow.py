@@ -11,7 +11,7 @@ from ..health.limits import SHORT
 from ..health.sections import NO_FLOW, FlowRecord, WorkerLoad
 from ..health.server_sections import NO_QUEUE, BrokerAnswer
 from ..model import App
-from ..outcomes import workers
+from ..outcomes import stranded, workers
 from ..outcomes.record import HOUR
 from ..redis import queues
 from ..redis.client import NotReady, Refused, Session
@@ -29,6 +29,7 @@ def collect(question: Question, broker: BrokerAnswer, *, everywhere: bool) -> di
     for app in question.stack.apps:
         found[app.name] = record = FlowRecord(strays=[], unseen={}, is_starting=app.name in question.starting)
         with suppress(NotReady, Refused), redis.master(question) as session:
+            every: list[workers.Worker] = []
             if app.task_outcomes:
                 session.call("SELECT", str(app.db))
                 every = workers.every(session, now := time.time())
@@ -36,6 +37,7 @@ def collect(question: Question, broker: BrokerAnswer, *, everywhere: bool) -> di
                 recent = sorted((one for one in every if now - one.time < SHORT), key=lambda one: one.time)
                 record["backlogs"] = {one.name: one.backlog for one in recent if one.backlog}
             _count_in_redis(session, question, app, broker, record)
+            _find_stranded(session, question, app, every, record)
         if everywhere and question.stack.brokers:
             _count_in_rabbitmq(question, app, broker, record)
     return found
@@ -111,6 +113,18 @@ def _count_in_redis(
         for name in _own_queues(chosen, record)
     ]
     _replace(app, broker, own, record, is_stray=question.stack.has_amqp)
+
+
+def _find_stranded(
+    session: Session, question: Question, app: App, recorded: list[workers.Worker], record: FlowRecord
+) -> None:
+    """Note the tasks that killed workers have left in the application's Redis broker."""
+    chosen, now = question.chosen_by(app), time.time()
+    if chosen.database is None:
+        return
+    found = stranded.find(session, question.stack, app, (chosen.database, chosen.client), now)
+    own = [one for one in found if not app.servers_only or one.queue in _own_queues(chosen, record)]
+    record["stranded"] = stranded.by_queue(own, recorded, now)
 
 
 def _count_in_rabbitmq(question: Question, app: App, broker: BrokerAnswer, record: FlowRecord) -> None:

@@ -310,21 +310,16 @@ def _unacked(redis: Session, databases: list[str], apps: Sequence[App]) -> list[
     for name in databases:
         redis.call("SELECT", name)
         keys = next((app.client for app in apps if str(app.broker_db) == name), PLAIN)
-        index = keys.global_keyprefix + keys.unacked_index_key
-        if redis.call("TYPE", index) != "zset":
+        if redis.call("TYPE", keys.held_since) != "zset":
             continue
-        taken = redis.pairs("ZRANGE", index, "0", str(queues.MOST_READ), "WITHSCORES")
-        texts = redis.call("HMGET", keys.held, *taken) if taken else None
-        if isinstance(texts, list):
-            times = {tag: float(moment) for tag, moment in taken.items()}
-            etas = {tag: queues.eta(text) for tag, text in zip(times, texts, strict=True)}
+        if taken := queues.taken(redis, keys):
             now = time.time()
-            waits = [etas[tag] - moment for tag, moment in times.items() if etas[tag] > moment]
-            idle = [moment for tag, moment in times.items() if etas[tag] <= now]
+            waits = [one.due - one.time for one in taken]
+            idle = [one.time for one in taken if one.eta <= now]
             unacknowledged.append(
                 {
                     "database": int(name),
-                    "count": int(str(redis.call("ZCARD", index))),
+                    "count": int(str(redis.call("ZCARD", keys.held_since))),
                     "oldest": min(idle, default=now),
                     "longest": max(waits, default=0.0),
                 }

@@ -41,8 +41,10 @@ def _work_record(session: Session, app: App, readers: dict[str, Reader] | None) 
     # A project with only the servers has a beat while `dev` runs one.
     has_beat = app.beat or (app.servers_only and planned and not planned.is_stale(now))
     failures, totals = record.failures(session), record.totals(session)
+    has_retries = any(row.counts.retried for row in rows_of(levels[0]))
+    retries = record.failures(session, record.RETRIES) if has_retries else ()
     found: WorkRecord = {
-        "tasks": summaries(levels, failures, now, each, totals),
+        "tasks": summaries(levels, failures, now, each, totals, retries),
         "schedule": planned if has_beat else None,
         # These do not expire, and without the record no success would end a failure.
         "entries": record.entries(session) if app.task_outcomes else (),

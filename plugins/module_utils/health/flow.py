@@ -7,14 +7,14 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
-from ..durations import age
+from ..durations import age, rough
 from ..model import WATCHER, Stack
 from ..outcomes import record_format
 from ..phrases import counted, some_names
 from ..services.control import TEMPORARY
 from .evidence import Evidence
 from .limits import SHORT, START_TIME
-from .sections import NO_FLOW, NO_QUEUE_CHANGES, FlowRecord, WorkerLoad
+from .sections import NO_FLOW, NO_QUEUE_CHANGES, FlowRecord, Stranded, WorkerLoad
 from .server_sections import NO_BROKER
 from .servers import Queue
 from .work import Work
@@ -71,6 +71,11 @@ class Age:
 def tasks_wait(count: int) -> str:
     """`1 task waits`, `2,000 tasks wait`."""
     return f"{counted(count, 'task')} wait{'s' if count == 1 else ''}"
+
+
+def return_time(seconds: float | None) -> str:
+    """Say when stranded tasks are in their queue again, from their `returns_in`."""
+    return "after the visibility timeout" if seconds is None else f"in about {rough(seconds)}"
 
 
 def is_busy(worker: WorkerLoad) -> bool:
@@ -131,8 +136,15 @@ class Flow:
 
     @property
     def waits(self) -> dict[str, float]:
-        """The seconds of those `ages` that are known."""
-        return {name: one.seconds for name, one in self.ages.items() if one.seconds}
+        """The seconds for which each queue's oldest task has waited, stranded ones included, if known."""
+        waits = {name: one.seconds for name, one in self.ages.items() if one.seconds}
+        stranded = self.record["stranded"]
+        return waits | {one["queue"]: max(one["seconds"], waits.get(one["queue"], 0.0)) for one in stranded}
+
+    @property
+    def stranded(self) -> list[Stranded]:
+        """The tasks that killed workers have left in Redis, for the queues that the user does not ignore."""
+        return [one for one in self.record["stranded"] if not self.stack.alerts.ignores(one["queue"])]
 
     def _age(self, queue: Queue) -> Age:
         """Take the best source: the broker's messages or counters, the workers' tasks, or their pace."""

@@ -40,6 +40,7 @@ BESIDE_DEV = (*SERVERS, "host", "backup", "watch", "flower", "macos")
 OF_FLOW = (
     *("celery/queue_not_consumed", "celery/queue_stalled", "celery/outside_worker"),
     *("celery/task_failing", "celery/task_lost", "celery/task_repeats", "beat/entry_overdue"),
+    *("celery/task_retrying", "celery/tasks_stranded"),
     *("celery/tasks_waiting", "celery/cannot_send", "celery/page_failing"),
 )
 # The role `watch` alone may be given a stack that has only servers.

@@ -13,6 +13,7 @@ from typing import TypedDict, cast
 from ..backup.shapes import Untaken
 from ..host.machine import Disk
 from ..in_application.fact_types import AppFacts, CelerySettings
+from ..outcomes.stranded import Stranded as Stranded
 from ..outcomes.workers import Backlog
 from ..releases.history import HistoryAnswer
 from .facts_section import FactsSection, RunMark
@@ -157,6 +158,7 @@ class FlowRecord(TypedDict, total=False):
     readers: int | None
     """How many workers wait for tasks, if Redis is the broker and tells."""
     strays: list[Stray]
+    stranded: list[Stranded]
     is_starting: bool
     """Whether `dev` is starting the workers, as after a save."""
     unseen: dict[str, str]
@@ -350,7 +352,7 @@ NO_WORK: WorkRecord = {
 }  # fmt: skip
 NO_FLOW: FlowRecord = {
     "workers": [], "readers": None, "strays": [], "is_starting": False, "unseen": {},
-    "backlogs": {}, "oldest": {},
+    "backlogs": {}, "oldest": {}, "stranded": [],
 }  # fmt: skip
 NO_STATUS: Status = {
     "time": 0.0, "broker": None, "backend": None, "flower": {}, "idle": {}, "queue_history": {}, "work": {},

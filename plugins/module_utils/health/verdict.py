@@ -8,10 +8,12 @@ from dataclasses import dataclass
 
 from ..durations import brief
 from ..outcomes.counts import Counts
+from ..outcomes.overdue import overdue_after
 from ..outcomes.record_format import PROCESS_KILLED
 from ..phrases import counted, some, some_names
 from ..rabbitmq.objects import CONVERTING
-from .flow import Flow, tasks_wait
+from .flow import Flow, return_time, tasks_wait
+from .sections import Stranded
 from .work import Work, dead_letters
 
 STATES = FINDINGS, BAD_ENDS, NOT_CHECKED, NOTHING_WRONG = (
@@ -24,7 +26,7 @@ STATES = FINDINGS, BAD_ENDS, NOT_CHECKED, NOTHING_WRONG = (
 
 @dataclass(frozen=True)
 class Tally:
-    """The fates of the last hour's messages, and the tasks that still need attention."""
+    """The outcomes of the last hour's messages, and the tasks that still need attention."""
 
     hour: Counts
     is_recorded: bool
@@ -32,10 +34,11 @@ class Tally:
     running: int
     overdue: int
     """The running tasks that are far beyond their recorded time."""
-    only_retried: int
-    """The retries of tasks that have had no other end."""
+    retrying: tuple[str, ...]
+    """The tasks whose latest runs were all retried after exceptions."""
+    stranded: tuple[Stranded, ...]
     earlier: int
-    """The bad ends among the last messages of tasks that have not run within the hour."""
+    """The failures among the last messages of tasks that have not run within the hour."""
     kept: int
     dead_letters: int
 
@@ -45,8 +48,6 @@ class Tally:
         works = [Work.of(flow.stack.app, flow.evidence) for flow in flows]
         tasks = [task for work in works for task in work.tasks]
         lost = [run for work in works for run in work.unfinished.lost if not run.starts]
-        # Celery's own `chord_unlock` is retried by design.
-        unended = [one for one in tasks if not (one.hour.ended or one.task.startswith("celery."))]
         last = [one.periods[-1] for one in tasks if one.periods and not (one.hour.ended or one.hour.bad)]
         judged = [flow for flow in flows if not flow.stack.alerts.ignores(flow.stack.app.dead_letters)]
         return cls(
@@ -57,7 +58,13 @@ class Tally:
             lost=sum(run.why != PROCESS_KILLED for run in lost),
             running=sum(len(work.unfinished.running) for work in works),
             overdue=sum(map(_overdue, flows, works)),
-            only_retried=sum(task.hour.retried for task in unended),
+            retrying=tuple(
+                task.task
+                for flow, work in zip(flows, works, strict=True)
+                for task in work.tasks
+                if task.retrying and not flow.stack.alerts.ignores(task.task)
+            ),
+            stranded=tuple(one for flow in flows for one in flow.stranded),
             earlier=sum(period.failed + period.expired for period in last),
             kept=sum(work.kept for work in works),
             dead_letters=sum(dead_letters(flow.stack.app, flow.evidence) for flow in judged),
@@ -65,14 +72,16 @@ class Tally:
 
     @property
     def is_clean(self) -> bool:
-        of_hour = self.hour.bad or self.lost or self.overdue or self.only_retried
-        return not (of_hour or self.earlier or self.kept or self.dead_letters)
+        of_hour = self.hour.bad or self.lost or self.overdue or self.retrying
+        return not (of_hour or self.stranded or self.earlier or self.kept or self.dead_letters)
 
     def __str__(self) -> str:
         running = f"{self.running:,} running" + (f" ({self.overdue:,} overdue)" if self.overdue else "")
         parts = {
             hour_in_words(self.hour, self.lost): self.is_recorded,
-            f"{self.earlier:,} ended badly before": self.earlier,
+            counted(self.earlier, "earlier failure"): self.earlier,
+            f"{some_names(self.retrying, 1)} waiting for a retry": self.retrying,
+            _held_by_killed_workers(self.stranded): self.stranded,
             running: self.running,
             f"{self.kept:,} kept from a deployment": self.kept,
             counted(self.dead_letters, "dead letter"): self.dead_letters,
@@ -109,7 +118,7 @@ def verdict(flows: Sequence[Flow], findings: int, unseen: Collection[str] = ()) 
 
 
 def hour_in_words(hour: Counts, lost: int = 0) -> str:
-    """Say how many messages have had each fate in the last hour."""
+    """Say how many messages have had each outcome in the last hour."""
     others = {
         "failed": hour.failed - hour.expected,
         "expired": hour.expired,
@@ -119,17 +128,22 @@ def hour_in_words(hour: Counts, lost: int = 0) -> str:
         "raised an expected error": hour.expected,
         "dropped on purpose": hour.on_purpose,
     }
-    named = [f"{number:,} {fate}" for fate, number in others.items() if number]
+    named = [f"{number:,} {outcome}" for outcome, number in others.items() if number]
     if not (hour.succeeded or named):
         return "no task has ended in the last hour"
     return ", ".join([f"{counted(hour.succeeded, 'task')} succeeded in the last hour", *named])
+
+
+def _held_by_killed_workers(stranded: Sequence[Stranded]) -> str:
+    latest = max((one["returns_in"] for one in stranded if one["returns_in"] is not None), default=None)
+    return f"{sum(one['tasks'] for one in stranded):,} left by a killed worker (back {return_time(latest)})"
 
 
 def _overdue(flow: Flow, work: Work) -> int:
     """How many tasks run far beyond their recorded time, or without one beyond the longest task."""
     running = [run for run in work.unfinished.running if not flow.stack.alerts.ignores(run.task)]
     totals = work.totals if running else ()
-    limits = {total.task: total.overdue_after for total in totals if total.overdue_after < math.inf}
+    limits = {total.task: limit for total in totals if (limit := overdue_after(total)) < math.inf}
     longest = flow.stack.app.longest_task or math.inf
     return sum(flow.evidence.time - run.start > limits.get(run.task, longest) for run in running)
 
@@ -138,6 +152,7 @@ def _longest_wait(flows: Sequence[Flow]) -> str:
     if down := [queue.name for flow in flows for queue in flow.task_queues if queue.down_on]:
         return f"an unknown number of tasks wait in {some_names(down, 3)}"
     ages = [age.seconds for flow in flows for age in flow.ages.values()]
+    ages += [one["seconds"] for flow in flows for one in flow.record["stranded"]]
     if any(ages):
         return f"longest wait {brief(max(ages))}"
     if ages:

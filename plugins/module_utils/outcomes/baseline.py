@@ -10,13 +10,13 @@ from statistics import median
 
 from .compare import LEAST_RISE, LEAST_SHARE, SHARE_OF_NEW
 from .counts import Counts
+from .overdue import SHARE_OF_RUNS, overdue_after
 from .record import Total
 from .record_format import BOUNDS, FIRST, LATEST
 from .sequential import Share, chance
 from .workers import SUCCEEDED, Runs
 
-# A run is overdue after these seconds, and after so many times the usual run time.
-LEAST_OVERDUE, TIMES_OVERDUE = 15.0, 20
+LEAST_OVERDUE, TIMES_OVERDUE = SHARE_OF_RUNS
 # Below this chance the old workers' latest runs show an outage.
 OUTAGE = 0.002
 # Seconds for which what old workers have met says something about the present.
@@ -78,8 +78,7 @@ class Baseline:
 
     @cached_property
     def _usual_limit(self) -> float:
-        first = median(runs.first_longest for runs in self.young) if self.young else 0
-        return max(LEAST_OVERDUE, TIMES_OVERDUE * (self.usual.mean_run or 0), 3 * first)
+        return overdue_after(self.total, self.young, beside=self.usual)
 
     def overdue(self, runs: Runs) -> tuple[Share, Share]:
         """The task's share of overdue (far too long) runs in the past and in the new `runs`, as a pair of

@@ -11,7 +11,7 @@ from .record_format import EXPIRED, ON_PURPOSE
 
 @dataclass(frozen=True)
 class Counts:
-    """The fates of messages, and how long their tasks waited and ran.
+    """The outcomes of messages, and how long their tasks waited and ran.
 
     A retry is neither a success nor a failure: the task has not ended.
     """
@@ -31,6 +31,8 @@ class Counts:
     """The discarded messages, by the reason."""
     expected: int = 0
     """How many of the failures have an exception that the task lists in `throws`."""
+    shifted: int = 0
+    """What must be added to `succeeded` to count the successes by their start, and not by their end."""
 
     @property
     def discarded(self) -> int:
@@ -85,6 +87,7 @@ class Counts:
             self.ran + other.ran,
             dict(Counter(self.reasons) + Counter(other.reasons)) if other.reasons else self.reasons,
             self.expected + other.expected,
+            self.shifted + other.shifted,
         )
 
     def __sub__(self, earlier: Counts) -> Counts:
@@ -99,6 +102,7 @@ class Counts:
             max(0.0, self.ran - earlier.ran),
             dict(Counter(self.reasons) - Counter(earlier.reasons)),
             max(0, self.expected - earlier.expected),
+            self.shifted - earlier.shifted,
         )
 
 

@@ -1,15 +1,16 @@
-"""Decides whether the runs on some workers prove their code, refute it, or do neither."""
+"""Decides whether the runs on some workers show that their code works, that it hangs, or neither."""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
 from ..durations import age, brief
 from ..phrases import some_names
+from .overdue import overdue_after
 from .record import Total
-from .workers import Runs
+from .workers import Runs, Worker, runs_of
 
 PROVEN, REFUTED, NOT_PROVEN = "proven", "refuted", "not proven"
 # A task that is overdue only after more seconds than these is known to be long, and nobody waits for it.
@@ -29,16 +30,19 @@ class Proof:
 
 
 def judge(
-    tasks: Mapping[str, Runs], totals: Mapping[str, Total], excused: Collection[str] = ()
+    tasks: Mapping[str, Runs],
+    totals: Mapping[str, Total],
+    excused: Collection[str] = (),
+    old: Sequence[Worker] = (),
 ) -> Proof | None:
     """Judge the runs by task name; None if there are none. Only a success proves anything.
 
-    `totals` have the recorded times. The `excused` tasks refute nothing, however long they run.
+    `totals` and the `old` workers have the recorded times. The `excused` tasks may run for any time.
     """
     if any(runs.succeeded for runs in tasks.values()):
         return Proof(PROVEN)
     limits = {
-        task: totals[task].overdue_after if task in totals and task not in excused else math.inf
+        task: math.inf if task in excused else overdue_after(totals.get(task), runs_of(task, old))
         for task, runs in sorted(tasks.items())
         if runs.running
     }
@@ -47,13 +51,15 @@ def judge(
             usual, begun = brief(totals[task].counts.mean_run or 0), tasks[task].begun
             hanging = f"`{task}` did not end within {age(limit)} in {late:,} of {begun:,} runs"
             return Proof(REFUTED, f"{hanging} (before: {usual} a run), and none has succeeded")
-    fates = {
+    outcomes = {
         "failed": [task for task, runs in tasks.items() if runs.failed],
         "asked for a retry": [task for task, runs in tasks.items() if runs.retried],
         "expired": [task for task, runs in tasks.items() if runs.expired],
         "did not end yet": list(limits),
     }
-    seen = ", ".join(f"{some_names(sorted(names), 2)} {fate}" for fate, names in fates.items() if names)
+    seen = ", ".join(
+        f"{some_names(sorted(names), 2)} {outcome}" for outcome, names in outcomes.items() if names
+    )
     # A task whose runs end without a success does not hang.
     is_open = any(limit <= LONGEST_WAIT and not tasks[task].ended for task, limit in limits.items())
     return Proof(NOT_PROVEN, seen, is_open) if seen else None

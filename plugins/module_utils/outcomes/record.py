@@ -1,13 +1,12 @@
 """Reads what workers have written about their tasks to the application's database in Redis.
 
-rabbitry_record.py of the role celery_app is the writer, and docs/reference/task-outcomes.md has the format.
+rabbitry_record.py of the role celery_app is the writer, and docs/contributing/outcomes.md has the format.
 What does not fit the format is left out. Times are seconds since 1970.
 """
 
 from __future__ import annotations
 
 import json
-import math
 import typing
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
@@ -19,9 +18,20 @@ from ..from_json import build
 from ..redis.client import Reply
 from ..redis.keys import OUTCOMES
 from .counts import Bucket, Counts, Row
+from .record_format import (
+    BEGAN_EARLIER,
+    ENDED_LATER,
+    ENTRIES,
+    FAILED_ENTRIES,
+    IN_A_ROW,
+    LAST_OTHER,
+    MICROSECONDS,
+    RETRYING_SINCE,
+    TOTAL,
+    WARM_UP,
+)
 from .record_format import BOUNDS as BOUNDS
 from .record_format import DAY as DAY
-from .record_format import ENTRIES, FAILED_ENTRIES, IN_A_ROW, MICROSECONDS, TOTAL
 from .record_format import FAILURES as FAILURES
 from .record_format import HOUR as HOUR
 from .record_format import KEPT as KEPT
@@ -29,8 +39,6 @@ from .record_format import MINUTE as MINUTE
 from .record_format import RETRIES as RETRIES
 
 Kind = typing.TypeVar("Kind")
-# The share of a task's runs that end within its recorded time.
-USUAL_RUNS = 0.99
 
 
 class Reader(typing.Protocol):
@@ -55,14 +63,11 @@ class Total:
     last: int = 0
     """When a run has last ended."""
     in_a_row: int = 0
-    """Its successes since its last bad end."""
-
-    @property
-    def overdue_after(self) -> float:
-        """The seconds from which a run is far beyond the task's recorded time; infinite without one."""
-        within = zip(BOUNDS, self.runs_within, strict=True)
-        usual = next((bound for bound, runs in within if runs >= USUAL_RUNS * self.counts.runs), math.inf)
-        return max(MINUTE, 2 * usual, 5 * (self.counts.mean_run or 0)) if self.counts.succeeded else math.inf
+    """How many successes began after its last failure. Workers of Rabbitry 1.5.0 count those that ended."""
+    warm_up: float = 0.0
+    """The seconds of its slowest success among the first runs of a new worker."""
+    retrying_since: float | None = None
+    """Since when each run was retried after an exception; 0 if the last one was not, None if unknown."""
 
 
 @dataclass(frozen=True)
@@ -170,6 +175,17 @@ def totals(redis: Reader) -> tuple[Total, ...]:
     def within(measures: Mapping[str, int], name: str) -> tuple[int, ...]:
         return tuple(accumulate(measures.get(f"{name}<={bound:g}", 0) for bound in BOUNDS))
 
+    def warm_up(measures: Mapping[str, int]) -> float:
+        if WARM_UP in measures:
+            return measures[WARM_UP] / MICROSECONDS
+        # Workers of Rabbitry 1.5.0 do not say which runs came first, so the longest one may have.
+        pairs = zip(BOUNDS, within(measures, "runs"), strict=True)
+        return max((bound for bound, runs in pairs if runs < measures.get("runs", 0)), default=0.0)
+
+    def retrying_since(measures: Mapping[str, int]) -> float | None:
+        since, other = measures.get(RETRYING_SINCE, 0), measures.get(LAST_OTHER, 0)
+        return since / MICROSECONDS if since > other else 0.0 if other else None
+
     return tuple(
         Total(
             task,
@@ -178,6 +194,8 @@ def totals(redis: Reader) -> tuple[Total, ...]:
             within(numbers, "runs"),
             numbers.get("last", 0),
             numbers.get(IN_A_ROW, 0),
+            warm_up(numbers),
+            retrying_since(numbers),
         )
         for (task,), numbers in _measures(redis.pairs("HGETALL", OUTCOMES + TOTAL), 1)
     )
@@ -217,8 +235,8 @@ def _measures(stored: Mapping[str, str], width: int) -> list[tuple[tuple[str, ..
 
 
 def _counts(measures: Mapping[str, int]) -> Counts:
-    def by_cause(fate: str) -> dict[str, int]:
-        return {name.removeprefix(fate): n for name, n in measures.items() if name.startswith(fate)}
+    def by_cause(outcome: str) -> dict[str, int]:
+        return {name.removeprefix(outcome): n for name, n in measures.items() if name.startswith(outcome)}
 
     return Counts(
         measures.get("succeeded", 0),
@@ -230,6 +248,7 @@ def _counts(measures: Mapping[str, int]) -> Counts:
         measures.get("ran", 0) / MICROSECONDS,
         by_cause("discarded:"),
         measures.get("expected", 0),
+        measures.get(ENDED_LATER, 0) - measures.get(BEGAN_EARLIER, 0),
     )
 
 

@@ -1,4 +1,4 @@
-"""The names and numbers of docs/reference/task-outcomes.md that the record's writer and its reader both need.
+"""The names and numbers of docs/contributing/outcomes.md that the record's writer and its reader both need.
 
 Applications import this file as `rabbitry_record_format`, so it imports nothing of ours.
 """
@@ -50,8 +50,15 @@ ON_PURPOSE = (WAS_REVOKED, DUPLICATE)
 NO_TASK = "(no task)"
 # The key in a worker's answer to `inspect stats` with the names of the tasks that it has refused.
 REFUSED = "rabbitry_refused"
-# The counter in `total` of a task's successes since its last bad end.
+# The counter in `total` of the successes that began after a task's last failure.
 IN_A_ROW = "succeeded in a row"
+# Times in `total`: of a task's last failure, of its last outcome that was not a retry after an exception, and
+# of the first such retry after that.
+LAST_FAILURE, LAST_OTHER, RETRYING_SINCE = "last failure", "last other outcome", "retrying since"
+# The time in `total` of the slowest success among a task's first runs in the latest worker that had one.
+WARM_UP = "warm-up"
+# The counters of a success that spans two minutes: one for the minute of its start, one for that of its end.
+ENDED_LATER, BEGAN_EARLIER = "ended later", "began earlier"
 # The beginning of the key of a task's result, if the application keeps its results in the same database.
 RESULT = "celery-task-meta-"
 

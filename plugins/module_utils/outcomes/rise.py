@@ -24,6 +24,8 @@ TRIED = 3
 class Runs:
     succeeded: int = 0
     failed: int = 0
+    shifted: int = 0
+    """See `Counts.shifted`."""
 
     @property
     def ended(self) -> int:
@@ -35,10 +37,14 @@ class Runs:
         return self.failed / self.ended if self.ended else 0.0
 
     def __add__(self, other: Runs) -> Runs:
-        return Runs(self.succeeded + other.succeeded, self.failed + other.failed)
+        return Runs(
+            self.succeeded + other.succeeded, self.failed + other.failed, self.shifted + other.shifted
+        )
 
     def __sub__(self, other: Runs) -> Runs:
-        return Runs(self.succeeded - other.succeeded, self.failed - other.failed)
+        return Runs(
+            self.succeeded - other.succeeded, self.failed - other.failed, self.shifted - other.shifted
+        )
 
 
 @dataclass(frozen=True)
@@ -53,7 +59,7 @@ class Rise:
 
 
 def mostly_failing(periods: Sequence[Period], in_use: Collection[str], in_a_row: int = 0) -> Rise | None:
-    """Find the earliest time since which at least three, and half or more, of a task's messages ended badly.
+    """Find the earliest time since which at least three, and half or more, of a task's messages failed.
 
     The arguments are those of `rise`. Expiries count only since the task has ceased to run.
     """
@@ -99,7 +105,9 @@ def _by_start(periods: Sequence[Period], in_use: Collection[str]) -> tuple[list[
     """The starts of the periods, with the runs under all releases and under those `in_use` for each."""
     starts, every, present = [], [], []
     for start, grouped in groupby(periods, lambda period: period.start):
-        pairs = [(period.release, Runs(period.succeeded, period.failed)) for period in grouped]
+        pairs = [
+            (period.release, Runs(period.succeeded, period.failed, period.shifted)) for period in grouped
+        ]
         starts.append(start)
         every.append(sum((runs for _, runs in pairs), Runs()))
         present.append(sum((runs for name, runs in pairs if name in in_use or not (in_use and name)), Runs()))
@@ -116,9 +124,11 @@ def _has_recovered(runs: Runs, tails: Sequence[Runs], in_a_row: int) -> bool:
     in_a_row = min(in_a_row, runs.succeeded)
     if in_a_row >= LEAST_IN_A_ROW and (1 - (runs - Runs(in_a_row)).share) ** in_a_row < LUCK:
         return True
+    # Failures are fast and work is slow, so the successes that end last may be of the batch that has failed.
+    begun = (Runs(max(0, tail.succeeded + min(0, tail.shifted)), tail.failed) for tail in tails)
     return any(
         latest.share < (runs - latest).share / 2 and _difference(runs - latest, latest) > RECOVERY
-        for latest in tails
+        for latest in begun
     )
 
 

@@ -16,7 +16,7 @@ from .workers import FAILED, Worker
 REREAD = 600.0
 # The latest minutes, in which `recent_wait` is measured.
 RECENT = 2 * MINUTE
-# Seconds after a bad end before which successes may be of the same batch, or of other workers.
+# Seconds after a failure before which successes may be of the same batch, or of other workers.
 SAME_BATCH = 5.0
 
 
@@ -32,6 +32,17 @@ class Period:
     succeeded: int
     failed: int
     expired: int = 0
+    shifted: int = 0
+    """See `Counts.shifted`."""
+
+
+@dataclass(frozen=True)
+class Retrying:
+    """Each run of a task from `since` until `last` was retried after an exception, the `latest` with this."""
+
+    since: float
+    last: float
+    latest: Failure | None
 
 
 @dataclass(frozen=True)
@@ -45,19 +56,20 @@ class OnWorker:
 
 @dataclass(frozen=True)
 class TaskSummary:
-    """The statistics of a task that ran within the last hour, or last ended badly within a day."""
+    """The statistics of a task that ran within the last hour, or whose last message failed within a day."""
 
     task: str
     hour: Counts
     recent_wait: float | None = None
     """The mean seconds that its runs of the last minutes have waited."""
     failure: Failure | None = None
-    """Its latest bad end. This and `periods` are only there if it has had one within a day."""
+    """Its latest failure or discard. This and `periods` are only there if it has had one within a day."""
     periods: tuple[Period, ...] = ()
     """Its whole record, oldest first."""
     workers: tuple[OnWorker, ...] = ()
     in_a_row: int = 0
-    """Its successes since `failure`."""
+    """How many successes began after `failure`."""
+    retrying: Retrying | None = None
 
 
 class Reader:
@@ -92,11 +104,12 @@ def summaries(
     failures: Sequence[Failure],
     now: float,
     workers: Iterable[Worker] = (),
-    totals: Iterable[Total] = (),
+    totals: Sequence[Total] = (),
+    retries: Sequence[Failure] = (),
 ) -> list[TaskSummary]:
-    """Summarise the tasks of the last hour, and those whose last messages ended badly, sorted by name.
+    """Summarise the tasks of the last hour, and those whose last messages failed, sorted by name.
 
-    `levels` are the counts per minute, per hour and per day, and `failures` are newest first.
+    `levels` are the counts per minute, per hour and per day, and `failures` and `retries` are newest first.
     """
     hour, recent = by_task(rows_of(levels[0])), by_task(rows_of(levels[0], now - RECENT))
     periods: defaultdict[str, list[Period]] = defaultdict(list)
@@ -111,6 +124,7 @@ def summaries(
         if total.task in latest and total.last >= latest[total.task].time + SAME_BATCH
     }
     on_workers = _on_workers(failing, workers, now)
+    retrying = only_retrying(levels[0], totals, retries)
     return [
         TaskSummary(
             task,
@@ -120,9 +134,29 @@ def summaries(
             tuple(periods[task]),
             tuple(on_workers.get(task, ())),
             in_a_row.get(task, 0),
+            retrying.get(task),
         )
         for task, counts in sorted((earlier | hour).items())
     ]
+
+
+def only_retrying(
+    minutes: Sequence[Bucket], totals: Iterable[Total], retries: Sequence[Failure]
+) -> dict[str, Retrying]:
+    """Find the tasks whose latest runs, of the last hour's `minutes`, were all retried after exceptions."""
+    hour, found = by_task(rows_of(minutes)), {}
+    latest = {one.task: one for one in reversed(retries) if not one.is_expected}
+    for total in (one for one in totals if hour.get(one.task, Counts()).retried):
+        since, retry = total.retrying_since, latest.get(total.task)
+        if since is None and retry and retry.time >= minutes[0].start and not hour[total.task].ended:
+            # Workers of Rabbitry 1.5.0 tell only the minute, so its end is the earliest sure moment.
+            first = next(one for one in minutes if any(row.task == total.task for row in one.rows))
+            since = min(first.start + first.seconds, retry.time)
+        # Beside newer workers, their successes show only in the counts.
+        if since and not any(row.task == total.task and row.counts.ended for row in rows_of(minutes, since)):
+            last = total.last if total.retrying_since or not retry else retry.time
+            found[total.task] = Retrying(float(since), float(max(since, last)), retry)
+    return found
 
 
 def _on_workers(tasks: set[str], workers: Iterable[Worker], now: float) -> dict[str, list[OnWorker]]:
@@ -148,13 +182,15 @@ def _periods(
     for shorter, buckets, end in zip([(), *levels], levels, ends, strict=False):
         for bucket in (one for one in buckets if one.start < end):
             within = rows_of(shorter, bucket.start, bucket.start + bucket.seconds)
-            sums: defaultdict[tuple[str, str], list[int]] = defaultdict(lambda: [0, 0, 0])
+            sums: defaultdict[tuple[str, str], list[int]] = defaultdict(lambda: [0, 0, 0, 0])
             for sign, rows in ((1, bucket.rows), (-1, within)):
                 for row in (one for one in rows if one.task in wanted):
                     counts, numbers = row.counts, sums[row.task, row.release]
                     numbers[0] += sign * (counts.succeeded + counts.expected)
                     numbers[1] += sign * (counts.bad - counts.expired)
                     numbers[2] += sign * counts.expired
-            for (task, release), numbers in sums.items():
-                if max(numbers) > 0:
-                    yield task, Period(bucket.start, release, *(max(0, number) for number in numbers))
+                    numbers[3] += sign * counts.shifted
+            for (task, release), (*ends, shifted) in sums.items():
+                if max(ends) > 0 or shifted > 0:
+                    succeeded, failed, expired = (max(0, number) for number in ends)
+                    yield task, Period(bucket.start, release, succeeded, failed, expired, shifted)

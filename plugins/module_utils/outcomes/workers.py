@@ -104,6 +104,10 @@ class Worker:
     reserved: int = 0
     """How many due tasks wait in it."""
     backlog: Backlog | None = None
+    visibility_timeout: float = 0.0
+    """Seconds after which it returns a killed worker's tasks to their queue in Redis; 0 if unknown."""
+    is_stopping: bool | None = None
+    """Whether it shuts down, so that its `backlog` is out of date; None for a worker of Rabbitry 1.5.0."""
 
     @property
     def own_tasks(self) -> dict[str, Runs]:
@@ -177,7 +181,13 @@ def _parsed(records: Iterable[tuple[str, str]], *, only_last: bool = False) -> I
             queues = tuple(map(str, document["queues"])) if "queues" in document else None
             sizes = int(document.get("processes", 0)), int(document.get("reserved", 0))
             has_stopped, backlog = bool(document["stopped"]), document.get("backlog")
-            yield Worker(name, *times, has_stopped, tasks, queues, *sizes, backlog)
+            timeout, is_stopping = float(document.get("visibility_timeout", 0)), document.get("stopping")
+            yield Worker(name, *times, has_stopped, tasks, queues, *sizes, backlog, timeout, is_stopping)
+
+
+def runs_of(task: str, workers: Iterable[Worker]) -> list[Runs]:
+    """The runs of a task on each of these workers that has had it."""
+    return [worker.tasks[task] for worker in workers if task in worker.tasks]
 
 
 def together(workers: Iterable[Mapping[str, Runs]]) -> dict[str, Runs]:

@@ -6,7 +6,7 @@ import zlib
 PREFIX = "rabbitry:"
 # Beat's schedule, and its last ticks.
 SCHEDULE, TICKS = "rabbitry:schedule", "rabbitry:ticks"
-# The beginning of the keys in docs/reference/task-outcomes.md.
+# The beginning of the keys in docs/contributing/outcomes.md.
 OUTCOMES = "rabbitry:outcomes:"
 # `call`, each followed by an identifier: a task's record, the right to answer a request, and the answer.
 CALL, TICKET, ANSWER = "rabbitry:call:", "rabbitry:ticket:", "rabbitry:answer:"

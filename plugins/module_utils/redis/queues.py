@@ -5,8 +5,9 @@ from __future__ import annotations
 import json
 import time
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from datetime import datetime
-from typing import Any
+from typing import Any, NamedTuple
 
 from ..broker_figures import BrokerFigures, ConsumerFigures, QueueFigures
 from ..model_settings import Client
@@ -20,6 +21,23 @@ MOST_READ = 5000
 SEARCH = 1.0
 # Seconds after which a connection that waits on a list is a worker's, and not one that waits for a reply.
 SETTLED = 5
+# Seconds between two searches of a worker for messages whose visibility timeout has passed.
+RETURNING = 100.0
+
+
+class Taken(NamedTuple):
+    """A message that a worker took at `time`, and has not acknowledged; `eta` is 0 without a countdown."""
+
+    tag: str
+    id: str
+    task: str
+    queue: str
+    time: float
+    eta: float
+
+    @property
+    def due(self) -> float:
+        return max(self.time, self.eta)
 
 
 def count_tasks_and_consumers(redis: Session, apps: Iterable[Mapping[str, Any]]) -> BrokerFigures:
@@ -171,6 +189,27 @@ def unacknowledged(redis: Session, key: str) -> tuple[dict[str, int], int]:
             routing_key = json.loads(str(text))[2]
             held[routing_key] = held.get(routing_key, 0) + 1
     return held, delayed
+
+
+def taken(redis: Session, keys: Client) -> list[Taken]:
+    """Read the oldest unacknowledged messages in the selected database, except those of `end_timeout`."""
+    times = redis.pairs("ZRANGE", keys.held_since, "0", str(MOST_READ), "WITHSCORES")
+    texts = redis.call("HMGET", keys.held, *times) if times else []
+    found = []
+    for (tag, moment), text in zip(times.items(), texts if isinstance(texts, list) else [], strict=False):
+        with suppress(ValueError, LookupError, TypeError, AttributeError):
+            message, _, queue = json.loads(str(text))
+            identifier, task = (str(message["headers"].get(name, "")) for name in ("id", "task"))
+            found.append(Taken(tag, identifier, task, str(queue), float(moment), eta(text)))
+    return [one for one in found if one.time]
+
+
+def end_timeout(redis: Session, keys: Client, messages: Iterable[Taken]) -> None:
+    """End the visibility timeout of these messages, so that a worker returns them within RETURNING seconds.
+
+    Only the workers know the exchanges by which a message finds its queue.
+    """
+    redis.call("ZADD", keys.held_since, "XX", *(word for one in messages for word in ("0", one.tag)))
 
 
 def eta(text: object) -> float:

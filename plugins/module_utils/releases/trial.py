@@ -84,6 +84,7 @@ class Trial:
         self.earlier: list[Row] = []
         self.usual: dict[str, Counts] = {}
         self.totals: dict[str, record.Total] = {}
+        self._old_workers: list[Worker] = []
         self.rates: dict[str, float] = {}
         self.began = 0.0
         self._temporary: tuple[Service, Verdict, float] | None = None
@@ -167,7 +168,7 @@ class Trial:
         self, service: Service, tasks: Mapping[str, Runs], excused: Collection[str], waited: float
     ) -> bool:
         """Whether a first success is worth further waiting; raises TasksFail if the `tasks` hang."""
-        found = proof.judge(tasks, self.totals, excused)
+        found = proof.judge(tasks, self.totals, excused, self._old_workers)
         if found and found.result == proof.REFUTED:
             message = f"{found.reason} {_where(service)}"
             raise TasksFail(message, ServiceFault(message, HINT_OVERDUE, (), service=service.name))
@@ -179,13 +180,13 @@ class Trial:
             _counts_of_release(self.old, _own_rows(minutes, time.time() - seconds))
             for seconds in (120, record.HOUR)
         ]
-        old = self._workers(self.old)
+        old = self._old_workers = self._workers(self.old)
         return {
             task: Baseline(
                 usual,
                 [period.get(task, Counts()) for period in lately],
                 self.totals.get(task),
-                [worker.tasks[task] for worker in old if task in worker.tasks],
+                workers.runs_of(task, old),
             )
             for task, usual in self.usual.items()
         }

@@ -19,7 +19,7 @@ from rabbitry.errors import StackError, listed
 from rabbitry.messages import failed, redis_session
 from rabbitry.messages.access import open_clients, progress_line
 from rabbitry.messages.dead_letters import Refused
-from rabbitry.messages.failed import Group
+from rabbitry.messages.failed import Group, Retried
 from rabbitry.stack.environment import Environment
 
 COMMAND = "./inv tasks --failed"
@@ -44,6 +44,7 @@ def show(environment: Environment, wanted: Sequence[str], *, app: str = "", as_j
             "./inv dev   # its log has them",
         )
     groups: list[Group] = []
+    retrying: list[Retried] = []
     lost: list[tuple[str, Begun]] = []
     repeated: list[tuple[str, Begun]] = []
     with open_clients(environment, stack, app) as applications:
@@ -54,6 +55,7 @@ def show(environment: Environment, wanted: Sequence[str], *, app: str = "", as_j
             with redis_session.opened(clients) as redis:
                 name, begun = clients.stack.app.name, unfinished.read(redis, now)
                 groups += failed.groups(redis, name, wanted, now)
+                retrying += failed.only_retried(redis, name, wanted, now)
             lost += [(name, run) for run in failed.chosen_runs(begun.lost, wanted)]
             repeated += [(name, run) for run in failed.chosen_runs(begun.repeated, wanted)]
     groups.sort(key=lambda group: (-(group.latest.time if group.latest else 0), -group.failed, group.task))
@@ -62,17 +64,22 @@ def show(environment: Environment, wanted: Sequence[str], *, app: str = "", as_j
             failures=[asdict(group) for group in groups],
             lost=[{"app": name, **asdict(run)} for name, run in lost],
             repeated=[{"app": name, **asdict(run)} for name, run in repeated],
+            retrying=[asdict(one) for one in retrying],
             days=DAYS,
         )
         return 0
     if lost or repeated:
         _print_unfinished([*lost, *repeated], now, several=len(applications) > 1)
-    if groups:
+    if retrying:
         if lost or repeated:
+            report.line("")
+        _print_retrying(retrying, now, several=len(applications) > 1)
+    if groups:
+        if lost or repeated or retrying:
             report.line("")
         _print(groups, now, several=len(applications) > 1)
         _note_next_steps(groups, _command(wanted, app), has_dead_letters=stack.has_amqp)
-    elif not (lost or repeated):
+    elif not (lost or repeated or retrying):
         which = f" `{' '.join(wanted)}`" if wanted else ""
         report.line(f"no failure of a task{which} was recorded in the last {DAYS} days")
     return 0
@@ -82,7 +89,7 @@ def _print_unfinished(runs: Sequence[tuple[str, Begun]], now: float, *, several:
     """Print the latest of the tasks that were lost, or have begun again and again."""
     first, latest = 0 if several else 1, sorted(runs, key=lambda pair: -pair[1].time)[:MOST_LINES]
     rows = [
-        (app, run.task, run.id, run.worker, f"{age(max(0, now - run.start))} ago", _fate(run))[first:]
+        (app, run.task, run.id, run.worker, f"{age(max(0, now - run.start))} ago", _outcome(run))[first:]
         for app, run in latest
     ]
     report.table(rows, ("application", "task", "id", "worker", "began", "then")[first:])
@@ -90,14 +97,24 @@ def _print_unfinished(runs: Sequence[tuple[str, Begun]], now: float, *, several:
         report.note(f"not listed: {len(runs) - MOST_LINES:,} earlier ones; {COMMAND} --json has all")
 
 
-def _fate(run: Begun) -> str:
+def _print_retrying(tasks: Sequence[Retried], now: float, *, several: bool) -> None:
+    first = 0 if several else 1
+    rows = [
+        (one.app, one.task, one.latest.exception if one.latest else "-", age(now - one.since))[first:]
+        for one in tasks
+    ]
+    report.table(rows, ("application", "task", "exception", "only retried for")[first:])
+    _print_tracebacks(tasks)
+
+
+def _outcome(run: Begun) -> str:
     if not run.why:
-        fate = f"repeats: it began at least {run.starts:,} times"
+        outcome = f"repeats: it began at least {run.starts:,} times"
     elif run.starts:
-        fate = f"began again, after {run.why}"
+        outcome = f"began again, after {run.why}"
     else:
-        fate = f"lost: {run.why}" + ("; the broker delivers it again" if run.comes_again else "")
-    return fate + ("; revoked" if run.is_revoked else "")
+        outcome = f"lost: {run.why}" + ("; the broker delivers it again" if run.comes_again else "")
+    return outcome + ("; revoked" if run.is_revoked else "")
 
 
 def _print(groups: Sequence[Group], now: float, *, several: bool) -> None:
@@ -111,6 +128,10 @@ def _print(groups: Sequence[Group], now: float, *, several: bool) -> None:
         for group in groups
     ]
     report.table(rows, ("application", "task", "exception", f"in {DAYS} days", "latest", "kept")[columns])
+    _print_tracebacks(groups)
+
+
+def _print_tracebacks(groups: Sequence[Group | Retried]) -> None:
     for group in groups[:TRACEBACKS]:
         if latest := group.latest:
             release = latest.release and f", release {latest.release}"

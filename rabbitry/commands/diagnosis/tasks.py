@@ -17,7 +17,16 @@ from rabbitry import report
 from rabbitry.ansible.current_model import current
 from rabbitry.commands.diagnosis import failed_tasks
 from rabbitry.errors import Fault, StackError
-from rabbitry.messages import called, redis_session, results, revocations, waiting, waiting_in_redis, workers
+from rabbitry.messages import (
+    called,
+    redis_session,
+    results,
+    revocations,
+    stranded,
+    waiting,
+    waiting_in_redis,
+    workers,
+)
 from rabbitry.messages.access import open_clients, progress_line
 from rabbitry.messages.dead_letters import (
     DeadLetter,
@@ -65,6 +74,7 @@ def tasks(
     --revoke: make workers discard the tasks with these IDs instead of running them
     --terminate: with --revoke, also stop tasks that are running
     --again: resend these tasks, if their arguments are still stored in a dead letter or a result.
+      With Redis as the broker, also the tasks that a killed worker has left, by ID or by queue.
       With --failed, resend the failed tasks that were saved during a deployment or because
       of `stack_keep_failed_arguments`
     --empty: delete the messages of this queue, after confirmation
@@ -208,8 +218,8 @@ def revoke_tasks(
 ) -> int:
     """Let the workers throw tasks away that have not begun; `terminate` also ends running ones.
 
-    Redis keeps the IDs for workers that start later. StackError for a task's name, for a task that has ended,
-    and when no worker answers that would have to.
+    Redis keeps the IDs for workers that start later. StackError for a task's name, for a task that has ended
+    and is not listed as lost, and when no worker answers that would have to.
     """
     stack = current(environment)
     with open_clients(environment, stack, app) as applications:
@@ -243,6 +253,9 @@ def send_again(environment: Environment, ids: Sequence[str], *, app: str = "") -
         places = [
             held.enter_context(open_dead_letters(clients)) for clients in with_dead_letter_queue(applications)
         ]
+        left = [(clients, found) for clients in applications if (found := stranded.chosen(clients, ids))]
+        names = {name for _, found in left for one in found for name in (one.id, one.queue)}
+        ids = [word for word in ids if word not in names]
         letters = _dead_letters(places, ids)
         ended = {
             identifier: (clients, record)
@@ -265,6 +278,11 @@ def send_again(environment: Environment, ids: Sequence[str], *, app: str = "") -
         for clients in applications:
             # During an alarm the broker takes messages, but does not confirm them.
             clients.check_alarms()
+        for clients, found in left:
+            stranded.give_back(clients, found)
+            report.line(
+                f"a worker will put {counted(len(found), 'task')} back in the queue within two minutes"
+            )
         refused = []
         for identifier in dict.fromkeys(ids):
             if identifier in kept:

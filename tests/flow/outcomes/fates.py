@@ -73,6 +73,7 @@ RUN = {
     "gives_up": ("retried MaxRetriesExceededError", lambda task: task.retry(countdown=0), {"max_retries": 1}),
     "rejects": ("Reject", lambda _: throw(Reject()), LATE),
     "requeues": ("retried succeeded", lambda task: is_first(task) and throw(Reject(requeue=True)), LATE),
+    "requeues_too_late": ("Reject", lambda _: throw(Reject(requeue=True)), {"acks_late": False}),
     "duplicate": ("retried discarded:Duplicate", succeed_and_requeue, LATE),
     "bad_result": ("EncodeError", lambda _: object(), {}),
     "no_backend": ("OSError", lose_backend, {}),

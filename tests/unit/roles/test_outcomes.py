@@ -18,6 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_for
     ON_PURPOSE,
     UNEXPLAINED,
 )
+from celery.worker.state import active_requests
 
 from rabbitry.messages import failed
 from tests.support.celery_faults.library import LIB
@@ -83,7 +84,7 @@ def test_counts_add_up_over_writes_and_all_keys_expire(worker):
 @pytest.mark.parametrize("expected", [{}, {"expected": "yes"}])
 @pytest.mark.parametrize("exception", ["KeyError", EXPIRED, UNEXPLAINED, *ON_PURPOSE])
 @pytest.mark.parametrize("state", ["SUCCESS", "IGNORED", "RETRY", "FAILURE", "DISCARDED"])
-def test_worker_and_reader_agree_on_what_is_a_bad_end(worker, state, exception, expected):
+def test_worker_and_reader_agree_on_what_is_a_failure(worker, state, exception, expected):
     cause = None if state in ("SUCCESS", "IGNORED") else worker.module.cause_named(exception) | expected
     worker.tally.add("shop.work", "1", 0, state, None, None, cause)
     worker.write()
@@ -124,6 +125,19 @@ def test_each_received_message_is_counted_once(worker, requests, ends, failed, u
     worker.write()
     counts = days(worker).get("shop.work", Counts())
     assert (counts.failed, counts.reasons.get("Unexplained", 0)) == (failed, unexplained)
+
+
+def test_a_message_that_a_lost_connection_has_returned_takes_no_end_from_its_second_delivery(worker):
+    arrivals, second = worker.tally.arrivals, Request(True)
+    arrivals.receive(Request())  # Celery drops this request at once
+    arrivals.receive(second)
+    worker.tally.add("shop.work", "7c1e", 0, "SUCCESS", None, 0.5, None)
+    for has_ended in (False, False, True, True, True):
+        (active_requests.discard if has_ended else active_requests.add)(second)
+        arrivals.next_search = 0
+        worker.tally.count_unreported()
+    worker.write()
+    assert (days(worker)["shop.work"].succeeded, days(worker)["shop.work"].discarded) == (1, 0)
 
 
 def test_what_redis_refuses_is_written_later_and_once(worker):

@@ -21,6 +21,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import (
     workers,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.keys import OUTCOMES
+from celery.exceptions import Reject, Retry
 
 from tests.unit import fake_record
 from tests.unit.roles.test_outcomes import days, request, worker  # noqa: F401
@@ -176,14 +177,14 @@ def test_tasks_cost_no_call_of_redis(one, monkeypatch):
         return execute(self, **options)
 
     monkeypatch.setattr(fake_record.Pipeline, "execute", counted)
-    monkeypatch.setattr(time, "time", lambda: 1.8e9)
+    monkeypatch.setattr(time, "time", lambda: 1.8e9 + 30)
     for number in (1, 5000):
         one.tally.note_running([request(str(running), 1) for running in range(min(number, 100))])
         for identifier in range(number):
             one.tally.add("shop.work", str(identifier), 0, "SUCCESS", 0.2, 0.2, None)
         one.write()
-    # One transaction a write, however many tasks have run.
-    assert sent == [36, 36]
+    # One transaction a write, however many tasks have run. The times of the first need no second write.
+    assert sent == [38, 36]
 
 
 @pytest.fixture
@@ -206,9 +207,9 @@ class Unspeakable(Exception):
         raise RuntimeError
 
 
-def run(signals, state, retval):
+def run(signals, state, retval, **options):
     context = SimpleNamespace(id="1", is_eager=False, retries=0, delivery_info=None, eta=None)
-    task = SimpleNamespace(name="shop.work", request=context, throws=())
+    task = SimpleNamespace(name="shop.work", request=context, **{"throws": (), **options})
     signals.signals.task_prerun.send(sender=type("Task", (), vars(task)), task_id="1")
     signals.end(task, "1", retval, state)
 
@@ -230,6 +231,32 @@ def test_a_failure_is_counted_though_it_cannot_be_described(
     one.write()
     assert days(one)["shop.work"].exceptions == {exception: 1}
     assert [failure.id for failure in record.failures(one.redis)] == ["1"]
+
+
+@pytest.mark.parametrize(("acks_late", "counted"), [(True, (1, 0)), (False, (0, 1))])
+def test_only_a_message_that_is_not_acknowledged_can_be_requeued(one, signals, acks_late, counted):
+    run(signals, "REJECTED", Reject(requeue=True), acks_late=acks_late)
+    one.write()
+    assert (days(one)["shop.work"].retried, days(one)["shop.work"].failed) == counted
+
+
+@pytest.mark.parametrize(
+    ("given", "handled", "throws", "is_after_error"),
+    [
+        pytest.param(OSError(), None, (), True, id="with exc"),
+        pytest.param(None, OSError(), (), True, id="in an except block"),
+        pytest.param(OSError(), None, (OSError,), False, id="an expected error"),
+        pytest.param(None, None, (), False, id="polling"),
+    ],
+)
+def test_a_retry_after_an_exception_is_told_from_polling(
+    one, signals, given, handled, throws, is_after_error
+):
+    retry = Retry(exc=given)
+    retry.__context__ = handled
+    run(signals, "RETRY", retry, throws=throws)
+    one.write()
+    assert bool(record.totals(one.redis)[0].retrying_since) is is_after_error
 
 
 def test_an_error_of_a_receiver_stays_out_of_the_applications_log(signals, caplog, capfd):

@@ -1,12 +1,15 @@
-"""Tasks that mostly end badly, or fail more often than they did."""
+"""Tasks that mostly fail, fail more often than they did, or are only retried."""
 
 from __future__ import annotations
 
 import shlex
 from collections.abc import Sequence
+from dataclasses import replace
 
+from ...durations import age
 from ...model import Stack
 from ...outcomes.compare import CHANCE
+from ...outcomes.record import Failure
 from ...outcomes.record_format import EXPIRED, HOUR, NO_TASK
 from ...outcomes.rise import mostly_failing, rise
 from ...outcomes.sequential import Share, chance
@@ -15,11 +18,11 @@ from ...phrases import some_names
 from .. import work
 from ..evidence import Evidence
 from ..finding import TASK, Finding, subject_of
-from ..limits import MOST_FINDINGS
+from ..limits import AT_ONCE, MOST_FINDINGS
 
 
 def task_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
-    """A task mostly ends badly, or fails clearly more often than before, or than on the other workers."""
+    """A task mostly fails, or fails clearly more often than before, or than on the other workers."""
     if not evidence.judges_record(stack):
         return []
     in_use, least = set(work.releases(stack.app, evidence).values()), stack.alerts.failure_rise_percent / 100
@@ -40,6 +43,20 @@ def task_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
                 (own.bad, _failing(stack, task, f"{runs} ({100 * others.part:.0f} % on other workers)"))
             )
     return [finding for _, finding in sorted(found, key=lambda pair: -pair[0])[:MOST_FINDINGS]]
+
+
+def task_retrying(stack: Stack, evidence: Evidence) -> list[Finding]:
+    """Each run of a task has been retried after an exception for longer than tasks may wait."""
+    found = []
+    for task in work.Work.of(stack.app, evidence).tasks if evidence.judges_record(stack) else ():
+        if not (retrying := task.retrying) or stack.alerts.ignores(task.task):
+            continue
+        seconds, limit, last = evidence.time - retrying.since, stack.alerts.wait_seconds, retrying.latest
+        # One long countdown says nothing of the present. Pauses that double leave a retry in the second half.
+        if seconds > limit and retrying.last - retrying.since >= limit / 2:
+            wrong = f"the task `{task.task}` has only been retried for {age(seconds)}"
+            found.append(replace(_finding(stack, task.task, wrong, last), patience=AT_ONCE))
+    return found[:MOST_FINDINGS]
 
 
 def _is_past_mistake(task: TaskSummary) -> bool:
@@ -69,18 +86,24 @@ def _sum(workers: Sequence[OnWorker]) -> Share:
 
 
 def _failing(stack: Stack, task: TaskSummary, runs: str) -> Finding:
-    """The finding for a task that fails often; `runs` is the text that says in how many runs. The exception's
-    message may have a customer's data, so it is only in the evidence and not in the alert's sentence.
-    """
+    """The finding for a task that fails often; `runs` is the text that says in how many runs."""
     last = task.failure
     is_discarded = last and (last.exception == EXPIRED or last.exception in task.hour.reasons)
     wrong = f"the task `{task.task}` {'was discarded' if is_discarded else 'failed'} in {runs}"
+    return _finding(stack, task.task, wrong, last)
+
+
+def _finding(stack: Stack, task: str, wrong: str, last: Failure | None) -> Finding:
+    """A finding about a task, with its `last` exception.
+
+    The exception's message may have a customer's data, so it is only in the evidence, and not in the alert.
+    """
     if last:
         wrong += f": {last.exception}{f' at {last.place}' if last.place else ''}"
     return Finding(
         wrong,
         (last.summary, last.code) if last else (),
-        subject=subject_of(stack, TASK, task.task),
+        subject=subject_of(stack, TASK, task),
         own=True,
-        command=f"./inv tasks --failed {shlex.quote(task.task)}",
+        command=f"./inv tasks --failed {shlex.quote(task)}",
     )

@@ -13,7 +13,7 @@ from ...phrases import counted
 from ..evidence import Evidence
 from ..facts_section import NO_RUN
 from ..finding import DEFAULT_APP, QUEUE, WORKER, Finding, not_checked, shown_name, subject_of
-from ..flow import Flow, Wait
+from ..flow import Flow, Wait, return_time
 from ..limits import (
     AT_ONCE,
     INTERNAL_QUEUES,
@@ -143,6 +143,23 @@ def tasks_waiting(stack: Stack, evidence: Evidence) -> list[Finding]:
                 )
             )
     return sorted(found, key=lambda finding: finding.blind)[:MOST_FINDINGS]
+
+
+def tasks_stranded(stack: Stack, evidence: Evidence) -> list[Finding]:
+    """Tasks that a killed worker had taken from Redis have waited too long for their return to the queue."""
+    return [
+        Finding(
+            f"a killed or disconnected worker left {counted(one['tasks'], 'task')} of the queue "
+            f"`{one['queue']}` waiting for {age(one['seconds'])}; "
+            f"Redis delivers such tasks again {return_time(one['returns_in'])}",
+            subject=subject_of(stack, QUEUE, one["queue"]),
+            own=True,
+            command="" if stack.has_amqp else f"./inv tasks --again {shlex.quote(one['queue'])}",
+            patience=AT_ONCE,
+        )
+        for one in (Flow(stack, evidence).stranded if evidence.speaks_for(stack) else ())
+        if one["seconds"] >= stack.alerts.wait_seconds
+    ][:MOST_FINDINGS]
 
 
 def outside_worker(stack: Stack, evidence: Evidence) -> list[Finding]:

@@ -84,10 +84,12 @@ class Arrivals:
         self._take_new()
         for identifier, same in list(self.open.items()):
             if same.left:
-                found += [one for one in same.left if not one.is_returned][same.ends :]
+                # A returned message needs no end, so it must not take that of its second delivery.
+                finished = [one for one in same.left if not one.is_returned]
+                found += finished[same.ends :]
                 gone = set(map(id, same.left))
                 same.arrivals = [one for one in same.arrivals if id(one) not in gone]
-                same.ends = max(0, same.ends - len(gone))
+                same.ends = max(0, same.ends - len(finished))
             same.left = [one for one in same.arrivals if one.has_left]
             if not same.arrivals:
                 del self.open[identifier]

@@ -128,7 +128,10 @@ class Collector:
         consumer, runs = self.controller.consumer.task_consumer, self.tally.runs
         queues = list(consumer.queues) if consumer else []
         runs.note_consumer(sorted(queue.name for queue in queues), self.processes(), len(reserved))
-        if state.should_stop is not None or self.stopping.is_set():
+        if consumer:
+            runs.visibility_timeout = float(getattr(consumer.channel, "visibility_timeout", 0))
+        runs.is_stopping = state.should_stop is not None or self.stopping.is_set()
+        if runs.is_stopping:
             return  # its free processes no longer show that the queues are empty
         limited = self.waits.held_back(consumer and consumer.channel)
         waiting = [request for request in {*reserved, *limited} if not request.name.startswith(PROBES)]

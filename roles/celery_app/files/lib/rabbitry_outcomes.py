@@ -133,10 +133,10 @@ def end(sender: Any, task_id: str, retval: Any = None, state: str | None = None,
         if isinstance(retval, sender.throws or ()):
             cause = {**cause, "expected": "yes"}
     elif state == states.RETRY:
-        reason = getattr(retval, "exc", None)
-        cause = cause_of(sender.name, reason) if isinstance(reason, BaseException) else None
+        cause = cause_of_retry(sender, retval, earlier_error)
     elif state == states.REJECTED:
-        state = states.RETRY if getattr(retval, "requeue", False) else states.FAILURE
+        # A message that was acknowledged before its run cannot go back to its queue.
+        state = states.RETRY if getattr(retval, "requeue", False) and sender.acks_late else states.FAILURE
         cause = cause_of(sender.name, retval)
         if state == states.RETRY and is_redelivered(request):
             post_start(sender, states.REJECTED)
@@ -146,7 +146,19 @@ def end(sender: Any, task_id: str, retval: Any = None, state: str | None = None,
             return
         state, cause = states.FAILURE, {**cause_of(sender.name, error), "exception": "TimeLimitExceeded"}
     mark = "" if is_redelivered(request) else message_mark(vars(request))
-    post(sender.name, task_id, request.retries, state, waited, ran, cause, mark)
+    post(sender.name, task_id, request.retries, state, waited, ran, cause, mark, time.time())
+
+
+def cause_of_retry(task: Any, retry: object, earlier_error: BaseException | None) -> dict[str, str] | None:
+    """Describe the exception that `retry()` was given, or in whose handler it was called; None for neither.
+
+    `earlier_error` is one that the worker was handling before the task began.
+    """
+    error = getattr(retry, "exc", None) or getattr(retry, "__context__", None)
+    if not isinstance(error, BaseException) or error is earlier_error:
+        return None
+    cause = cause_of(task.name, error)
+    return {**cause, "expected": "yes"} if isinstance(error, task.throws or ()) else cause
 
 
 def fail(sender: Any, task_id: str, exception: BaseException, **_: object) -> None:

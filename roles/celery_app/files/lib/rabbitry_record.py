@@ -1,6 +1,6 @@
 """Writes a worker's tally to the application's database in Redis, and keeps that record small.
 
-docs/reference/task-outcomes.md has the format, and module_utils/outcomes/record.py reads it. All workers
+docs/contributing/outcomes.md has the format, and module_utils/outcomes/record.py reads it. All workers
 add to the same counters, and each key expires.
 """
 
@@ -16,16 +16,17 @@ from pathlib import Path
 from typing import Any
 
 import rabbitry_keys
+import rabbitry_streaks
 from celery import states
 from rabbitry_record_format import (
     DAY,
     ENTRIES,
     FAILED_ENTRIES,
     FAILURES,
-    IN_A_ROW,
     KEPT,
     LOST,
     MESSAGES,
+    MICROSECONDS,
     MINUTE,
     RELEASES,
     RESULT,
@@ -36,6 +37,7 @@ from rabbitry_record_format import (
     STARTS,
     TOTAL,
     TRIAL,
+    WARM_UP,
     WORKERS,
     has_result,
 )
@@ -71,6 +73,7 @@ def write(client: Any, tally: Tally) -> None:
     grown = {SAMPLES[state] for state, _, _ in tally.samples}
     grown |= {name for name, news in ((ENTRIES, tally.entries), (MESSAGES, tally.messages)) if news}
     grown |= {name for name, news in ((LOST, tally.begun.lost), (STARTS, tally.begun.starts)) if news}
+    rabbitry_streaks.write(client, commands, OUTCOMES + TOTAL, tally.streaks)
     _counts(commands, tally)
     _begun(commands, tally.begun)
     if tally.discarded:
@@ -192,9 +195,8 @@ def _counts(commands: Any, tally: Tally) -> None:
         commands.hincrby(OUTCOMES + TOTAL, field, number)
     for task, moment in tally.last.items():
         commands.hset(OUTCOMES + TOTAL, f"{task}\tlast", int(moment))
-    for task, number in tally.successes.items():
-        store = commands.hset if task in tally.ended_badly else commands.hincrby
-        store(OUTCOMES + TOTAL, f"{task}\t{IN_A_ROW}", number)
+    for task, seconds_run in tally.runs.warm_ups.items():
+        commands.hset(OUTCOMES + TOTAL, f"{task}\t{WARM_UP}", int(seconds_run * MICROSECONDS))
     commands.expire(OUTCOMES + TOTAL, TOTALS_KEPT)
 
 

@@ -23,6 +23,7 @@ class TaskRuns:
     ended: int = 0
     first_failed: int = 0
     first_longest: float = 0.0
+    first_longest_success: float = -1.0
     latest: list[tuple[float, float, str]] = field(default_factory=list)
 
     def trim(self) -> None:
@@ -42,8 +43,12 @@ class WorkerRuns:
         # The queues that it consumes, how many tasks it can run at once, and how many due ones wait in it.
         self.queues: list[str] = []
         self.processes = self.reserved = 0
-        self.has_changed = False
+        self.has_changed = self.is_stopping = False
         self.backlog: dict[str, object] = {}
+        # Seconds after which this worker returns the tasks of a killed one to their queue in Redis.
+        self.visibility_timeout = 0.0
+        # {task: its `first_longest_success`}, if that has grown since the last write.
+        self.warm_ups: dict[str, float] = {}
 
     def note_consumer(self, queues: list[str], processes: int, reserved: int) -> None:
         if (queues, processes, reserved) != (self.queues, self.processes, self.reserved):
@@ -58,6 +63,8 @@ class WorkerRuns:
         if runs.ended <= FIRST:
             runs.first_failed += state == states.FAILURE
             runs.first_longest = max(runs.first_longest, ran)
+            if measure == "succeeded" and ran > runs.first_longest_success:
+                runs.first_longest_success = self.warm_ups[task] = ran
         runs.latest.append((now - ran, ran, measure))
         if len(runs.latest) > 10 * LATEST:
             runs.trim()
@@ -80,7 +87,7 @@ class WorkerRuns:
 
     def as_json(self) -> str:
         """Return the worker's statistics as the JSON text that is stored in Redis;
-        docs/reference/task-outcomes.md explains its keys.
+        docs/contributing/outcomes.md explains its keys.
         """
         now = time.time()
         ages: defaultdict[str, Counter[int]] = defaultdict(Counter)
@@ -102,5 +109,11 @@ class WorkerRuns:
                 "first_longest": round(runs.first_longest, 3),
             }
         consumer = {"queues": self.queues, "processes": self.processes, "reserved": self.reserved}
-        times = {"started": self.started, "time": now, "stopped": self.has_stopped}
-        return json.dumps({**times, **consumer, "backlog": self.backlog, "tasks": tasks})
+        times = {
+            "started": self.started,
+            "time": now,
+            "stopping": self.is_stopping,
+            "stopped": self.has_stopped,
+        }
+        waits = {"backlog": self.backlog, "visibility_timeout": self.visibility_timeout}
+        return json.dumps({**times, **consumer, **waits, "tasks": tasks})

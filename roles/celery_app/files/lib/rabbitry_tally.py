@@ -17,8 +17,10 @@ from kombu.utils import json
 from rabbitry_arrivals import Arrivals
 from rabbitry_masking import mask_exception_text
 from rabbitry_record_format import (
+    BEGAN_EARLIER,
     BOUNDS,
     DUPLICATE,
+    ENDED_LATER,
     EXPIRED,
     MICROSECONDS,
     ON_PURPOSE,
@@ -28,6 +30,7 @@ from rabbitry_record_format import (
     WAS_REVOKED,
 )
 from rabbitry_runs import WorkerRuns
+from rabbitry_streaks import Streak
 from rabbitry_unfinished import Begun, is_redelivered, plain
 
 WAITS, RUNS = ([*(f"{name}<={bound:g}" for bound in BOUNDS), f"{name}>"] for name in ("waits", "runs"))
@@ -150,9 +153,8 @@ class Tally:
         # {start of a minute: {task: {measure: number}}}, and {task: when it has last ended}.
         self.minutes: dict[int, defaultdict[str, Counter[str]]] = {}
         self.last: dict[str, float] = {}
-        # The tasks that have had a bad end, and {task: its successes after the last one}.
-        self.ended_badly: set[str] = set()
-        self.successes: Counter[str] = Counter()
+        self.streaks: defaultdict[str, Streak] = defaultdict(Streak)
+        self.runs.warm_ups.clear()
         # {(state, task, exception): the latest one with a traceback}.
         self.samples: dict[tuple[str, str, str], dict[str, Any]] = {}
         # {entry: its last outcome}, and {entry: (whether it has succeeded, its failures after that)}.
@@ -192,22 +194,22 @@ class Tally:
         ran: float | None,
         cause: dict[str, str] | None,
         mark: str = "",
+        ended: float | None = None,
     ) -> None:
         """Count the end of one message, whose `state` is one of Celery's or DISCARDED.
 
         `waited` and `ran` are its seconds in the queue and at work, and `cause` describes its exception; each
         is None if unknown. STARTED is no end, but the start of a message that the broker has delivered again.
         REJECTED takes such a start back: the task itself has asked for another delivery. These two and the
-        end of a first delivery have the message's `mark`.
+        end of a first delivery have the message's `mark`. `ended` is the time that the task's process noted.
         """
         name = self.names.get(task) or self.new_name(task)
         if state in (states.STARTED, states.REJECTED):
             self.begun.count_start(name, identifier, mark, 1 if state == states.STARTED else -1)
         # Most discarded messages never arrive at the pool, so another message may have had their ID.
         elif self.arrivals.end(str(identifier)) or state == DISCARDED:
-            self.end(
-                task, identifier, retries, DISCARDED if state == states.REVOKED else state, waited, ran, cause
-            )
+            outcome = DISCARDED if state == states.REVOKED else state
+            self.end(task, identifier, retries, outcome, waited, ran, cause, ended)
             if mark:
                 self.begun.note_first(name, identifier, mark, counts=state != states.RETRY)
 
@@ -230,8 +232,9 @@ class Tally:
         waited: float | None,
         ran: float | None,
         cause: dict[str, str] | None,
+        ended: float | None = None,
     ) -> None:
-        now, name = time.time(), self.names.get(task) or self.new_name(task)
+        now, name = ended or time.time(), self.names.get(task) or self.new_name(task)
         reason = cause["exception"] if cause else ""
         self.count(name, now, state, waited, ran, cause)
         if state != DISCARDED:
@@ -274,10 +277,7 @@ class Tally:
     def count(
         self, task: str, now: float, state: str, waited: float | None, ran: float | None, cause: Any
     ) -> None:
-        minute = int(now) // 60 * 60
-        if minute not in self.minutes:
-            self.minutes = dict([*list(self.minutes.items())[-MOST_MINUTES:], (minute, defaultdict(Counter))])
-        measures = self.minutes[minute][task]
+        measures, streak = self.minute(now)[task], self.streaks[task]
         if state != DISCARDED:
             self.last[task] = now
         if state == states.FAILURE:
@@ -291,16 +291,29 @@ class Tally:
         else:
             # Also `Ignore`, with which a task ends that has replaced itself.
             measures["succeeded"] += 1
-            self.successes[task] += 1
-        if cause and is_bad(state, cause):
-            self.ended_badly.add(task)
-            self.successes[task] = 0
+            streak.success_starts.append(start := now - (ran or 0.0))
+            if start // 60 < now // 60:
+                measures[BEGAN_EARLIER] += 1
+                self.minute(start)[task][ENDED_LATER] += 1
+        if state == states.RETRY and cause and "expected" not in cause:
+            streak.add_retry(now)
+        else:
+            streak.add_other(now, has_failed=bool(cause) and is_bad(state, cause))
         if waited is not None:
             measures[WAITS[bisect_left(BOUNDS, waited)]] += 1
             measures["waited"] += int(waited * MICROSECONDS)
         if ran is not None:
             measures[RUNS[bisect_left(BOUNDS, ran)]] += 1
             measures["ran"] += int(ran * MICROSECONDS)
+
+    def minute(self, moment: float) -> defaultdict[str, Counter[str]]:
+        """Return the counters by task of the minute with this moment."""
+        start = int(moment) // 60 * 60
+        if start not in self.minutes:
+            self.minutes = dict(
+                [*sorted(self.minutes.items())[-MOST_MINUTES:], (start, defaultdict(Counter))]
+            )
+        return self.minutes[start]
 
     def end_entry(self, entry: str, identifier: str, now: float, state: str, cause: Any) -> None:
         if entry not in self.entries and len(self.entries) >= MOST_WAITING:

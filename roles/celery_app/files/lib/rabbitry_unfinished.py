@@ -25,7 +25,7 @@ REPLACED = 12.0
 
 
 class Run(TypedDict, total=False):
-    """A task's run as it is stored; docs/reference/task-outcomes.md explains the keys."""
+    """A task's run as it is stored; docs/contributing/outcomes.md explains the keys."""
 
     task: str
     id: str

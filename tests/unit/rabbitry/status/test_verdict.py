@@ -118,7 +118,3 @@ def test_a_task_that_needs_attention_is_never_nothing_wrong(look, worker):  # no
     worker.tally.note_running([])
     tasks.kept.put_back(worker.redis, tasks.kept.Kept("shop.work", "OSError", "1", "2", "run-1"), "{}", "1")
     assert line().startswith(start + "1 kept from a deployment")
-
-
-def test_retries_alone_are_not_nothing_wrong(look):
-    assert look([(NOW - 9, "retries")]).verdict(0).state == "bad_ends"

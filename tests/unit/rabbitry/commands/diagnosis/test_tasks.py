@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
 from pathlib import Path
@@ -202,6 +203,16 @@ def test_an_ended_task_is_not_revoked(environment: Environment, records: dict[st
     records["b"] = RECORD
     with pytest.raises(StackError, match="`b` has ended already: SUCCESS"):
         verb.revoke_tasks(environment, ["b"])
+
+
+def test_a_lost_task_is_revoked_although_it_has_failed(environment, records, monkeypatch):
+    redis, now, records["b"] = FakeRedis(), time.time(), {"status": "FAILURE"}
+    run = {"task": "shop.work", "id": "b", "worker": "w", "start": now, "time": now, "why": "killed"}
+    redis.hset("rabbitry:outcomes:lost", "shop.work\tb", json.dumps(run))
+    monkeypatch.setattr(verb.redis_session, "opened", lambda _: nullcontext(redis))
+    monkeypatch.setattr(workers, "revoke", lambda *_: 1)
+    assert verb.revoke_tasks(environment, ["b"]) == 0
+    assert verb.revocations.unfinished.read(redis, now).lost[0].is_revoked
 
 
 def test_a_queue_is_not_emptied_unasked(environment: Environment) -> None:
