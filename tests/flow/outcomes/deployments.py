@@ -53,6 +53,16 @@ AN_HOUR_AGO = (
     " [c.hincrby(key, field, -3600) for field in c.hkeys(key) if field.endswith(b'last')]"
 )
 TRAFFIC = {"idle": ("short", 0), "backlog": ("short", 1200), "long": ("long", 30), "stopped": ("short", 20)}
+# (whether the release stays, the exit code)
+KEPT, BACK = (True, 0), (False, 1)
+TABLE = {
+    # Only the smoke task comes, and its serializer is still accepted.
+    "idle": {"good": KEPT, "failing": BACK, "discarding": KEPT, "hanging": BACK},
+    "backlog": {"good": KEPT, "failing": BACK, "discarding": BACK, "hanging": BACK},
+    "long": {"good": KEPT, "failing": BACK, "discarding": BACK, "hanging": BACK},
+    # The tasks have waited for a stopped worker, and none has run lately.
+    "stopped": {"good": KEPT, "discarding": BACK},
+}
 
 
 def inv(*words):

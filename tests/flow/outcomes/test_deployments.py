@@ -6,20 +6,10 @@ import json
 
 import pytest
 
+from tests.flow.outcomes.deployments import TABLE
 from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
-
-# (whether the release stays, the exit code)
-KEPT, BACK = (True, 0), (False, 1)
-TABLE = {
-    # Only the smoke task comes, and its serializer is still accepted.
-    "idle": {"good": KEPT, "failing": BACK, "discarding": KEPT, "hanging": BACK},
-    "backlog": {"good": KEPT, "failing": BACK, "discarding": BACK, "hanging": BACK},
-    "long": {"good": KEPT, "failing": BACK, "discarding": BACK, "hanging": BACK},
-    # The tasks have waited for a stopped worker, and none has run lately.
-    "stopped": {"good": KEPT, "discarding": BACK},
-}
 
 
 @pytest.mark.parametrize("traffic", TABLE)
