@@ -23,6 +23,9 @@ VARIABLE = "RABBITRY_FOR_APP"
 # The folder in a project with its settings and the inventories of its servers. `DEFAULTS` is the inventory
 # source that gives these the settings, and `HOST_KEYS` has the public ssh keys of their hosts.
 OWN, SETTINGS, DEFAULTS, HOST_KEYS = ".rabbitry", "settings.yml", "rabbitry.yml", "known_hosts"
+# The variable with the secret environment variables of a project's environment. As `stack_app_environment`,
+# they would replace those of the environment's own file.
+SECRET_ENVIRONMENT = "secret_environment"
 # The line of a project's settings below which variables count only where the project has a release.
 FOR_RELEASES = "# For releases only"
 

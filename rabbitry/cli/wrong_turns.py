@@ -6,7 +6,6 @@ import shlex
 import sys
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import replace
 
 from rabbitry.cli.words import as_invoke_reads
 from rabbitry.errors import INTERRUPTED, NoStack, StackError, UnknownEnvironment, listed
@@ -32,13 +31,15 @@ def explained(command: str, options: Mapping[str, object]) -> Iterator[None]:
         if options.get("env") or options.get("inventory"):
             raise
         raise _with_other_stacks(error, command) from error
-    except StackError as error:
-        if command != "up" or error.exit_code != INTERRUPTED or options.get("check"):
+    except (StackError, KeyboardInterrupt) as error:
+        code, more = (error.exit_code, error.more) if isinstance(error, StackError) else (INTERRUPTED, ())
+        if command != "up" or code != INTERRUPTED or options.get("check") or options.get("watch"):
             raise
-        first, *rest = error.faults
-        message = "`up` was interrupted; a package manager that it has started finishes in the background"
-        fault = replace(first, message=message, hint=f"{_repeated(command, '')}   # does the rest")
-        raise StackError.of([fault, *rest], INTERRUPTED) from error
+        message = (
+            "`up` was interrupted; an installation of packages that has begun finishes in the background"
+        )
+        hint = f"{_repeated(command, '')}   # does the rest"
+        raise StackError(message, hint, more=more, exit_code=code) from error
 
 
 def _with_other_stacks(error: NoStack, command: str) -> StackError:

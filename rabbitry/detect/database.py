@@ -6,6 +6,8 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from pathlib import PurePosixPath
 
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import dotenv_databases
+
 from rabbitry.detect import stack_values
 from rabbitry.detect.deployment.deployments import Deployments
 from rabbitry.detect.deployment.process import Stated
@@ -95,11 +97,7 @@ def value(variable: Variable, scheme: str, example: str, driver: str = "") -> st
     """
     sample = example if re.match(KINDS[scheme], example) else variable.default
     if _is_whole(variable, example):
-        # SQLAlchemy takes its driver from the scheme, and Django that for maps.
-        own = re.match(r"(postgis|(?:postgresql|mysql|mariadb)\+\w+)://", sample)
-        named = own[1] if own else driver and f"{scheme}+{driver}"
-        changed = f" | regex_replace('^[^:]+', '{named}')" if named else ""
-        return Template(f"{{{{ {ADDRESS}{changed} }}}}")
+        return address(scheme, sample, driver)
     part = _part(variable)
     if part == "ENGINE":
         named = (text for text in (example, variable.default) if re.search(KINDS[scheme], text))
@@ -107,6 +105,38 @@ def value(variable: Variable, scheme: str, example: str, driver: str = "") -> st
         return engine or (f"django.db.backends.{scheme}" if variable.target == "ENGINE" else None)
     default = f" | default({PORTS[scheme]}, true)" if part == "PORT" else ""
     return Template(f"{{{{ {ADDRESS} | {PARTS[part]}{default} }}}}") if part else None
+
+
+def address(scheme: str, sample: str, driver: str) -> Template:
+    """A template for the database's URL, with the scheme of the project's own `sample` or its `driver`."""
+    # SQLAlchemy takes its driver from the scheme, and Django that for maps.
+    own = re.match(r"(postgis|(?:postgresql|mysql|mariadb)\+\w+)://", sample)
+    named = own[1] if own else driver and f"{scheme}+{driver}"
+    changed = f" | regex_replace('^[^:]+', '{named}')" if named else ""
+    return Template(f"{{{{ {ADDRESS}{changed} }}}}")
+
+
+def of_dotenv(local: Mapping[str, Stated], given: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield (name, scheme) for each variable of the developer's `.env`, `local`, that names a database and
+    has none of the `given` values. The scheme is "" unless it is the application's main database.
+    """
+    texts = {name: stated.text for name, stated in local.items()}
+    main = {texts.get(name) for name, text in given.items() if ADDRESS in text}
+    names = dotenv_databases.names(texts, with_hosts=not main)
+    has_url = bool(dotenv_databases.names(texts, with_hosts=False))
+    for name in sorted(names, key=lambda name: not USUAL.fullmatch(name)):
+        scheme = next((one for one in KINDS if re.match(rf"({KINDS[one]})[\w+]*://", texts[name])), "")
+        if name in given:
+            continue
+        if scheme and (not main or texts[name] in main):
+            main.add(texts[name])
+            yield name, scheme
+        elif dotenv_databases.ADDRESS.match(texts[name]):
+            yield name, ""
+        elif not has_url:
+            # The other parts of that address.
+            family = re.sub(r"(?i)(HOST(NAME)?|SERVER)$", "", name)
+            yield from ((part, "") for part in texts if part.startswith(family) and part not in given)
 
 
 def _is_whole(variable: Variable, example: str) -> bool:

@@ -79,11 +79,14 @@ def _module(project: Project) -> Iterator[str]:
 def _environment(project: Project) -> Iterator[str]:
     """The lines of stack_app_environment: known values, and comments for those that the user has to add."""
     entries = [*([Entry("PYTHONPATH", project.path)] if project.path else []), *project.environment]
-    lines = []
-    for entry in sorted(entries, key=lambda entry: [*Kind].index(entry.kind)):
-        text = f"{scalar(entry.name)}: {scalar(entry.value.text)}"
-        lines.append((entry.is_live, _line(text, entry.value.where, remark=entry.kind.value)))
-    return _block("stack_app_environment", lines)
+    entries.sort(key=lambda entry: [*Kind].index(entry.kind))
+    return _block("stack_app_environment", [(entry.is_live, entry_line(entry)) for entry in entries])
+
+
+def entry_line(entry: Entry) -> str:
+    """The YAML line of an environment variable, with a comment on where it comes from."""
+    text = f"{scalar(entry.name)}: {scalar(entry.value.text)}"
+    return _line(text, entry.value.where, remark=entry.kind.value)
 
 
 def _steps(variable: str, steps: Sequence[Step]) -> Iterator[str]:

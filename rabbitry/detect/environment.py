@@ -10,6 +10,7 @@ from itertools import takewhile
 from pathlib import PurePosixPath
 
 from rabbitry.detect.deployment import dotenv
+from rabbitry.detect.deployment.process import Stage, Stated, stage_of
 from rabbitry.detect.parsing.reads import Readers
 from rabbitry.detect.parsing.source_files import SourceFiles, at_import, dotted, is_main, text_of
 
@@ -72,17 +73,18 @@ def variables(files: SourceFiles, names: Sequence[PurePosixPath]) -> list[Variab
     return [found[name] for name in sorted(found)]
 
 
-def in_dotenv(files: SourceFiles, names: Iterable[PurePosixPath]) -> dict[str, str]:
+def in_dotenv(files: SourceFiles, names: Iterable[PurePosixPath]) -> dict[str, Stated]:
     """{variable: value} from the `.env` files that any of the Python files at the paths `names` loads."""
     loaders = (name for name in names if DOTENV.search(text := files.text(name)) or OWN_READER.search(text))
     paths = {folder / ".env" for name in loaders for folder in name.parents}
     pairs = (pair for path in sorted(paths) for pair in dotenv.read(files, path).items())
-    return {name: stated.text for name, stated in pairs if stated.text}
+    return {name: stated for name, stated in pairs if stated.text}
 
 
 def quoted(files: SourceFiles, names: Set[str]) -> frozenset[str]:
-    """Those of the variables' `names` that any Python file of the project has in quotes."""
-    texts = (text for text in map(files.text, files.python() if names else ()) if READING.search(text))
+    """Those of the variables' `names` that a Python file has in quotes, unless it is for development."""
+    meant = (name for name in files.python() if names and stage_of(name) != Stage.DEVELOPMENT)
+    texts = (text for text in map(files.text, meant) if READING.search(text))
     words = {word.decode() for text in texts for word in re.findall(rb"""["']([A-Z]\w+)["']""", text)}
     return frozenset(words & names)
 

@@ -176,10 +176,19 @@ def required_names(
             wanted.update(_names(pylock.as_requirements(locked, source.name, chosen).splitlines()))
     # Only Poetry's lock says for which groups a package is; of uv's the direct dependencies count.
     in_use = {"main", *chosen.names(GROUPS)}
-    for package in map(table, items(locked.get("package")) if source and source.name != "uv.lock" else ()):
-        if not package.get("optional") and in_use & {*map(normalised, package.get("groups", ["main"]))}:
+    listed = [*map(table, items(locked.get("package")) if source and source.name != "uv.lock" else ())]
+    for package in listed:
+        if not package.get("optional") and in_use & {*map(normalised, package.get("groups", []))}:
             wanted.update(_names([package.get("name", "")]))
-    return wanted
+    return _with_dependencies(wanted, [package for package in listed if "groups" not in package])
+
+
+def _with_dependencies(names: set[str], locked: Sequence[Mapping[str, Any]]) -> set[str]:
+    """These packages and all that they need, by the entries of a lock of Poetry 1, which has no groups."""
+    needs = {normalised(str(package.get("name"))): table(package, "dependencies") for package in locked}
+    while more := {*_names(other for name in names for other in needs.get(name, ()))} - names:
+        names = names | more
+    return names
 
 
 def unpinned(files: SourceFiles, listing: PurePosixPath) -> list[str]:

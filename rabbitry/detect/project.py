@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 
 from rabbitry.detect import (
+    broker,
     celery_app,
     database,
     differences,
@@ -80,6 +81,8 @@ class Project:
     differences: list[str] = field(default_factory=list)
     obstacle: Fault | None = None
     stores_no_results: bool = False
+    broker: Stated | None = None
+    """Its broker so far, unless that is RabbitMQ."""
 
 
 @dataclass(frozen=True)
@@ -141,7 +144,7 @@ def read_project(root: Path, named: str = "") -> Project:
     ]
     chosen = project.others["stack_app_python"]
     project.differences += [
-        *differences.of_start(layout.worker, image, project.left_out),
+        *differences.of_start(files, layout.worker, image, project.left_out),
         *differences.of_versions(files, listing, installed, image, own_python, chosen),
     ]
     project.obstacle = packages.age_fault(files, listing)
@@ -278,12 +281,18 @@ def _add_environment(
     hosts = frozenset(process.name.text for process in deployments.processes if process.image) - {""}
     scheme = project.database.text if project.database else ""
     driver = database.driver(scheme, site.packages, files.decoded(listing.file))
-    own = environment.in_dotenv(files, loaded)
+    in_dotenv = environment.in_dotenv(files, loaded)
+    own = {name: stated.text for name, stated in in_dotenv.items()}
     before = _values_before(layout, starts, has_loaded_dotenv=bool(own))
     quoted = environment.quoted(files, before.keys() - {variable.name for variable in variables})
     witnesses = Witnesses(deployed, stated, own, hosts, site.django, scheme, driver, before, quoted)
     project.environment = [*values.entries(variables, witnesses)]
-    project.differences += differences.of_variables(variables, project.environment, witnesses)
+    _replace_dotenv_databases(project, layout, site, in_dotenv)
+    services = {process.name.text for process in deployments.processes}
+    project.differences += differences.of_variables(variables, project.environment, witnesses, services)
+    together = deployments.together(*(start.process for start in starts))
+    given = {**stated, **in_dotenv, **before, **deployed}
+    project.broker = broker.other(files, loaded, given, together)
     # Celery prefers this variable, so the backend in the code was never in use.
     if (backend := deployed.get(differences.BACKEND)) and "://" in backend.text:
         project.others["stack_app_results"] = Stated("redis", backend.file, backend.line)
@@ -293,6 +302,30 @@ def _add_environment(
     project.directories = django.directories(files, loaded)
     if with_redis := [name for name in loaded if REDIS_AT_BROKER.search(files.text(name))]:
         project.others["stack_broker"] = Stated("redis", with_redis[0])
+
+
+def _replace_dotenv_databases(
+    project: Project, layout: Layout, site: Site, in_dotenv: Mapping[str, Stated]
+) -> None:
+    """Give each variable by which `.env` names a database the server's address, or ask for a value.
+
+    That file is sent with the code, which may read the variable in a way that no file shows.
+    """
+    files = layout.files
+    local = dotenv.read(files, layout.source / ".env") | in_dotenv
+    entries = {entry.name: entry for entry in project.environment}
+    given = {name: entry.value.text for name, entry in entries.items() if entry.is_live}
+    for name, scheme in database.of_dotenv(local, given):
+        had = local[name]
+        entries[name] = Entry(name, Stated("", had.file, had.line), values.Kind.OPEN, is_secret=True)
+        if scheme:
+            project.database = project.database or Stated(scheme, had.file)
+            listing = files.decoded(_listing(layout, project.installation))
+            driver = database.driver(scheme, site.packages, listing)
+            entries[name] = Entry(
+                name, Stated(database.address(scheme, had.text, driver), had.file, had.line)
+            )
+    project.environment = [entries[name] for name in sorted(entries)]
 
 
 def _values_before(layout: Layout, starts: Sequence[Start], *, has_loaded_dotenv: bool) -> dict[str, Stated]:

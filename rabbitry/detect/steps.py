@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import os
 import re
 import shlex
@@ -17,8 +18,12 @@ from rabbitry.detect.web import Site, Web
 
 DJANGO = ("python", "-m", "django")
 MIGRATE = (*DJANGO, "migrate", "--noinput")
+DEFAULTS = "the stack's defaults"
 # Commands of Django that write files beside the code; only the first one is safe in every project.
 BUILDS = ("compilemessages", "makemigrations")
+COLLECT = (*DJANGO, "collectstatic")
+# In the name of a command of Django that makes static files, such as `compress` or `tailwind`.
+STATIC = re.compile(r"compress|static|s[ac]ss|tailwind|webpack|vite|assets|js(i18n|_reverse)")
 # Commands of Django that prepare nothing, unless they are given code by `-c`.
 CHECKS = ("test", "check", "shell", "dbshell")
 # The words of a command that ends, whatever starts it.
@@ -58,16 +63,20 @@ def find(
     `together`, the processes that are deployed with its worker or web `server`. Unless it `has_worker` as a
     command of Celery, any program may be the one that starts the worker, and none is taken unasked.
     """
-    steps = Steps()
+    steps, has_migrated = Steps(), False
     declared = next((process for process in processes if process.release), None)
     if declared:
-        steps.release, steps.commands = _declared(site, declared), [*declared.commands]
+        steps.commands = [*declared.commands]
+        for step in _declared(site, declared):
+            (steps.build if _makes_static_files(step.words) else steps.release).append(step)
     if site.django and not any("migrate" in command.words for command in steps.commands):
         is_default = not any(step.is_taken for step in steps.release)
-        steps.release.insert(0, Step(MIGRATE, "the stack's defaults", is_default))
-    for process in (process for process in together if process is not declared):
+        steps.release.insert(0, Step(MIGRATE, DEFAULTS, is_default))
+    others = (process for process in together if process is not declared)
+    for process in sorted(others, key=lambda process: process.turn or math.inf):
         for command in (*process.build, *process.commands):
-            words = _words(site, command)
+            is_awaited = bool(process.turn) and command in process.commands
+            words = _words(site, command) or (_installed_program(site, command) if is_awaited else ())
             if not words or web.is_server(command) or "celery" in command.words:
                 continue
             if words[:3] == DJANGO and (words[3] in CHECKS or "--check" in words) and "-c" not in words:
@@ -86,11 +95,19 @@ def find(
                     steps.programs.append(Step(words, command.where, is_taken, name))
                 continue
             name = words[3] if words[:3] == DJANGO else ""
-            is_build = name in BUILDS or (command in process.build and not name)
+            is_static = _makes_static_files(words)
+            is_build = is_static or name in BUILDS or (command in process.build and not name)
             chosen = steps.build if is_build else steps.release
-            is_known = any(step.words == words for step in chosen) or words in (MIGRATE[:4], MIGRATE)
-            if not is_known and name != "collectstatic":
-                chosen.append(Step(words, command.where, name == BUILDS[0] and command.is_certain))
+            is_meant = (is_static or (is_awaited and not is_build)) and process.stage < Stage.DEVELOPMENT
+            if words in (MIGRATE[:4], MIGRATE):
+                # What the first script runs before the migrations stays before them.
+                chosen.sort(key=lambda step: step.where == DEFAULTS and not has_migrated)
+                has_migrated = True
+            elif not any(step.words == words for step in chosen):
+                chosen.append(
+                    Step(words, command.where, (is_meant or name == BUILDS[0]) and command.is_certain)
+                )
+    steps.build = _with_collectstatic_in_its_place(steps.build)
     programs = {command.program for command in steps.commands}
     if (
         "alembic" not in programs
@@ -99,6 +116,23 @@ def find(
     ):
         steps.release += _migrations(site)
     return steps
+
+
+def _makes_static_files(words: tuple[str, ...]) -> bool:
+    """Whether it is a command of Django that writes static files, which only a build command may do."""
+    return words[:3] == DJANGO and bool(STATIC.search(words[3]))
+
+
+def _with_collectstatic_in_its_place(build: Sequence[Step]) -> list[Step]:
+    """The build commands with one `collectstatic` if others need its files, and else with none: the stack
+    then runs it after all of them.
+    """
+    others = [step for step in build if step.words[:4] != COLLECT]
+    at = next((at for at, step in enumerate(build) if step.words[:4] == COLLECT), len(build))
+    if not any(_makes_static_files(step.words) for step in others[at:]):
+        return others
+    options = [word for word in build[at].words[4:] if word not in ("--noinput", "--no-input")]
+    return [*others[:at], Step((*COLLECT, "--noinput", *options), build[at].where, True), *others[at:]]
 
 
 def _migrations(site: Site) -> Iterator[Step]:
@@ -156,9 +190,18 @@ def _declared(site: Site, process: Process) -> list[Step]:
     return [
         Step(words or command.words, where, is_meant and (is_here or bool(words)))
         for command in process.commands
-        # Each release has run it already.
-        if (words := _words(site, command))[:4] != (*DJANGO, "collectstatic")
+        for words in [_words(site, command)]
     ]
+
+
+def _installed_program(site: Site, command: Command) -> tuple[str, ...]:
+    """The words of a command whose program has the name of one of the project's packages, such as `yoyo` of
+    yoyo-migrations; else ().
+    """
+    text = " ".join(command.words[1:])
+    is_installed = any(name.partition("-")[0] == command.program for name in site.packages)
+    is_plain = command.program != "python" and "$" not in text and not may_be_secret("", text)
+    return (command.program, *command.words[1:]) if is_installed and is_plain else ()
 
 
 def _words(site: Site, command: Command) -> tuple[str, ...]:

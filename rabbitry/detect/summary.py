@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.open_variables import MOST
 
 from rabbitry.detect import database, left_out, stack_values
+from rabbitry.detect.broker import REDIS
 from rabbitry.detect.decisions import LIKE, command_text
+from rabbitry.detect.deployment.process import Stated
 from rabbitry.detect.deployment.shell import SERVERS
 from rabbitry.detect.project import Project
 from rabbitry.detect.steps import MIGRATE
-from rabbitry.detect.values import Kind
+from rabbitry.detect.values import Entry, Kind
 from rabbitry.detect.yaml_text import printable
 
 Row = tuple[str, str]
@@ -31,10 +33,12 @@ ASKED = {
 }
 
 
-def summary(project: Project, path: str, omissions: Path, *, asks_database: bool = True) -> Iterator[Row]:
+def summary(
+    project: Project, path: str, omissions: Path, *, asks_database: bool = True, has_rabbitmq: bool = True
+) -> Iterator[Row]:
     """The rows (label, text) about a project: one "found", a "note" for what may not work, and an "edit" for
     what the user must add to the inventory file `path`. A row "left out" names the file `omissions`, and
-    "differs" what a task may notice on a server.
+    "differs" what a task may notice on a server. `has_rabbitmq` is false if the stack has another broker.
     """
     if found := [*_found(project)]:
         yield "found", ", ".join(found)
@@ -42,11 +46,29 @@ def summary(project: Project, path: str, omissions: Path, *, asks_database: bool
         processes = {stated.text for kind, stated in project.left_out if kind == left_out.Kind.PROCESS}
         what = f"{counted(len(processes), 'process')} and details" if processes else "details"
         yield "left out", f"{what} of your deployment files, listed in {os.path.relpath(omissions)}"
+    if project.broker and has_rabbitmq and "stack_broker" not in project.others:
+        yield "differs", _other_broker(project.broker)
     yield from (("differs", text) for text in (*project.differences, ACCOUNT))
     yield from (("note", note) for note in _notes(project))
     yield from (("edit", f"{path}: {edit}") for edit in _edits(project, asks_database))
     if project.obstacle:
         yield "edit", f"{project.obstacle.message}: {project.obstacle.hint}"
+
+
+def _other_broker(own: Stated) -> str:
+    if own.text == REDIS:
+        return "the broker becomes RabbitMQ; to keep Redis, write `stack_broker: redis` in your group_vars"
+    return f"the broker becomes RabbitMQ, where {own.where} has {own.text}"
+
+
+def asked_values(entries: Sequence[Entry]) -> list[str]:
+    """What the user has to write into the file of secrets, which has these `entries`."""
+    names = some((entry.name for entry in entries if entry.kind != Kind.PERHAPS), MOST)
+    perhaps = some((entry.name for entry in entries if entry.kind == Kind.PERHAPS), MOST)
+    return [
+        *([f"values for {names}"] if names else []),
+        *([f"values for {perhaps}, if a server runs the code that needs them"] if perhaps else []),
+    ]
 
 
 def write_left_out(project: Project, omissions: Path) -> None:
@@ -77,8 +99,11 @@ def _found(project: Project) -> Iterator[str]:
     if project.web:
         yield "a web server"
     yield from (f"the program `{program.name}`" for program in project.steps.programs if program.is_taken)
-    if step := next((step for step in project.steps.release if step.is_taken), None):
-        yield "Django's migrations" if step.words == MIGRATE else f"the release step in {step.where}"
+    yield from dict.fromkeys(
+        "Django's migrations" if step.words == MIGRATE else f"the release step in {step.where}"
+        for step in project.steps.release
+        if step.is_taken
+    )
     if project.database:
         yield database.TITLES[project.database.text]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import enum
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.masking import is_secret, may_be_secret
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import open_variables
@@ -17,6 +17,7 @@ from rabbitry.detect.environment import Variable
 
 DEBUG = re.compile(r"(\w+_)?DEBUG(_MODE)?")
 DOMAIN = re.compile(r"((APP|DJANGO|SITE)_)?(ALLOWED_HOSTS?|DOMAIN|DOMAIN_NAME)")
+OPAQUE = re.compile(r"(UR[LI]|ID)S?$", re.I)
 # {setting: folder beside the code} for a variable whose default is a path in a container.
 FOLDERS = {"MEDIA_ROOT": "media", "STATIC_ROOT": "staticfiles"}
 
@@ -41,6 +42,8 @@ class Entry:
     name: str
     value: Stated
     kind: Kind = Kind.FOUND
+    is_secret: bool = False
+    """Whether the user has to give a value that may be a secret."""
 
     @property
     def is_live(self) -> bool:
@@ -72,6 +75,24 @@ def entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[Ent
     """An Entry of stack_app_environment for each environment variable that needs one, sorted by name.
     `variables` are those that the code reads; `witnesses` has the values in deployment and `.env` files.
     """
+    for entry in _entries(variables, witnesses):
+        is_asked = entry.kind in (Kind.NEEDED, Kind.OPEN, Kind.DOTENV)
+        is_asked |= entry.kind == Kind.PERHAPS and is_secret(entry.name)
+        yield replace(entry, is_secret=is_asked and _may_be_secret(entry.name, witnesses))
+
+
+def _may_be_secret(name: str, witnesses: Witnesses) -> bool:
+    """Whether the value of the variable `name` may be a secret: it may, unless the project shows a harmless
+    one. An example shows nothing about an address or an identifier, in which it leaves the secret out.
+    """
+    stated = [one for one in (witnesses.before.get(name), witnesses.stated.get(name)) if one and one.text]
+    is_telling = not OPAQUE.search(name)
+    texts = [one.text for one in stated if is_telling or not EXAMPLE.search(one.file.name)]
+    texts += [witnesses.own[name]] if name in witnesses.own else []
+    return is_secret(name) or not texts or any("$" in text or may_be_secret(name, text) for text in texts)
+
+
+def _entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[Entry]:
     given = stack_values.GIVEN | (stack_values.GIVEN_TO_DJANGO if witnesses.django else set())
     read = {variable.name: variable for variable in variables}
     examples = {name: stated.text for name, stated in witnesses.stated.items()}

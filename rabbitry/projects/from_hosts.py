@@ -22,7 +22,7 @@ from rabbitry.connections import connect
 from rabbitry.connections.connection import WHOSE_STACK, Connection
 from rabbitry.controller import programs
 from rabbitry.errors import StackError
-from rabbitry.projects import membership, sharing
+from rabbitry.projects import membership, secrets_file, sharing
 from rabbitry.stack import absent, user_files
 from rabbitry.stack.at_work import SHOWING
 from rabbitry.stack.environment import Environment
@@ -69,6 +69,8 @@ def kept_in_step(environment: Environment, command: str, options: Mapping[str, o
     if not environment.project_folder or command not in IMPORTING or only_shows:
         yield
         return
+    if command in ("up", "deploy"):
+        secrets_file.require(environment)
     # `up` finds all facts anew.
     before = b"" if command == "up" else _take_facts(environment)
     try:

@@ -15,6 +15,7 @@ from rabbitry.ansible.yaml_limits import first_excess
 from rabbitry.controller import programs
 from rabbitry.errors import Fault, StackError
 from rabbitry.installation import LINK
+from rabbitry.projects import secrets_file
 from rabbitry.stack import user_files
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.variable_files import from_here
@@ -29,6 +30,7 @@ CLOSED_LINES = re.compile(r"^# This file (?:has|may have) a password in clear\.\
 # By this comment a user says that the value in its line is none.
 NO_SECRET = "# no secret"
 VAULT = "move it into a vault (docs/tls.md)"
+IS_FOR_SECRETS = "it is for secrets, and is not encrypted"
 TEMPLATE = re.compile(r"\{\{(?:(?!\{\{).)*?\}\}", re.S)
 # A text within a template that can become its value.
 LITERAL = re.compile(r"""(?:\{\{|\bdefault\(|\bd\()\s*(['"])(.+?)\1""")
@@ -50,6 +52,8 @@ def open_to_git(environment: Environment) -> list[tuple[str, str]]:
         mend = f"git rm -r --cached {from_here(root / STATE)}" if taken[path] else f"see {_rule(path)}"
         rows = [("edit", f"git takes passwords and logs in {from_here(root / STATE)}:"), ("", mend)]
     for path, why in doubts.items():
+        if path not in taken and why == IS_FOR_SECRETS:
+            continue
         if path not in taken:
             rows.append(("edit", f"git leaves {from_here(path)} out: {why}"))
         elif path in environment.inventory_files or secret_lines(path):
@@ -57,7 +61,7 @@ def open_to_git(environment: Environment) -> list[tuple[str, str]]:
             rows.append(("edit", f"git {has} {from_here(path)}: {why}"))
             if taken[path]:
                 rows.append(("", f"git rm --cached {from_here(path)}   # and replace a pushed secret"))
-    if any(map(secret_lines, doubts)):
+    if any(why != IS_FOR_SECRETS and secret_lines(path) for path, why in doubts.items()):
         rows.append(("", f"{VAULT.capitalize()}, or end its line with `{NO_SECRET}`; then: {again}"))
     for path in (environment.inventory, root / projects.SETTINGS):
         if path not in doubts and path not in taken and (rule := _rule(path)):
@@ -118,6 +122,8 @@ def _doubt(environment: Environment, path: Path) -> str:
     except StackError:
         return "it cannot be read, and may have a password"
     text, root = _parsed(path)
+    if text.startswith(secrets_file.MARK):
+        return IS_FOR_SECRETS
     if lines := secret_lines(path):
         return _in_lines(lines)
     if text and not isinstance(root, yaml.ScalarNode):

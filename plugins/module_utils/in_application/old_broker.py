@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import json
+import os
 import sys
 import threading
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 from .addresses import is_own
 from .named_brokers import Named, urls_in
@@ -31,6 +33,11 @@ def _url(app: Any) -> str:
     """The project's URL of its broker, if the workers have another one; else ""."""
     with suppress(ValueError, KeyError):
         own, used = str(app.conf.get("broker_url") or ""), str(app.conf.broker_url)
+        # A variable such as REDIS_URL gives it one of the stack's own addresses, with the stack's password.
+        if (password := urlsplit(own).password) and password in [
+            url.password for url in stack_urls().values()
+        ]:
+            own = used if own in os.environ.values() else own
         # Code that reads the stack's variable has its own address as the default, or in `.env`.
         urls = [own] if own and own != used else [*urls_in(_own_texts())]
         if urls and str(Named.of(used)) not in {str(Named.of(url)) for url in urls}:

@@ -28,7 +28,7 @@ Vars = dict[str, Any]
 KEYS = {variable: key for key, variable in DECISIONS.items()}
 # {variable with an address of the application: its name in the plan of the role celery_app}
 URLS = {"stack_app_broker_url": "broker_url", "stack_app_backend_url": "result_backend"}
-SECRET_KEY = "stack_app_secret_key"
+SECRET_KEY, ENVIRONMENT = "stack_app_secret_key", "stack_app_environment"
 # A key at the top level, and the first character of its value if that is in the same line.
 KEY = re.compile(r"""(?!- )["']?([^\s#"'{][^:#"']*?)["']? *:(?: +([^\s#])|\s|$)""")
 TEMPLATE = re.compile(r"\{\{.*?\}\}|\{%.*?%\}", re.S)
@@ -118,20 +118,27 @@ def entry(
 
 def merged_environment(given: Mapping[str, object]) -> Vars:
     """Return `stack_app_environment` for a project's servers, where an environment names only the variables
-    that differ from the project's settings; {} for any other inventory.
+    that differ from the project's settings, and its secret ones apart; {} for any other inventory.
     """
     common, own = given.get("rabbitry_settings_environment"), given.get("stack_app_environment")
-    if isinstance(common, Mapping) and isinstance(own, Mapping):
-        return {"stack_app_environment": {**common, **own}}
-    return {}
+    secret = given.get(projects.SECRET_ENVIRONMENT) if "rabbitry_settings" in given else None
+    merged = {**common, **own} if isinstance(common, Mapping) and isinstance(own, Mapping) else own
+    if isinstance(secret, Mapping) and isinstance(merged, Mapping | None):
+        merged = {**(merged or {}), **secret}
+    return {} if merged is own else {"stack_app_environment": merged}
 
 
 def settings_faults(given: Mapping[str, object]) -> list[Fault]:
     """Return the faults of keys without effect in the settings, for a project's servers."""
     if not (path := str(given.get("rabbitry_settings") or "")):
         return []
-    faults = _ignored_keys(Path(path).read_text(encoding="utf-8-sig"), path)
-    return [replace(fault, message=f"`{path}`: {fault.message}") for fault in faults]
+    ignored = _ignored_keys(Path(path).read_text(encoding="utf-8-sig"), path)
+    faults = [replace(fault, message=f"`{path}`: {fault.message}") for fault in ignored]
+    name = projects.SECRET_ENVIRONMENT
+    if given.get(name) and not all(isinstance(given.get(one) or {}, Mapping) for one in (name, ENVIRONMENT)):
+        message = f"`{name}` cannot be added to `{ENVIRONMENT}`: each must have names with values"
+        faults.append(Fault(message, "write each variable in a line of its own, as `NAME: VALUE`"))
+    return faults
 
 
 def _ignored_keys(text: str, path: str) -> Iterator[Fault]:

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from ...module_utils.database_login import PORTS, POSTGRESQL, Address, DatabaseFault
+from ...module_utils.phrases import some
 from ...module_utils.probe.request import AppUrl
+from ...module_utils.releases.archive import Entry
 from ..fault import Fault
 from ..schema.app_types import App
+from ..source import dotenv_databases
 from ..stack.apps import variable_of
 
 PAGE = "docs/database.md has the commands for PostgreSQL on the same host"
@@ -42,6 +45,28 @@ def _fault(app: App, runs_on: str) -> Fault | None:
             message, "write an address of this machine in its network, on which the database listens"
         )
     return None
+
+
+def of_developer(app: App, entries: Iterable[Entry]) -> Iterator[str]:
+    """Yield a warning with its hint for each `.env` among a server's files, `entries`, that alone names a
+    database for the application.
+    """
+    files = {entry.name: entry for entry in entries if entry.kind == "file"}
+    given = {*(app["environment"] or {}), *(["DATABASE_URL"] if app["database_url"] else [])}
+    for name in (name for name in files if name.rpartition("/")[2] == ".env"):
+        if not any(other.endswith(".py") and other.startswith(name.removesuffix(".env")) for other in files):
+            continue
+        values = dotenv_databases.variables(files[name].content)
+        # Beside a database that the server gets, a host alone is mostly that of a container.
+        has_database = app["database_url"] or given & {*dotenv_databases.names(values, with_hosts=False)}
+        found = dotenv_databases.names(values, with_hosts=not has_database)
+        if left := [variable for variable in found if variable not in given]:
+            yield (
+                f"the server gets your `{name}`, which names a database in {some(left)}: "
+                "code that reads it there uses that database\n"
+                f"hint: give {left[0]} the server's value in `{variable_of(app, 'environment')}`; "
+                f"or keep the file here: `{variable_of(app, 'exclude')}: [{name}]`"
+            )
 
 
 def probe_request(apps: Sequence[App], runs_on: str) -> list[AppUrl]:

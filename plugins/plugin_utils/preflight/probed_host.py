@@ -124,6 +124,14 @@ class ProbedHost:
             *self.without_copies(),
         ]
 
+    def of_dotenv(self) -> list[str]:
+        """Return the warnings for a server about databases that only the developer's `.env` names."""
+        found: list[str] = []
+        with suppress(BundleError):
+            for app in (app for app in self.apps if app["label"] not in self.kept):
+                found += database.of_developer(app, self.sources[app["label"]].entries)
+        return found
+
     def without_copies(self) -> list[str]:
         """Return a warning for each application whose queues get no copies in a cluster."""
         return [

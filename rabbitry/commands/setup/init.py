@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import shlex
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -16,6 +16,7 @@ from rabbitry.detect import own_settings
 from rabbitry.detect.parsing.source_files import text_of_file
 from rabbitry.detect.project import Project
 from rabbitry.detect.summary import LEFT_OUT, summary, write_left_out
+from rabbitry.dev import redis_only
 from rabbitry.errors import StackError
 from rabbitry.installation import (
     DEFAULTS,
@@ -32,6 +33,7 @@ from rabbitry.stack import machine, project_folder, user_files
 from rabbitry.stack.clone import DECISIONS, changed_variables, check, copy
 from rabbitry.stack.environment import DEFAULT, Environment, plain
 from rabbitry.stack.project_folder import SETTINGS
+from rabbitry.stack.variable_files import with_paths
 
 HEAD = """\
 # Variables for all environments of this team; those for one environment go into group_vars/NAME.yml.
@@ -160,7 +162,7 @@ def _add(folder: Path, project: Project | None, join: str) -> list[tuple[str, st
         return [("exists", os.path.relpath(known.settings_file)), *membership.summary(environment, known)]
     decided = own_settings.decided(project, folder) if project else {}
     omissions = (folder / SETTINGS).with_name(".state") / LEFT_OUT
-    rows = [("wrote", shown), *summary(project, shown, omissions)] if project else [("exists", shown)]
+    rows = [("wrote", shown), *_summary(environment, project, folder)] if project else [("exists", shown)]
     text = own_settings.completed(folder / SETTINGS, decided) if project else text_of_file(folder / SETTINGS)
     rows += own_settings.overruled(folder / SETTINGS, decided, shown)
     if "stack_broker" in decided.keys() - own:
@@ -169,6 +171,15 @@ def _add(folder: Path, project: Project | None, join: str) -> list[tuple[str, st
     if project:
         write_left_out(project, omissions)
     return [*rows, *membership.summary(environment, record)]
+
+
+def _summary(environment: Environment, project: Project, folder: Path) -> Iterator[tuple[str, str]]:
+    """The rows about a project that joins this machine's stack, whose broker all projects share."""
+    settings, stack = folder / SETTINGS, membership.model(environment)
+    has_rabbitmq = not stack or stack.has_amqp or redis_only.is_on(environment)
+    omissions = settings.with_name(".state") / LEFT_OUT
+    for label, text in summary(project, os.path.relpath(settings), omissions, has_rabbitmq=has_rabbitmq):
+        yield label, with_paths(text, environment.name, environment.inventory, settings)
 
 
 def _linked_environment(folder: Path) -> Environment | None:

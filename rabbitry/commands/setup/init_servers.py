@@ -2,31 +2,29 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import projects
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import is_secret
 
 from rabbitry.commands.setup.new import close_name, name_faults
 from rabbitry.detect import own_settings
 from rabbitry.detect.project import Project
 from rabbitry.detect.summary import LEFT_OUT, summary, write_left_out
-from rabbitry.detect.values import Kind
 from rabbitry.errors import Fault, StackError, editing
 from rabbitry.installation import for_this_installation, read_link
-from rabbitry.projects import membership, servers, sharing
+from rabbitry.projects import membership, secrets_file, servers, sharing
+from rabbitry.projects.secrets_file import DATABASE
 from rabbitry.projects.servers import Server
 from rabbitry.stack import project_folder, user_files
 from rabbitry.stack.environment import SHARED_FILES, Environment, of_servers, plain
-from rabbitry.stack.variable_files import from_here
+from rabbitry.stack.variable_files import from_here, with_paths
 
 Row = tuple[str, str]
 
-# Each environment has a database of its own: in the settings, a laptop would migrate that of the servers.
-DATABASE = "stack_app_database_url"
 DEFAULTS = """\
 # Gives each environment here the variables of settings.yml, above Rabbitry's defaults. With Ansible alone:
 #   ansible-playbook -i .rabbitry/NAME.yml -i .rabbitry/rabbitry.yml rabbitry.stack.site
@@ -48,7 +46,11 @@ def add_environment(folder: Path, name: str, hosts: Sequence[str], versions: str
     environment = of_servers(folder, name)
     named = _checked(environment, hosts)
     project, settings = own_settings.project_in(folder), environment.root / projects.SETTINGS
+    written = user_files.text_of(settings)
+    secrets = [entry for entry in project.environment if entry.is_secret and not _is_set(entry.name, written)]
+    project = replace(project, environment=[entry for entry in project.environment if not entry.is_secret])
     decided = own_settings.decided(project, folder)
+    # Each environment has a database of its own: in the settings, a laptop would migrate that of the servers.
     database = decided.pop(DATABASE, f'{DATABASE}: ""' if DATABASE in own_settings.stated(settings) else "")
     environment.root.mkdir(mode=0o700, exist_ok=True)
     rows = _write_settings(environment, project, decided)
@@ -58,14 +60,23 @@ def add_environment(folder: Path, name: str, hosts: Sequence[str], versions: str
     if environment.inventory.exists():
         rows.append(("exists", shown))
     else:
-        text = servers.inventory(folder, name, named, [database] if database else [])
+        scheme = project.database.text if project.database else "postgresql"
+        asked = (
+            [*secrets_file.prepare(environment, secrets, database and scheme)] if secrets or database else []
+        )
+        own = filter(None, [secrets_file.remark(environment) if asked else "", database])
+        text = servers.inventory(folder, name, named, [*own])
         user_files.write(environment.inventory, text.encode())
-        rows += [("wrote", shown), *servers.summary(named)]
-        if database:
-            rows.append(("edit", f"{shown}: the address of its database in {DATABASE} (docs/database.md)"))
+        rows += [("wrote", shown), *asked, *servers.summary(named)]
     # What the user has to do comes last.
     rows.sort(key=lambda row: {"wrote": 0, "exists": 0, "note": 2, "edit": 3}.get(row[0], 1))
+    rows = [(label, with_paths(text, name, environment.inventory, settings)) for label, text in rows]
     return [*rows, *sharing.open_to_git(environment), ("next", f"./inv up --env {name}")]
+
+
+def _is_set(name: str, settings: str) -> bool:
+    """Whether the text of the settings gives the environment variable `name` a value."""
+    return bool(re.search(rf"""(?m)^[^#\n]*\b{name}["']?:""", settings))
 
 
 def _checked(environment: Environment, hosts: Sequence[str]) -> list[Server]:
@@ -115,11 +126,9 @@ def _write_settings(environment: Environment, project: Project, decided: dict[st
         content = own_settings.completed(settings, decided).encode()
         write_left_out(project, omissions := environment.root / ".state" / LEFT_OUT)
         # The database's address belongs to the environment's file.
-        rows = [("wrote", shown), *summary(project, shown, omissions, asks_database=False)]
-        if any(
-            entry.kind in (Kind.NEEDED, Kind.OPEN) and is_secret(entry.name) for entry in project.environment
-        ):
-            rows.append(("note", "passwords and keys go into a vault, not into these files (docs/tls.md)"))
+        has_rabbitmq = "stack_broker" not in own_settings.stated(settings)
+        told = summary(project, shown, omissions, asks_database=False, has_rabbitmq=has_rabbitmq)
+        rows = [("wrote", shown), *told]
         if own := sorted(own_settings.stated(settings)):
             rows.append(("note", f"what you wrote for `dev` counts on the servers too: {', '.join(own)}"))
         rows += own_settings.overruled(settings, decided, shown)

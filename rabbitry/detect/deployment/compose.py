@@ -6,6 +6,7 @@ import io
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
+from graphlib import CycleError, TopologicalSorter
 from pathlib import PurePosixPath
 from typing import Any, cast
 
@@ -24,6 +25,7 @@ BASES = ("compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.y
 KEYS = re.compile("build|command|entrypoint|env_file|environment|image|volumes|working_dir")
 # {value of `restart`: whether the service is meant to keep running}
 LASTS = {"always": True, "unless-stopped": True, "no": False}
+COMPLETED = "service_completed_successfully"
 
 
 class Text(str):
@@ -63,9 +65,24 @@ def processes(files: SourceFiles) -> Iterator[Process]:
             below = {name: table(own) for name, own in table(_document(files, base), "services").items()}
             services = below | {name: _merged(below.get(name, {}), own) for name, own in services.items()}
         builds = {compose.text(own.get("image")): own["build"] for own in services.values() if "build" in own}
+        turns = _turns(services)
         for name, service in services.items():
             shared = builds.get(compose.text(service.get("image")) or name)
-            yield compose.process(_stated(name), service, service.get("build") or shared)
+            process = compose.process(_stated(name), service, service.get("build") or shared)
+            yield replace(process, lasts=False, turn=turns[name]) if name in turns else process
+
+
+def _turns(services: Mapping[str, Mapping[str, Any]]) -> dict[str, int]:
+    """{service that another waits for until it has completed: its place in the order of starts, from 1}."""
+    needs = {name: table(service, "depends_on") for name, service in services.items()}
+    awaited = {
+        name for own in needs.values() for name in own if table(own, name).get("condition") == COMPLETED
+    }
+    try:
+        order = list(TopologicalSorter(needs).static_order())
+    except CycleError:
+        order = list(services)
+    return {name: turn for turn, name in enumerate(order, 1) if name in awaited}
 
 
 def published_images(files: SourceFiles) -> Iterator[tuple[PurePosixPath, str, str]]:

@@ -142,7 +142,8 @@ class Process:
     Processes with the same `deployment` run together. `build` are the commands that make its image,
     `volumes` the paths that outlive its container, `unread` the keys that its reader does not follow.
     `release` is its command line, if the project declares it as the step before each release. `lasts`
-    says whether its last command runs until it is stopped; None if the file does not say.
+    says whether its last command runs until it is stopped; None if the file does not say. `turn` is
+    above 0 if others wait until it has ended; of such processes, those with a lower one run first.
     """
 
     name: Stated
@@ -155,3 +156,4 @@ class Process:
     unread: Sequence[Stated] = ()
     release: str = ""
     lasts: bool | None = None
+    turn: int = 0

@@ -40,11 +40,18 @@ def test_a_dotenv_that_the_code_loads_is_no_difference(tmp_path, loads):
     [
         ({"Dockerfile": IMAGE.replace("3.12", "3.9")}, "Python 3.11, where Dockerfile:1 has 3.9"),
         ({".python-version": "3.8.2"}, "Python 3.11, where .python-version has 3.8"),
-        ({"Dockerfile": ""}, "the server's Python"),
+        ({"Dockerfile": ""}, "the server's Python, since no file names a version"),
         ({"requirements.txt": "celery==5.6.3\nsix>1"}, "versions that requirements.txt leaves open: six"),
         ({"Dockerfile": f"{IMAGE}RUN mkdir a && playwright install"}, "not run: `playwright install`"),
         ({"Dockerfile": f"{IMAGE}RUN apt-get install gcc qpdf"}, "not installed: `qpdf`"),
         ({"Procfile": f"w: make data && {WORKER}"}, "not run: `make data`"),
+        ({"Dockerfile": f"{IMAGE}RUN curl -sSLo model.bin https://example.org/m"}, "not run: `curl`"),
+        ({"Dockerfile": f"{IMAGE}RUN python -c 'import nltk; nltk.download()'"}, "not run: `python`"),
+        ({"Dockerfile": f"{IMAGE}RUN python -m spacy download en"}, "not run: `python -m spacy`"),
+        (
+            {"Dockerfile": f"{IMAGE}RUN apt-get install curl", "get.py": 'run(["curl", url])'},
+            "not installed: `curl`",
+        ),
         ({"compose.yml": COMPOSE}, "no variables from the file that compose.yml:4 names"),
     ],
 )
@@ -112,3 +119,54 @@ def test_a_backend_that_the_deployment_has_replaced_stays_replaced(tmp_path, url
 )
 def test_a_project_without_a_sign_of_a_result_backend_stores_no_results(tmp_path, more, results):
     assert written(tmp_path, {**JOBS, **more}).get("stack_app_results") == results
+
+
+@pytest.mark.parametrize(
+    "given",
+    [
+        {"Dockerfile": f"{IMAGE}RUN apt-get install curl libpq5 && curl -sSL example.org/i | python -"},
+        {"Dockerfile": f"{IMAGE}RUN sed -i 's/\\r$//g' /start && cp /start /begin"},
+        {
+            "Procfile": "w: sh start.sh",
+            "start.sh": f"python << END\nimport socket\nEND\ncurl -f db:80\n{WORKER}",
+        },
+        {".env": "DEBUG=1\nimage_user=a\nPOSTGRES_INITDB_ARGS=b\n"},
+        {"Dockerfile": "", "pyproject.toml": '[project]\nrequires-python = ">=3.11"'},
+    ],
+)
+def test_what_no_task_notices_has_no_row(tmp_path, given):
+    assert said(tmp_path, PINNED | given, "differs")[:-1] == []
+
+
+def app_with(arguments):
+    return {"jobs/base.py": f'import os\nfrom celery import Celery\napp = Celery("jobs", {arguments})\n'}
+
+
+def beside(*images):
+    services = "".join(f"\n  s{at}: {{image: {image}}}" for at, image in enumerate(images))
+    return {"compose.yml": f"services:\n  w: {{build: ., command: {WORKER}}}{services}"}
+
+
+@pytest.mark.parametrize(
+    ("given", "text"),
+    [
+        (app_with('broker="redis://localhost"'), "`stack_broker: redis`"),
+        (app_with('broker=os.environ["REDIS_URL"]'), "`stack_broker: redis`"),
+        ({".env.example": "CELERY_BROKER_URL=rediss://cache\n"}, "`stack_broker: redis`"),
+        ({**app_with('broker=os.environ["QUEUE"]'), **beside("valkey/valkey")}, "`stack_broker: redis`"),
+        (app_with('broker="sqs://"'), "jobs/base.py:3 has SQS"),
+        (app_with('broker="amqp://", backend="redis://"'), None),
+        (app_with('broker=URL, backend="redis://"'), None),
+        (app_with('backend="redis://"'), None),
+        ({**app_with('broker=os.getenv("BROKER", "redis://")'), ".env": "BROKER=amqp://mq"}, None),
+        (beside("redis", "rabbitmq"), None),
+    ],
+)
+def test_a_broker_that_becomes_rabbitmq_is_named(tmp_path, given, text):
+    rows = [row for row in said(tmp_path, PINNED | given, "differs") if "broker" in row]
+    assert [text in row for row in rows] == ([True] if text else [])
+
+
+def test_a_variable_that_only_settings_for_development_read_is_not_asked_for(tmp_path):
+    given = {**PINNED, ".env": "USE_DOCKER=yes\n", "conf/local.py": 'import os\nos.environ["USE_DOCKER"]\n'}
+    assert not said(tmp_path, given, "edit")

@@ -118,3 +118,59 @@ def test_of_a_start_script_only_the_translations_are_taken(tmp_path):
     build, release = said(tmp_path, {}, "edit")
     assert build.endswith("`python -m django makemigrations` (start.sh:2)")
     assert release.endswith("flush --no-input` (start.sh:1), `python -m django make_roles` (start.sh:4)")
+
+
+def awaiting(condition, file="compose.yml", **commands):
+    """A project whose worker waits for the last service, and each service for the one before."""
+    names, lines = [*commands, "w"], []
+    for before, name in zip([None, *names], names, strict=False):
+        needs = f", depends_on: {{{before}: {{condition: {condition}}}}}" if before else ""
+        lines.insert(0, f"  {name}: {{build: ., command: {commands.get(name, WORKER)}{needs}}}")
+    files = {file: "\n".join(["services:", *lines]), "requirements.txt": "celery\nyoyo-migrations\n"}
+    return {**PROJECT, "Dockerfile": IMAGE, **files}
+
+
+def test_services_that_others_wait_for_are_release_commands_in_their_order(tmp_path):
+    given = awaiting("service_completed_successfully", a="yoyo apply", b="python start_over.py")
+    values = written(tmp_path, given)
+    assert values["stack_app_release_commands"] == ["yoyo apply", "python start_over.py"]
+    assert "stack_programs" not in text_of(tmp_path, given)
+
+
+def test_such_a_service_for_development_is_only_offered(tmp_path):
+    given = awaiting("service_completed_successfully", "compose.dev.yml", a="python start_over.py")
+    assert "stack_app_release_commands" not in written(tmp_path, given)
+    assert "stack_app_release_commands" in said(tmp_path, given, "edit")[0]
+
+
+def test_a_service_that_only_has_to_start_first_may_be_a_program(tmp_path):
+    assert (
+        "stack_programs" in said(tmp_path, awaiting("service_started", a="python start_over.py"), "edit")[0]
+    )
+
+
+@pytest.mark.parametrize("kind", ["release", "web"])
+@pytest.mark.parametrize(
+    ("names", "build"),
+    [
+        (["collectstatic", "compress"], ["collectstatic --noinput", "compress"]),
+        (["compress", "collectstatic --no-input"], ["compress"]),
+        (
+            ["compilescss", "collectstatic -c", "compress"],
+            ["compilescss", "collectstatic --noinput -c", "compress"],
+        ),
+        (["collectstatic"], []),
+    ],
+)
+def test_commands_for_static_files_are_built_in_their_order(tmp_path, kind, names, build):
+    line = " && ".join(f"python manage.py {name}" for name in names)
+    procfile = f"{kind}: {line}{' && gunicorn mill.wsgi' if kind == 'web' else ''}\nw: celery -A mill worker"
+    values = written(tmp_path, {**SITE, "Procfile": procfile})
+    assert values.get("stack_app_build_commands", []) == [f"python -m django {name}" for name in build]
+    assert "stack_app_release_commands" not in values
+
+
+def test_the_migrations_keep_their_place_in_a_script(tmp_path):
+    line = " && ".join(f"python manage.py {name}" for name in ("make_schemas", "migrate", "make_roles"))
+    text = text_of(tmp_path, {**SITE, "Procfile": f"web: {line} && gunicorn mill.wsgi"})
+    assert text.index("make_schemas") < text.index("django migrate") < text.index("make_roles")

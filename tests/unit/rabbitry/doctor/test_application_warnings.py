@@ -264,11 +264,14 @@ def test_addresses_that_fail_or_are_another_application_s_are_named() -> None:
         ('os.getenv("CELERY_BROKER_URL", "amqp://old.invalid/shop")', "amqp://old.invalid:5672/shop"),
         ('"redis://new.invalid:6379/3"', ""),
         ('os.getenv("CELERY_BROKER_URL")', ""),
+        ('os.environ["REDIS_URL"]', ""),
     ],
 )
 def test_the_import_tells_a_broker_that_the_stack_has_replaced(tmp_path: Path, own: str, old: str) -> None:
     (tmp_path / "shop.py").write_text(f"import os\n{HEAD}{MAIL}app.conf.broker_url = {own}\n")
-    (variables := tmp_path / "variables").write_text('CELERY_BROKER_URL="redis://new.invalid/3"\n')
+    (variables := tmp_path / "variables").write_text(
+        'CELERY_BROKER_URL="redis://:pw@new.invalid/3"\nREDIS_URL="redis://:pw@new.invalid/8"\n'
+    )
     report = import_check("shop", tmp_path, Path(sys.executable), "", str(variables)).report
     assert report["project"]["old_broker"] == old and said(report) == []
     assert (

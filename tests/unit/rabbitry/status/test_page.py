@@ -12,7 +12,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record imp
 from rabbitry.commands.diagnosis.status import faults_of
 from rabbitry.status.charts import Axis, Chart, Point, top_of
 from rabbitry.status.history import History, Sent
+from rabbitry.status.markup import table
 from rabbitry.status.page import Page
+from rabbitry.table import Row, Table
 from tests.unit.looks import BEAT, NOW, with_queue
 from tests.unit.rabbitry.status.overviews import overview
 from tests.unit.work import BROKEN, RELEASE, TASK, USUAL, entry, minutes, work
@@ -119,3 +121,11 @@ def test_a_new_stack_says_what_it_lacks() -> None:
     read = Reader(page({}))
     assert "No task has ended in the last hour." in read.text and "stack_watch: true" in read.text
     assert "svg" not in {tag for tag, _ in read.tags}
+
+
+def test_only_a_cell_with_a_long_word_may_break_within_it() -> None:
+    shown = Table("", ("entry", "outcome"), [Row(("shop.tasks.send_reminders", "succeeded 3 min ago"))])
+    assert [attributes.get("class") for name, attributes in Reader(table(shown)).tags if name == "td"] == [
+        "long",
+        None,
+    ]

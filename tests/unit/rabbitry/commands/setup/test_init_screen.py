@@ -19,7 +19,7 @@ from tests.unit.rabbitry.detect.projects import laid
 
 __all__ = ["here"]
 
-MOST_LINES = 23
+MOST_LINES = 24
 SERVERS = {"env": "prod", "host": ["deploy@web1.example.org", "deploy@web2.example.org"]}
 # Those of a project; `faults_of` begins with those of the sample.
 DEFAULTS = {"stack_queues": [], "stack_bindings": [], "stack_workers": [{"name": "default"}]}

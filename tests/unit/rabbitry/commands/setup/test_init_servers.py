@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import re
+import stat
 import subprocess
 from pathlib import Path
 
@@ -16,7 +18,7 @@ from rabbitry.commands.servers.restore import restore
 from rabbitry.commands.setup import init as verb
 from rabbitry.commands.setup.init_servers import NOT_FOR_GIT
 from rabbitry.errors import StackError
-from rabbitry.projects import sharing
+from rabbitry.projects import from_hosts, secrets_file, sharing
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.project_folder import SETTINGS
 from tests.unit.backups import written
@@ -219,3 +221,62 @@ def test_settings_without_a_variable_of_the_stack_keep_their_text(here: Machine,
     shop = with_settings(here, text.encode())
     here.init(shop)
     assert (shop / SETTINGS).read_text().startswith(text)
+
+
+READS = "".join(f'os.environ["{name}"]\n' for name in ("DATABASE_URL", "STRIPE_KEY", "SHOP_ID", "REGION"))
+
+
+def with_secrets(here):
+    shop = here.project("shop")
+    (shop / ".env.example").write_text("DATABASE_URL=postgresql://db/shop\nREGION=north\nSHOP_ID=yours\n")
+    with (shop / "tasks.py").open("a") as tasks:
+        tasks.write(f"import os\n{READS}")
+    prod = servers(here, shop, "web1")
+    return shop, prod, prod.root / "group_vars/prod.yml"
+
+
+def test_who_fills_in_what_init_asks_for_commits_no_secret_and_gets_no_warning(here, capsys):
+    shop, prod, secrets = with_secrets(here)
+    asked = re.findall(r"edit +\S+/(\w+)\.yml: values for (.*)", capsys.readouterr().out)
+    assert asked == [("settings", "REGION"), ("prod", "SHOP_ID, STRIPE_KEY")]
+    for path, value in ((secrets, "a1b2c3d4e5f6a7b8c9"), (shop / SETTINGS, "south")):
+        text = re.sub(r"# (\w+): \S+  #", rf"\1: {value}  #", path.read_text())
+        path.write_text(text.replace("# stack_app_database_url", "stack_app_database_url"))
+    servers(here, shop)
+    assert "edit" not in capsys.readouterr().out and stat.S_IMODE(secrets.stat().st_mode) == 0o600
+    assert in_git(shop) == [".gitignore", "prod.yml", "rabbitry.yml", "settings.yml"]
+    assert not sharing.warnings(prod)
+    given = {
+        "rabbitry_settings": str(shop / SETTINGS),
+        "rabbitry_settings_environment": yaml.safe_load((shop / SETTINGS).read_text())[
+            "stack_app_environment"
+        ],
+        "stack_app_environment": {"OF_PROD": "1"},
+        **yaml.safe_load(secrets.read_text()),
+    }
+    merged = projects.merged_environment(given)["stack_app_environment"]
+    assert merged.keys() == {"DATABASE_URL", "STRIPE_KEY", "SHOP_ID", "REGION", "OF_PROD"}
+    assert not projects.settings_faults(given) and projects.settings_faults(
+        given | {"secret_environment": "A=b"}
+    )
+
+
+def test_git_takes_the_secrets_once_they_are_encrypted(here):
+    shop, _, secrets = with_secrets(here)
+    secrets.write_bytes(ENCRYPTED)
+    servers(here, shop)
+    assert in_git(shop).count("prod.yml") == 2
+
+
+def test_a_clone_without_the_secrets_is_refused(here):
+    _, prod, secrets = with_secrets(here)
+    secrets_file.require(prod)
+    secrets.unlink()
+    with pytest.raises(StackError, match="this clone lacks"), from_hosts.kept_in_step(prod, "deploy", {}):
+        pass
+
+
+def test_a_project_without_secrets_gets_no_file_for_them(here):
+    prod = servers(here, here.project("shop"), "web1")
+    secrets_file.require(prod)
+    assert not (prod.root / "group_vars").exists()

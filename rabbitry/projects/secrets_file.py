@@ -1,0 +1,73 @@
+"""Prepares the file for the secrets of a project's environment, which git takes only once it is encrypted."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.projects import SECRET_ENVIRONMENT
+
+from rabbitry.detect.decisions import entry_line
+from rabbitry.detect.summary import asked_values
+from rabbitry.detect.values import Entry
+from rabbitry.errors import StackError
+from rabbitry.installation import for_this_installation
+from rabbitry.stack import user_files
+from rabbitry.stack.environment import Environment
+from rabbitry.stack.variable_files import from_here
+
+DATABASE = "stack_app_database_url"
+# The first line, by which the file is known while it has no secret yet.
+MARK = "# Secrets. Git leaves this file out until it is encrypted."
+HEAD = f"""\
+{MARK}
+# Remove the `#` before each name, and write its value. They count for the environment {{env}}.
+# To share them with colleagues and CI, encrypt the file: docs/tls.md
+"""
+EXAMPLE = "USER:PASSWORD@HOST/NAME"
+
+
+def path_of(environment: Environment) -> Path:
+    """The file's path. Ansible reads either a file or a folder for a group."""
+    group = environment.root / "group_vars" / environment.name
+    return group / "secrets.yml" if group.is_dir() else group.with_name(f"{group.name}.yml")
+
+
+def prepare(environment: Environment, entries: Sequence[Entry], scheme: str) -> Iterator[tuple[str, str]]:
+    """Write the file unless it exists, and yield the rows (label, text) that ask for its values.
+
+    `entries` are the secret environment variables, and `scheme` is that of a database. Raises OSError.
+    """
+    path, shown = path_of(environment), from_here(path_of(environment))
+    if path.exists() or path.is_symlink():
+        yield "exists", shown
+    else:
+        lines = [f'# {DATABASE}: "{scheme}://{EXAMPLE}"'] if scheme else []
+        lines += [f"{SECRET_ENVIRONMENT}:"] if entries else []
+        lines += [textwrap.indent(entry_line(entry), "  # ") for entry in entries]
+        path.parent.mkdir(mode=0o700, exist_ok=True)
+        path.touch(mode=0o600)
+        head = for_this_installation(HEAD.format(env=environment.name))
+        user_files.write(path, "\n".join([head, *lines, ""]).encode())
+        yield "wrote", f"{shown}, for secrets: git leaves it out until you encrypt it (docs/tls.md)"
+    if scheme:
+        yield "edit", f"{shown}: the address in {DATABASE} (docs/database.md)"
+    yield from (("edit", f"{shown}: {what}") for what in asked_values(entries))
+
+
+def remark(environment: Environment) -> str:
+    """The comment by which the environment's own file says that it needs the file of secrets."""
+    path = path_of(environment).relative_to(environment.root)
+    return f"# Secrets, such as a database's address, are in {path}."
+
+
+def require(environment: Environment) -> None:
+    """Raise StackError in a clone that lacks the environment's secrets: the servers would lose them."""
+    path, inventory = path_of(environment), environment.inventory
+    if not path.exists() and remark(environment) in user_files.text_of(inventory):
+        raise StackError(
+            f"`{from_here(inventory)}` needs the secrets in `{from_here(path)}`, and this clone lacks it",
+            "./inv help tls.md   # whoever has it encrypts and commits it; "
+            f"without secrets, delete the comment about them in {from_here(inventory)}",
+        )
