@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import json
 import math
-import re
 import time
 from collections.abc import Callable
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import DEFAULT_APP
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import denied_write
 
 from rabbitry import report
 from rabbitry.call.application import Application, Sent
@@ -33,11 +33,6 @@ CONSUMERS = 5.0
 CONSUMERS_OF_DEV = 0.5
 # Seconds between Celery's record of an end and the worker's note, which has the value in a better form.
 NOTING = 1.0
-# A task runs in its release, so a relative path is in it too.
-DENIED_IN_RELEASE = re.compile(
-    r"(?:Permission denied|Read-only file system): '(?:\./|/[^']*/rabbitry/[^']*?(?:releases/\w+|current)/)?"
-    r"(\w[^']*)/[^/']+'"
-)
 SHORTEST_PAUSE, LONGEST_PAUSE = 0.01, 0.25
 
 
@@ -106,14 +101,14 @@ def finish(application: Application, sent: Sent, wish: Wish) -> int:
 
 def _writable(error: str, application: Application) -> str:
     """The hint for a task that has written to its release, else ""."""
-    if not (denied := DENIED_IN_RELEASE.search(error)):
+    if not denied_write.hint(error):
         return ""
     # Imported here, because few calls need the schema.
     from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import variable_for
 
     name = "" if application.name == DEFAULT_APP else application.name
     variable = variable_for("writable", name, is_project=bool(application.environment.project))
-    return f"write `{variable}: [{denied[1]}]` in your group_vars, then: ./inv up"
+    return denied_write.hint(error, variable)
 
 
 def wait(

@@ -27,6 +27,7 @@ COLLECTORS = {
     "evidence.collect": ("evidence.collect", "collect"),
     "evidence.status": ("evidence.status", "take"),
     "evidence.services": ("evidence.status", "without_servers"),
+    "evidence.programs": ("evidence.programs", "take"),
     "evidence.tasks": ("evidence.tasks", "history"),
     "watch.report": ("watch.report", "report"),
     "watch.trial": ("watch.report", "try_targets"),
@@ -47,7 +48,8 @@ def all_hosts(
     names = {account["secret"] for role, account in accounts.items() if role.partition("/")[0] in roles}
     passwords = {name: secret for name, secret in secrets.read(environment).items() if name in names}
 
-    seconds = DEADLINE + (_import_deadline(environment) if collector == "evidence.collect" else 0)
+    imports = collector == "evidence.collect"
+    seconds = DEADLINE + (deadlines.for_import(0, import_seconds(environment)) if imports else 0)
     used = (own_broker.as_used(environment, own) for own in stack.per_app() if own.app.servers_only)
     of_dev = {app.name: dev_state.read(environment, app.name) for app in stack.apps}
     sent = {name: dev.sent for name, dev in of_dev.items() if dev}
@@ -90,9 +92,9 @@ def host_states(environment: Environment, stack: Stack, *, servers: bool = True)
     return answers
 
 
-def _import_deadline(environment: Environment) -> float:
-    """The seconds that a host may need to import an application, by the slowest import of `up`."""
+def import_seconds(environment: Environment) -> float:
+    """The seconds of the slowest trial import of an application; 0 if none is recorded."""
     with suppress(OSError, ValueError):
         facts = json.loads((environment.state / "applications.json").read_bytes())
-        return deadlines.for_import(0, max(app.get("import_seconds", 0) for app in facts.values()))
+        return float(max(app.get("import_seconds", 0) for app in facts.values()))
     return 0

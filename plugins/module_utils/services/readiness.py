@@ -19,7 +19,7 @@ from .. import tls
 from ..errors import Fault
 from ..tracebacks import with_first_cause
 from ..waiting import wait_while
-from . import deadlines, site
+from . import deadlines, denied_write, site
 from .control import Control, State, size_of
 from .description import Ready, Service
 from .lazy_https import LazyHTTPSHandler
@@ -240,4 +240,6 @@ def _fault(control: Control, service: Service, problem: str, marks: Mapping[str,
     errors = [match.group(1).strip() for line in lines if (match := ERROR.match(line))]
     cause = f"; its log says: {errors[-1][:200]}" if errors else ""
     message = f"service `{service.name}` on {socket.gethostname()} {problem}{cause}"
-    return ServiceFault(message, control.log_command(service), tuple(lines), service=service.name)
+    is_of_release = service.working_dir.endswith("/current")
+    hint = (is_of_release and denied_write.hint("\n".join(lines))) or control.log_command(service)
+    return ServiceFault(message, hint, tuple(lines), service=service.name)

@@ -24,6 +24,7 @@ from rabbitry.hosts.releases import new_run
 from rabbitry.messages import trial
 from rabbitry.report import Progress
 from rabbitry.servers.clients import import_meanwhile
+from rabbitry.smoke import programs
 from rabbitry.smoke.proof import Result, prove
 from rabbitry.stack import changes, dev_lock, proofs
 from rabbitry.stack.environment import Environment
@@ -76,9 +77,13 @@ def deploy(
         with attempt.roll_back_on_failure():
             attempt.build_and_switch(any_commit=any_commit)
             result = attempt.send_test_tasks()
+            pages = programs.check(environment, attempt.stack, progress)
     attempt.keep_release()
     attempt.print_summary()
-    attempt.give_verdict(result)
+    try:
+        attempt.give_verdict(result)
+    finally:
+        programs.print_pages(pages)
 
 
 @dataclass

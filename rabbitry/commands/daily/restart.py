@@ -8,6 +8,7 @@ from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import restart_order, services
 from rabbitry.hosts.planned_stops import alerts_silenced
 from rabbitry.projects import scope
+from rabbitry.smoke import programs
 from rabbitry.smoke.proof import prove
 from rabbitry.stack import absent, dev_lock
 from rabbitry.stack.environment import Environment
@@ -17,9 +18,9 @@ from rabbitry.stack.model import Host, Stack
 def restart(environment: Environment, service: str = "") -> None:
     """Restart one service, or all services without a name.
 
-    Workers restart one by one, each when the last one takes tasks again; if one cannot start, the others stay
-    as they are. Before RabbitMQ or Redis restarts, the workers finish their tasks and stop; they start again
-    after it.
+    Workers and programs restart one by one, each when the last one is ready again; if one cannot start, the
+    others stay as they are. Before RabbitMQ or Redis restarts, the workers finish their tasks and stop; they
+    start again after it.
 
     --service: only services whose name contains this text; you can omit `--service` itself
     """
@@ -40,7 +41,8 @@ def restart(environment: Environment, service: str = "") -> None:
     def where(host: Host) -> str:
         return f" on {host.name}" if len(hosts) > 1 else ""
 
-    workers = {worker.service for app in stack.apps for worker in app.workers}
+    # Each of these must be ready before the next one stops, so that another one works meanwhile.
+    awaited = {one.service for app in stack.apps for one in (*app.workers, *app.programs)}
     warnings: list[Fault] = []
     with alerts_silenced(environment, stack, "restart"), report.progress() as progress:
         try:
@@ -51,7 +53,7 @@ def restart(environment: Environment, service: str = "") -> None:
             for host, name in order.restarts:
                 with progress.step(f"Restart {name}{where(host)}") as phase:
                     # Workers that were stopped for a server start side by side, since none takes tasks.
-                    if name in workers and not order.stops:
+                    if name in awaited and not order.stops:
                         warnings += hosts[host.name].restart_worker(name)
                     else:
                         hosts[host.name].restart(name)
@@ -65,7 +67,10 @@ def restart(environment: Environment, service: str = "") -> None:
         if order.stops:
             with progress.step("Wait for the workers"):
                 for host, name in order.restarts:
-                    if name in workers:
+                    if name in awaited:
                         hosts[host.name].restart_worker(name, only_wait=True)
         result = prove(environment, scope.stack_for_command(environment, stack), progress)
+        started = {(host.name, name) for host, name in order.restarts}
+        pages = programs.check(environment, stack, progress, started)
     result.print_if_unproven()
+    programs.print_pages(pages)

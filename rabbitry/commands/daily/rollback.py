@@ -7,6 +7,7 @@ from rabbitry.errors import StackError
 from rabbitry.hosts import releases
 from rabbitry.hosts.releases import new_run, targets
 from rabbitry.hosts.way_back import WayBack, releases_after
+from rabbitry.smoke import programs
 from rabbitry.smoke.proof import prove
 from rabbitry.stack import dev_lock
 from rabbitry.stack.environment import Environment
@@ -48,7 +49,9 @@ def rollback(
         back.go(pairs, before)
         if back.lost:
             raise StackError.of([*back.lost_hosts(), *progress.faults, *staying])
-        prove(environment, Stack.load(environment.stack).only(stack.app.name), progress)
+        running = Stack.load(environment.stack).only(stack.app.name)
+        prove(environment, running, progress)
+        pages = programs.check(environment, running, progress)
     after = releases.histories(environment, stack)
     releases.print_change(before, after)
     for line in releases.ignored_changes(before, after):
@@ -56,5 +59,6 @@ def rollback(
     again = "./inv deploy"
     report.line(f"\n`up` keeps this release until the source changes; {again} puts the source in use again.")
     report.warnings(staying)
+    programs.print_pages(pages)
     if progress.faults:
         raise StackError.of(progress.faults, KILLED)

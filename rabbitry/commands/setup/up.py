@@ -9,7 +9,7 @@ import json
 import time
 from collections.abc import Callable, Mapping
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding, shown_name
 
 from rabbitry import report
 from rabbitry.ansible import playbooks
@@ -26,6 +26,7 @@ from rabbitry.hosts import unchanged
 from rabbitry.projects import membership, shared_servers
 from rabbitry.report import Progress
 from rabbitry.servers.clients import import_meanwhile
+from rabbitry.smoke import programs
 from rabbitry.smoke.proof import prove
 from rabbitry.stack import default_logins as logins_setting
 from rabbitry.stack import dev_lock, last_up, secrets
@@ -96,12 +97,14 @@ def up(
     if new_passwords:
         secrets.forget(environment)
     is_first = not environment.in_use.exists()
+    pages: list[Finding] = []
     if servers_only:
         _set_up_servers(environment, extra, logins, verbose=verbose)
     else:
-        _set_up_stack(environment, extra, logins, adds_rabbitmq=adds_rabbitmq, verbose=verbose)
+        pages = _set_up_stack(environment, extra, logins, adds_rabbitmq=adds_rabbitmq, verbose=verbose)
     if is_first and connect.broker_here(membership.own_part(environment)):
         report.warnings(own_shell.advice(own_shell.look()))
+    programs.print_pages(pages)
     if watch:
         _watch_code(environment, is_mounted=mounts_code)
 
@@ -112,13 +115,17 @@ def up_without_code(environment: Environment) -> None:
         up(environment)
         return
     servers.refuse_beside_dev(environment, "up", builds=True)
-    _set_up_stack(environment, {"rabbitry_keeps_releases": True}, None, adds_rabbitmq=False, verbose=False)
+    extra = {"rabbitry_keeps_releases": True}
+    programs.print_pages(_set_up_stack(environment, extra, None, adds_rabbitmq=False, verbose=False))
 
 
 def _set_up_stack(
     environment: Environment, extra: Variables, logins: bool | None, *, adds_rabbitmq: bool, verbose: bool
-) -> None:
-    """Change the hosts unless they are as declared, send test tasks, and print the addresses."""
+) -> list[Finding]:
+    """Change the hosts unless they are as declared, check the services, and print the addresses.
+
+    Returns the findings about the programs' pages.
+    """
     if logins:
         report.note(logins_setting.WHO)
     with (
@@ -136,12 +143,22 @@ def _set_up_stack(
         stack = membership.own_part(environment)
         warnings = [*run.notes, *_find_application_warnings(environment, stack)] if run else []
         result = prove(environment, stack, progress)
+    # The hosts are as declared now, and `status` reports a program by itself: so no failed `up` is recorded.
+    with report.progress(verbose) as progress:
+        pages = programs.check(environment, _within_limit(stack, extra), progress)
 
     addresses.show(environment, stack, run.log if run else None, verbose=verbose)
     if run and extra.get("rabbitry_upgrade"):
         addresses.show_package_moves(run.answers)
     report.warnings(warnings)
     result.print_if_unproven()
+    return pages
+
+
+def _within_limit(stack: Stack, extra: Variables) -> Stack:
+    """The stack without the services of the hosts that `--limit` leaves alone; whole if it names none."""
+    chosen = {name.strip() for name in str(extra.get("rabbitry_only", "")).split(",")}
+    return stack.without([host.name for host in stack.hosts if chosen.isdisjoint({host.name, *host.groups})])
 
 
 def _set_up_servers(

@@ -18,6 +18,7 @@ SOURCE = "/srv/app"
 HEALTH = f"{SOURCE}/sample/health.txt"
 WEB = ("stack-program-web", "stack-program-web-2")
 CONSUMER = "stack-program-events"
+CONSUMER_FILE, CONSUMES = f"{SOURCE}/events.py", "import signal\nsignal.pause()\n"
 # 8000 and 8001, as /proc/net/tcp has them.
 PORTS = (":1F40", ":1F41")
 SECRET = "a secret of the program"
@@ -30,7 +31,7 @@ PROGRAMS: list[dict[str, Any]] = [
         "replicas": 2,
         "environment": {"TOKEN": SECRET},
     },
-    {"name": "events", "command": ["python", "-c", "import signal; signal.pause()"]},
+    {"name": "events", "command": ["python", "events.py"]},
 ]
 GET = "import sys, urllib.request as web; print(web.urlopen(sys.argv[1], timeout=10).read().decode(), end='')"
 CLIENT = f"{CLONE}/tests/flow/programs/client.py"
@@ -56,6 +57,7 @@ def served(bare: Checkout) -> Checkout:
     """A stack with a web server of two replicas and a consumer, from a copy of the sample application."""
     bare.host.run(f"cp -r {CLONE}/roles/celery_app/files/sample {SOURCE} && echo one >{HEALTH}")
     bare.host.run(["cp", SERVER, SOURCE])
+    bare.host.write(CONSUMER_FILE, CONSUMES)
     decide(bare, PROGRAMS)
     bare.inv("up", seconds=300)
     return bare
@@ -106,6 +108,14 @@ def test_a_release_that_does_not_answer_is_taken_back(served: Checkout, asked: l
     assert refused.rc == 1 and "was rolled back" in refused.err and "answers 404 " in refused.err
     assert page(served) == "two\n" and pids(served)[WEB[1]] == second
     served.host.write(HEALTH, "two\n")
+
+
+def test_a_release_whose_program_keeps_ending_is_taken_back(served: Checkout) -> None:
+    served.host.write(CONSUMER_FILE, "import os, time\ntime.sleep(2)\nos.mkdir('logs')\n")
+    refused = served.inv("deploy", seconds=300, check=False)
+    served.host.write(CONSUMER_FILE, CONSUMES)
+    assert refused.rc == 1 and "was rolled back" in refused.err, refused
+    assert "PermissionError" in refused.err and "`stack_app_writable: [logs]`" in refused.err
 
 
 def test_doctor_names_one_that_was_stopped_and_its_command_starts_it(served: Checkout) -> None:

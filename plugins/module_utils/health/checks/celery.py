@@ -8,16 +8,19 @@ from dataclasses import replace
 from ...durations import age
 from ...in_application.fact_types import OverdueTask
 from ...model import COMPOSE, Stack, Worker
+from ...services import denied_write
 from ..evidence import Evidence
 from ..finding import Finding
 from ..limits import AT_ONCE, STALLED, START_TIME, TASK_MARGIN
 from .service import (
+    LAST_WORDS,
     STOPPED,
     UNKNOWN,
     down,
     failure_finding,
     hang_finding,
     last_lines,
+    reason_line,
     seconds_since_start,
     service_of,
 )
@@ -48,7 +51,21 @@ def worker_down(stack: Stack, evidence: Evidence) -> list[Finding]:
 def program_down(stack: Stack, evidence: Evidence) -> list[Finding]:
     """Another program of the application's release is not up, such as its web server."""
     services = [program.service for program in stack.app.programs if program.host == evidence.host]
-    return [found for name in services if (found := failure_finding(evidence, name, LOG_LINES))]
+    found = (failure_finding(evidence, name, LOG_LINES) for name in services)
+    return [_with_way_out(finding, evidence) for finding in found if finding]
+
+
+def _with_way_out(finding: Finding, evidence: Evidence) -> Finding:
+    """Give the finding of a program that ends after each start a command, since a restart does not help."""
+    name, state = finding.service, evidence.service(finding.service)
+    has_given_up = state["state"] == "failed" and state["restarts"]
+    if not (evidence.crashes(name) or state["state"] == "crashing" or has_given_up):
+        return finding
+    command = denied_write.hint("\n".join(evidence.log(name)[-LAST_WORDS:])) or f"./inv logs {name}"
+    has_no_error = evidence.log(name) and not reason_line(evidence, name)
+    if has_no_error and state["reason"] in ("", "exit status 0"):
+        command += "   # a command that is meant to end belongs in `stack_app_release_commands`"
+    return replace(finding, command=command, why="it ends by itself after each start")
 
 
 def worker_frozen(stack: Stack, evidence: Evidence) -> list[Finding]:
