@@ -7,6 +7,7 @@ from typing import Any
 
 # How the reason begins when a check is skipped because the server is managed or the workers are busy.
 LEFT_OUT = "left out"
+NOT_TRIED = "not tried: "
 # Fields that have another name in `--json`.
 JSON_KEYS = {"passed": "kept"}
 
@@ -29,7 +30,7 @@ class NotTried(Broken):
     """A check that was left out, because something that it needs has failed."""
 
     def __init__(self, cause: str, *, service: str = "", hint: str = "") -> None:
-        super().__init__(f"not tried: {cause}", service=service, hint=hint)
+        super().__init__(NOT_TRIED + cause, service=service, hint=hint)
 
 
 class Alarm(Broken):

@@ -205,6 +205,10 @@ class Steps:
         flow.checkout.inv("down", seconds=120)
         assert flow.before.changes_to(flow.now(), "ports", "processes") == []
 
+    def test_status_then_says_only_that_the_stack_is_stopped(self, flow: Flow) -> None:
+        said = flow.checkout.inv("status", check=False)
+        assert (said.rc, said.text.strip()) == (1, "local: the stack is stopped; hint: ./inv up")
+
     def test_up_after_down_finds_the_data_again(self, flow: Flow) -> None:
         # That of Debian 12 leaves an epmd behind.
         flow.host.run(["rabbitmqctl", "status"], check=False)

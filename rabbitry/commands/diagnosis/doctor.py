@@ -28,7 +28,7 @@ from rabbitry.doctor import collect
 from rabbitry.doctor.collect import StackEvidence
 from rabbitry.doctor.quoted_errors import with_known_error
 from rabbitry.errors import Fault, StackError, listed
-from rabbitry.stack import pins
+from rabbitry.stack import pins, stopped
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.status_document import verdict_entry
 
@@ -70,6 +70,11 @@ def doctor(
     seconds = time.monotonic() - began
     if as_json:
         report.document(**document(collected, findings, len(chosen), seconds))
+    elif not slug and (subject := stopped.subject(collected.stack, collected.evidence, collected.others)):
+        for finding in stopped.other_findings(findings, collected.evidence):
+            _show_finding(finding)
+        stopped.say(collected.stack, subject)
+        return FAULT
     else:
         _show(collected, findings, len(chosen), seconds)
         if collected.stack.found:
@@ -153,22 +158,26 @@ def _verdict(collected: StackEvidence, findings: Sequence[Finding]) -> Verdict:
     return verdict(Flow.of_apps(collected.stack, collected.evidence), len(findings) - len(unseen), unseen)
 
 
+def _show_finding(finding: Finding) -> None:
+    mark = report.paint("?" if finding.blind else "x", "yellow" if finding.blind else "red")
+    report.line(f"{mark} {report.paint(finding.slug, 'bold')}   {finding.host}")
+    report.line(f"  {finding.wrong}")
+    for line in finding.evidence:
+        report.line(f"  evidence: {line}")
+    report.line(f"  why: {finding.why}")
+    first, *more = finding.command.splitlines()
+    report.line(f"\n  {report.paint('hint:', 'yellow')} {first}")
+    for line in more:
+        report.line(f"    {line}")
+    if finding.page:
+        report.line(f"  read: ./inv help {finding.slug}")
+    report.line()
+
+
 def _show(collected: StackEvidence, findings: Sequence[Finding], count: int, seconds: float) -> None:
     hosts = len(collected.stack.hosts)
     for finding in findings:
-        mark = report.paint("?" if finding.blind else "x", "yellow" if finding.blind else "red")
-        report.line(f"{mark} {report.paint(finding.slug, 'bold')}   {finding.host}")
-        report.line(f"  {finding.wrong}")
-        for line in finding.evidence:
-            report.line(f"  evidence: {line}")
-        report.line(f"  why: {finding.why}")
-        first, *more = finding.command.splitlines()
-        report.line(f"\n  {report.paint('hint:', 'yellow')} {first}")
-        for line in more:
-            report.line(f"    {line}")
-        if finding.page:
-            report.line(f"  read: ./inv help {finding.slug}")
-        report.line()
+        _show_finding(finding)
     where = f"{count} checks on {counted(hosts, 'host')} in {seconds:.1f} s"
     if collected.stack.found:
         # Most checks have no evidence there.

@@ -18,7 +18,7 @@ from rabbitry.doctor.quoted_errors import with_known_error
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.ask import host_states
 from rabbitry.projects import scope
-from rabbitry.stack import at_work, dev_state
+from rabbitry.stack import at_work, dev_state, stopped
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.health import Overview
 from rabbitry.status import notes, terminal
@@ -40,6 +40,10 @@ def status(environment: Environment, as_json: bool = False, html: str = "", verb
     others = scope.other_apps(environment, stack)
     overview = Overview(stack, host_states(environment, stack)).without(others)
     changing = _changing(environment, overview)
+    is_brief = not (as_json or html or verbose or changing)
+    if is_brief and (subject := stopped.subject(overview.stack, overview.evidence.values(), others)):
+        stopped.say(stack, subject)
+        return 1
     overview = replace(overview, annotate=with_known_error)
     overview = overview if changing else _with_causes(environment, overview)
     apps = overview.stack.apps

@@ -4,12 +4,24 @@ from __future__ import annotations
 
 import time
 from collections.abc import Sequence
+from contextlib import suppress
+from functools import partial
+from typing import TYPE_CHECKING
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import NO_STATUS
 
 from rabbitry import report
 from rabbitry.ansible.current_model import current
+from rabbitry.errors import StackError
 from rabbitry.projects import scope
-from rabbitry.servers.check_result import CheckResult
+from rabbitry.servers.check_result import NOT_TRIED, Broken, CheckResult
+from rabbitry.stack import secrets, stopped
 from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
+
+if TYPE_CHECKING:
+    from rabbitry.servers.reach import Reach
 
 
 def smoke(
@@ -27,7 +39,11 @@ def smoke(
     began = time.monotonic()
     left_out: dict[str, str] = {}
     with reach.opened(environment, stack) as there, app_serializer.opened(environment, there.stack):
-        tell = (lambda result: None) if as_json else _tell
+        if not (as_json or junit) and (subject := _stopped(environment, there)):
+            stopped.say(stack, subject)
+            return 1
+        causes: set[str] = set()
+        tell = (lambda result: None) if as_json else partial(_tell, causes=causes)
         results = smoke_checks.smoke(
             environment,
             junit=junit,
@@ -39,24 +55,54 @@ def smoke(
             leave_out=left_out.__setitem__,
         )
     seconds = time.monotonic() - began
-    failed = sum(not result.passed for result in results)
+    failed = not all(result.passed for result in results)
     if as_json:
         report.line(smoke_checks.as_json(results, environment.name, seconds))
     else:
-        verdict = f"{failed} of {len(results)} checks failed" if failed else f"{len(results)} checks passed"
-        report.line(report.paint(f"{verdict} in {seconds:.1f} s", "red" if failed else "green"))
+        report.line(report.paint(_summary(results, seconds), "red" if failed else "green"))
         if left_out:
             reasons = "; ".join(dict.fromkeys(left_out.values()))
             report.line(f"{len(left_out)} checks left out: {reasons}")
     return 1 if failed else 0
 
 
-def _tell(result: CheckResult) -> None:
+def _stopped(environment: Environment, there: Reach) -> str:
+    """What is stopped, or "". The hosts are asked only if no worker listens, since that needs root."""
+    from redis import RedisError
+
+    from rabbitry.hosts.ask import host_states
+    from rabbitry.servers.failure_cause import count
+    from rabbitry.smoke.proof import served
+
+    with suppress(Broken, RedisError):
+        clients = there.clients(secrets.read(environment))
+        if all(count(clients, queue)[0] for queue in served(there.stack)[:1]) and clients.redis().ping():
+            return ""
+    with suppress(StackError):  # the checks say what they can
+        whole = Stack.load(environment.stack)
+        others, states = scope.other_apps(environment, whole), host_states(environment, whole, servers=False)
+        evidence = [Evidence.from_status(NO_STATUS | state) for state in states.values()]
+        return stopped.subject(whole.without_apps(others), evidence, others)
+    return ""
+
+
+def _summary(results: Sequence[CheckResult], seconds: float) -> str:
+    tried = [result for result in results if result.tried]
+    failed, untried = sum(not result.passed for result in tried), len(results) - len(tried)
+    verdict = f"{failed} of {len(tried)} checks failed" if failed else f"{len(tried)} checks passed"
+    return f"{verdict} in {seconds:.1f} s" + (f"; {untried} not tried" if untried else "")
+
+
+def _tell(result: CheckResult, causes: set[str]) -> None:
+    """Print a check's result. One that was not tried gives its reason unless that is among the `causes`."""
+    is_known = not result.tried and result.cause.removeprefix(NOT_TRIED) in causes
+    causes.add(result.cause.removeprefix(NOT_TRIED))
     mark, colour = ("+", "green") if result.passed else ("x", "red") if result.tried else ("-", "dim")
-    report.line(f"{report.paint(mark, colour)} {result.title}  {result.seconds:.2f} s")
+    took = f"{result.seconds:.2f} s" if result.tried else "not tried"
+    report.line(f"{report.paint(mark, colour)} {result.title}  {took}")
     if result.remark:
         report.line(f"    {result.remark}")
-    if not result.passed and result.cause:
+    if not result.passed and result.cause and not is_known:
         report.line(f"    {result.cause}")
         if result.hint:
             report.line(f"    hint: {result.hint}")

@@ -56,6 +56,7 @@ def test_down_stops_one_project_and_reset_is_refused(machine: Machine) -> None:
     machine.run("blog", "down")
     for words in ("status", "doctor"):
         machine.run("shop", words)
+        assert "`blog` is stopped; hint: rabbitry up" in machine.run("blog", words, check=False).out
         assert "stack-worker-blog" in machine.run("shop", f"{words} --all", check=False).text
     machine.run("blog", "up")
 
