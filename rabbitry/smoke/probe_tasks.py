@@ -58,6 +58,9 @@ class ProbeTasks:
 
     def __init__(self, clients: Clients) -> None:
         self.clients = clients
+        self.unread: dict[str, SentTask] = {}
+        """By their identifiers, the tasks whose results are still to come, or still stored."""
+        self._groups: dict[str, str] = {}
 
     def send(self, task: str, *args: Any, queue: str, **options: Any) -> SentTask:
         """Publish `rabbitry.probe.<task>` with a confirm; Broken when the broker refuses it.
@@ -100,8 +103,12 @@ class ProbeTasks:
         def publish() -> Any:
             app = self.clients.celery
             options = {"queue": queue, "mandatory": True, "confirm_timeout": PUBLISH_TIMEOUT}
-            header = [app.signature(PROBE + "add", (n, n), options=options) for n in range(size)]
-            return chord(header, app=app)(app.signature(PROBE + "total", options={"queue": queue}))
+            header = [app.signature(PROBE + "add", (n, n), options={**options}) for n in range(size)]
+            for part in (one.freeze().id for one in header):
+                self.unread[part] = SentTask(id=part, queue=queue, sent=time.time())
+            total = chord(header, app=app)(app.signature(PROBE + "total", options={"queue": queue}))
+            self._groups[total.id] = total.parent.id
+            return total
 
         return self._publish(queue, publish)
 
@@ -118,7 +125,8 @@ class ProbeTasks:
         except Exception as error:
             self.clients.forget_celery()
             raise self._publish_error(error, queue) from error
-        return SentTask(id=str(result.id), queue=queue, sent=sent)
+        task = self.unread[str(result.id)] = SentTask(id=str(result.id), queue=queue, sent=sent)
+        return task
 
     def _publish_error(self, error: Exception, queue: str) -> Broken:
         """Return the Broken error that explains why publishing to `queue` failed. It asks for alarms first,
@@ -172,7 +180,16 @@ class ProbeTasks:
         record = until(lambda: self.peek(task), deadline)
         if record is None:
             raise no_answer(self.clients, task.queue, task.age)
-        self.clients.celery.backend.forget(task.id)
+        self.forget(task)
         if record["status"] != "SUCCESS":
             raise self._task_error(task.queue, record)
         return record["result"]
+
+    def forget(self, task: SentTask) -> None:
+        """Delete the stored result of a task that has ended."""
+        backend = self.clients.celery.backend
+        backend.forget(task.id)
+        if group := self._groups.pop(task.id, ""):
+            # Celery 5.7 keeps this mark of a finished chord for as long as results.
+            backend.client.delete(backend.get_key_for_group(group, ".c"))
+        self.unread.pop(task.id, None)

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.proof import NOT_PROVEN, REFUTED
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened, some_names
 
 from rabbitry import report, terminal_text
 from rabbitry.errors import Fault, StackError
@@ -100,7 +100,11 @@ def prove(
             backlogs = [backlog for proof in proofs for backlog in proof.backlogs]
             phase.is_unproven = bool(result.doubts)
             carried = len(seconds) + (0 if result.doubts else len(backlogs))
-            phase.remark = f"{carried} of {sum(len(app.queues) for app in stack.apps)} queues carried a task"
+            queues = {(app.name, queue) for app in stack.apps for queue in app.queues}
+            taken = {(part.app.name, queue) for part in stack.per_app() for queue in served(part)}
+            phase.remark = f"{carried} of {len(taken)} queues carried a task"
+            if unserved := sorted({queue for _, queue in queues - taken}):
+                phase.remark += f"; no worker takes {some_names(unserved, 2)}"
             if all(app.servers_only for app in stack.apps):
                 phase.remark = "none without workers; the broker takes the login"
             if max(seconds, default=0.0) > SLOW:

@@ -12,12 +12,14 @@ from functools import cached_property, partial
 
 from rabbitry.servers.check_result import Alarm, Broken
 from rabbitry.servers.http import Refused, Response
-from rabbitry.servers.wait import Deadline
+from rabbitry.servers.wait import Deadline, until
 from rabbitry.smoke.busy import Activity, Backlog, Busy
 from rabbitry.smoke.probe_tasks import ProbeTasks, SentTask
 from rabbitry.smoke.proof import Answers, collect, served
 from rabbitry.stack.model import Stack
 
+# The arguments of the task whose result `smoke` shows.
+SAMPLE = (2, 3)
 COUNTDOWN = 2
 RETRY_DELAY = 1
 ANSWER = 5.0
@@ -49,9 +51,16 @@ class SmokeTasks:
     """Seconds that a worker process needs for two tasks; 0.0 when no task came back."""
     lost: Broken | None = None
     drained: float = 0.0
-    """Age of the tasks when the many short ones had run, behind which a retry or a countdown may wait."""
+    """Age of the tasks when many others had run, behind which a retry or a countdown may wait."""
     flower: Future[Response] | None = None
     """Flower's list of workers, which comes while the tasks run."""
+    last_due: float = 0.0
+    """The monotonic time at which the last countdown ends."""
+
+    @cached_property
+    def queues(self) -> list[str]:
+        """The queues that get tasks: those that a worker takes, since elsewhere a task would stay."""
+        return served(self.stack)
 
     def measure(self) -> None:
         """Send a few tasks before the others, to learn `pace` and `backlogs`; does that only once.
@@ -67,12 +76,12 @@ class SmokeTasks:
             self.lost = alarm
         except (OSError, Refused):
             """Another check reports that the management API does not answer."""
-        queue = self.stack.app.queues[0]
+        queue = self.queues[0]
         processes = sum(
             max(1, worker.concurrency) for worker in self.stack.app.workers if queue in worker.queues
         )
         timed = min(2 * processes, MOST_MEASURED)
-        queues = [queue] * timed + [other for other in served(self.stack) if other != queue]
+        queues = [queue] * timed + self.queues[1:]
         tasks = [self._try(partial(self.probe_tasks.send, "add", 2, 3, queue=name)) for name in queues]
         sent, proof = [task for task in tasks if isinstance(task, SentTask)], Answers()
         # Other checks report workers that do not answer.
@@ -112,7 +121,7 @@ class SmokeTasks:
         """A note that the workers are slow, with the measured seconds; "" when they are not slow."""
         if self.slack < SLOW:
             return ""
-        queue, more = self.stack.app.queues[0], self.slack
+        queue, more = self.queues[0], self.slack
         return f"slow: tasks on queue {queue} took {self.pace:.1f} s, so each check has {more:.0f} s more"
 
     def send(self) -> None:
@@ -120,8 +129,8 @@ class SmokeTasks:
         if self.sent:
             return
         self.sent = time.monotonic()
-        probe_tasks, first = self.probe_tasks, self.stack.app.queues[0]
-        for queue in self.stack.app.queues:
+        probe_tasks, first = self.probe_tasks, self.queues[0]
+        for queue in self.queues:
             # Two tasks for each worker, because the broker serves the consumers of a queue in turn.
             share = 2 * sum(queue in worker.queues for worker in self.stack.app.workers)
             self.where[queue] = [
@@ -132,7 +141,7 @@ class SmokeTasks:
         if first in self.backlogs:
             return
         self.named["stamp"] = self._try(lambda: probe_tasks.send("stamp", queue=first))
-        self.named["add"] = self._try(lambda: probe_tasks.send("add", 20, 22, queue=first))
+        self.named["add"] = self._try(lambda: probe_tasks.send("add", *SAMPLE, queue=first))
         self.named["flaky"] = self._try(lambda: probe_tasks.send("flaky", 2, RETRY_DELAY, queue=first))
         if self.stack.app.client.has_chords:
             self.named["chord"] = self._try(lambda: probe_tasks.chord(4, queue=first))
@@ -142,7 +151,7 @@ class SmokeTasks:
 
     def get(self, name: str) -> SentTask:
         """A task by name; Broken when it could not be sent, and Busy behind a backlog."""
-        self.need_free(self.stack.app.queues[0])
+        self.need_free(self.queues[0])
         self.send()
         task = self.named[name]
         if isinstance(task, Broken):
@@ -167,6 +176,18 @@ class SmokeTasks:
             # All tasks have answered and the caller still misses a worker, so send another task.
             waiting.append(self._try(lambda: self.probe_tasks.send("where", queue=queue)))
         return known
+
+    def finish(self) -> None:
+        """Wait for the tasks that have not ended, except behind a backlog, and delete their results."""
+        probe_tasks = self.probe_tasks
+
+        def all_ended() -> bool:
+            for task in filter(probe_tasks.peek, [*probe_tasks.unread.values()]):
+                probe_tasks.forget(task)
+            return all(task.queue in self.backlogs for task in probe_tasks.unread.values())
+
+        countdown = max(0.0, self.last_due - time.monotonic())
+        until(all_ended, Deadline(countdown + ANSWER + self.slack))
 
     @property
     def age(self) -> float:

@@ -164,10 +164,11 @@ class _Listener:
             return
         properties = dict(report.user_properties)
         cause = str(properties.get("cause", "")) or _first_line(report)
+        title = title_of(report.nodeid, self.docstrings[report.nodeid])
         self.add(
             CheckResult(
                 name=name_of(report.nodeid),
-                title=title_of(report.nodeid, self.docstrings[report.nodeid]),
+                title=f"{title}: {properties['example']}" if "example" in properties else title,
                 passed=report.passed,
                 seconds=report.duration,
                 tried=bool(properties.get("tried", True)),

@@ -40,13 +40,14 @@ class OnStack:
 
 @dataclass(frozen=True)
 class Runs:
-    """Both runs of a stack's applications."""
+    """Both runs of a stack's applications, and what `smoke` and then `status` have said right after `up`."""
 
     plain: dict[str, Observed]
     stack: OnStack
+    checks: tuple[Result, ...]
 
 
-def run_twice(stack: Stack) -> Runs:
+def run_twice(stack: Stack, *, with_smoke: bool) -> Runs:
     """Both runs side by side, each on a fresh host, which is gone afterwards."""
 
     def plain() -> dict[str, Observed]:
@@ -58,8 +59,16 @@ def run_twice(stack: Stack) -> Runs:
 
     with ThreadPoolExecutor() as pool, Checkout.fresh("celery") as checkout:
         other = pool.submit(plain)
-        on_stack = run_on_stack(checkout, stack, set_up(checkout, stack))
-        return Runs(other.result(), on_stack)
+        up = set_up(checkout, stack)
+        # Before the scenarios, which leave tasks that never end, and stop workers.
+        checks = smoke_and_status(checkout) if with_smoke else ()
+        on_stack = run_on_stack(checkout, stack, up)
+        return Runs(other.result(), on_stack, checks)
+
+
+def smoke_and_status(checkout: Checkout) -> tuple[Result, ...]:
+    """One `smoke` serves all applications, whose waits then overlap."""
+    return tuple(checkout.inv(command, "--json", seconds=900, check=False) for command in ("smoke", "status"))
 
 
 def run_plain(host: Host, stack: Stack) -> dict[str, Observed]:

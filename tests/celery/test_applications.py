@@ -50,6 +50,11 @@ each_scenario = pytest.mark.parametrize(
 def runs(request: pytest.FixtureRequest) -> Callable[[Stack], Runs]:
     """Gives both runs of a stack, which the first test that asks for them waits for."""
     selected = [item.callspec.params for item in request.session.items if item.path == request.path]
+    smoked = {
+        item.callspec.params["stack"]
+        for item in request.session.items
+        if getattr(item, "function", None) is test_smoke_passes_and_leaves_nothing
+    }
     done: dict[Stack, Runs | Exception] = {}
 
     def of(stack: Stack) -> Runs:
@@ -57,7 +62,9 @@ def runs(request: pytest.FixtureRequest) -> Callable[[Stack], Runs]:
             wanted = {one["app"].name for one in selected if one["stack"] == stack and "app" in one}
             chosen = tuple(app for app in stack.applications if app.name in wanted) or stack.applications
             try:
-                done[stack] = run_twice(dataclasses.replace(stack, applications=chosen))
+                done[stack] = run_twice(
+                    dataclasses.replace(stack, applications=chosen), with_smoke=stack in smoked
+                )
             except Exception as error:
                 done[stack] = error
         if isinstance(found := done[stack], Exception):
@@ -90,6 +97,15 @@ def test_up_succeeds(runs, stack):
         assert [one for one in host["plan"] if one["action"] != "keep"] == [], str(topology)
         undeclared = {one["what"].partition(" on vhost `")[2].partition("`")[0] for one in host["plan"]}
         assert undeclared <= {"steps", "workers"}, str(topology)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("stack", catalog.stacks(), ids="{}:all".format)
+def test_smoke_passes_and_leaves_nothing(runs, stack):
+    smoke, status = (json.loads(said.out) for said in runs(stack).checks)
+    assert [one for one in smoke["promises"] if not one["kept"]] == []
+    assert status["faults"] == []
+    assert not any(status["broker"].get("delayed", {}).values())
 
 
 @each_scenario

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import json
 import time
-from collections.abc import Generator, Sequence
+from collections.abc import Generator, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
 from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import SmokeTask
+from redis import RedisError
 
 from rabbitry.connections import connect
 from rabbitry.connections.connection import Connection
@@ -28,14 +31,16 @@ from rabbitry.stack.model import Stack
 
 DEADLINE = 6.0
 # Causes come before effects. Beat's check needs a whole interval, which passes during the others.
+# So does the countdown of the backlog. Each entry is a check, or else a file for its remaining checks.
 ORDER = (
     "test_encryption",
     "test_broker",
     "test_redis",
     "test_failover",
+    "test_a_worker_takes_tasks",
+    "test_backlog",
     "test_tasks",
     "test_application",
-    "test_backlog",
     "test_flower",
     "test_beat",
 )
@@ -74,7 +79,12 @@ def pytest_configure(config: pytest.Config) -> None:
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Sort the checks so that causes are found before their effects."""
-    items.sort(key=lambda item: ORDER.index(Path(item.path).stem))
+
+    def place(item: pytest.Item) -> int:
+        check = item.name.partition("[")[0]
+        return ORDER.index(check if check in ORDER else Path(item.path).stem)
+
+    items.sort(key=place)
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
@@ -209,16 +219,24 @@ def stack(request: pytest.FixtureRequest) -> Stack:
 
 
 @pytest.fixture(scope="session")
-def tasks_by_app(request: pytest.FixtureRequest) -> dict[str, SmokeTasks]:
-    """{application: its tasks}, which also have its clients; created once for all checks."""
+def tasks_by_app(request: pytest.FixtureRequest) -> Iterator[dict[str, SmokeTasks]]:
+    """{application: its tasks}, which also have its clients; created once for all checks.
+
+    If all checks pass, no task and no result is left afterwards.
+    """
     secrets = json.loads((Path(request.config.getoption("state")) / "secrets.json").read_text())
     pairs = [way.partition("=")[::2] for way in request.config.getoption("way")]
     places = {name: address.rpartition(":")[::2] for name, address in pairs}
     addresses = {name: (host, int(port)) for name, (host, port) in places.items()}
-    return {
+    by_app = {
         one.app.name: SmokeTasks(ProbeTasks(Clients(one, secrets, addresses)), one)
         for one in _stack(request.config).per_app()
     }
+    yield by_app
+    for tasks in () if request.session.testsfailed else by_app.values():
+        # Every check has passed, and what stays expires by itself.
+        with contextlib.suppress(Broken, DeadlinePassed, RedisError):
+            within(request.config.stash[OVERALL].seconds, tasks.finish)
 
 
 @pytest.fixture
@@ -256,6 +274,8 @@ def smoke_tasks(
     The speed of the workers is measured first. With slow workers the checks have more time.
     """
     tasks, known = tasks_by_app[stack.app.name], request.config.stash[SLACK]
+    if not tasks.queues:
+        pytest.skip(f"{LEFT_OUT}: `{shown_name(stack.app)}` has no worker")
     if stack.app.name not in known:
         started = time.monotonic()
         tasks.measure()

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import time
+
 import pytest
 
 from rabbitry.servers.check_result import Broken
@@ -13,12 +15,12 @@ from rabbitry.smoke.sent_tasks import SmokeTasks
 from rabbitry.stack.model import Stack
 
 # Longer than a plain task may take, so that a blocked task cannot finish in time by chance.
-COUNTDOWN = 8
+COUNTDOWN = 6
 PLAIN_TIMEOUT = 3.0
 MOST_TASKS = 400
 
 
-@pytest.mark.smoke_check(deadline=12.0, needs=("broker", "publishing", "redis"))
+@pytest.mark.smoke_check(deadline=18.0, needs=("broker", "publishing", "redis"))
 def test_a_plain_task_overtakes_a_backlog_of_countdown_tasks(
     clients: Clients, stack: Stack, smoke_tasks: SmokeTasks
 ) -> None:
@@ -26,10 +28,10 @@ def test_a_plain_task_overtakes_a_backlog_of_countdown_tasks(
 
     The countdown tasks are callbacks, so that a worker publishes them with the application's settings.
     """
-    smoke_tasks.need_free(*stack.app.queues)
+    smoke_tasks.need_free(*smoke_tasks.queues)
     probe_tasks, slack = smoke_tasks.probe_tasks, round(smoke_tasks.slack)
     heads = {}
-    for queue in stack.app.queues:
+    for queue in smoke_tasks.queues:
         countdown_task = clients.celery.signature(
             PROBE + "add",
             (0, 0),
@@ -45,7 +47,11 @@ def test_a_plain_task_overtakes_a_backlog_of_countdown_tasks(
     for head in heads.values():
         # Celery publishes the callbacks before it stores the result, so they are in the queue now.
         probe_tasks.answer(head, seconds=smoke_tasks.timeout)
-    plain = {queue: probe_tasks.send("add", 2, 3, queue=queue) for queue in stack.app.queues}
+    plain = {queue: probe_tasks.send("add", 2, 3, queue=queue) for queue in smoke_tasks.queues}
+    # These come after the callbacks, which store no result, and so tell `smoke` when all have run.
+    for queue in smoke_tasks.queues:
+        probe_tasks.send("add", 0, 0, queue=queue, countdown=COUNTDOWN + slack)
+    smoke_tasks.last_due = time.monotonic() + COUNTDOWN + slack
     waiting = dict(plain)
 
     def all_back() -> bool:
@@ -53,8 +59,13 @@ def test_a_plain_task_overtakes_a_backlog_of_countdown_tasks(
             probe_tasks.answer(waiting.pop(queue))
         return not waiting
 
-    if not until(all_back, Deadline(PLAIN_TIMEOUT + slack)):
-        queue = next(iter(waiting))
+    until(all_back, Deadline(PLAIN_TIMEOUT + slack))
+    late = [*waiting]
+    # The following checks shall not fail for the same reason.
+    until(all_back, Deadline(COUNTDOWN))
+    smoke_tasks.drained = smoke_tasks.age if smoke_tasks.sent else 0.0
+    if late:
+        queue = late[0]
         services = [worker.service for worker in stack.app.workers if queue in worker.queues]
         raise Broken(
             f"{' and '.join(services)} stalls on queue {queue}: a plain task waits behind countdown tasks"

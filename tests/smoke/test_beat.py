@@ -50,7 +50,7 @@ def test_beat_ticks_in_time_and_is_the_only_one(
         )
 
     if not until(is_alive, patience()):
-        queue = stack.app.queues[0]
+        queue = smoke_tasks.queues[0]
         # A worker whose prefetch is taken receives no ticks.
         smoke_tasks.need_free(queue)
         if not smoke_tasks.answered(queue):

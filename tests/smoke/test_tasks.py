@@ -12,7 +12,7 @@ from rabbitry.servers.wait import Deadline, until
 from rabbitry.smoke import many_tasks
 from rabbitry.smoke.busy import LONG
 from rabbitry.smoke.probe_tasks import ProbeTasks
-from rabbitry.smoke.sent_tasks import COUNTDOWN, RETRY_DELAY, SmokeTasks
+from rabbitry.smoke.sent_tasks import COUNTDOWN, RETRY_DELAY, SAMPLE, SmokeTasks
 from rabbitry.stack.model import Stack, Worker
 
 pytestmark = pytest.mark.smoke_check(deadline=8.0, needs=("broker", "publishing", "redis"))
@@ -39,7 +39,7 @@ def test_a_worker_takes_tasks(
 
 
 def test_a_result_is_stored_and_read_back(
-    smoke_tasks: SmokeTasks, clients: Clients, probe_tasks: ProbeTasks
+    smoke_tasks: SmokeTasks, clients: Clients, probe_tasks: ProbeTasks, request: pytest.FixtureRequest
 ) -> None:
     """A result is stored and read back."""
     task = smoke_tasks.get("add")
@@ -48,10 +48,11 @@ def test_a_result_is_stored_and_read_back(
         value = result.get(timeout=max(0.1, smoke_tasks.timeout - task.age))
     except celery.exceptions.TimeoutError:
         raise no_answer(clients, task.queue, task.age) from None
-    assert value == 42, f"20 + 22 came back as {value!r}"
+    assert value == sum(SAMPLE), f"add{SAMPLE} came back as {value!r}"
     key = clients.celery.backend.get_key_for_task(task.id).decode()
     assert clients.redis().ttl(key) > 0, f"the result is not in redis-server or never expires (key {key})"
-    result.forget()
+    probe_tasks.forget(task)
+    request.node.user_properties.append(("example", f"add{SAMPLE} = {value!r}"))
 
 
 @pytest.mark.smoke_check(deadline=20.0, needs=("broker", "publishing", "redis"))
@@ -60,7 +61,7 @@ def test_hundreds_of_short_tasks_drain_on_every_worker(smoke_tasks: SmokeTasks) 
 
     This comes early: meanwhile the tasks of the following checks wait for their time.
     """
-    smoke_tasks.need_free(*smoke_tasks.stack.app.queues)
+    smoke_tasks.need_free(*smoke_tasks.queues)
     smoke_tasks.send()
     many_tasks.drain(smoke_tasks)
     smoke_tasks.drained = smoke_tasks.age

@@ -43,12 +43,18 @@ class PortClosed(NoAnswer):
     """Raised when the management API refuses connections."""
 
 
-def by_api(api: management_api.Management, vhosts: Collection[str], apps: Sequence[App] = ()) -> BrokerAnswer:
+def by_api(
+    api: management_api.Management,
+    vhosts: Collection[str],
+    apps: Sequence[App] = (),
+    connect: Callable[[str], Connection] | None = None,
+) -> BrokerAnswer:
     """Read RabbitMQ's versions, memory and disk (in bytes), alarms, queues and consumers from its management
     API. Raises NoAnswer.
 
     Queues, consumers and numbers of delayed messages ({vhost: count}) are those of ``vhosts``. A queue that
-    none of the `apps` declares has "for_tasks", if messages wait in it without a consumer.
+    none of the `apps` declares has "for_tasks", if messages wait in it without a consumer. `connect` opens
+    an AMQP connection to a vhost.
     """
     place = api.url.partition("//")[2]
 
@@ -89,7 +95,7 @@ def by_api(api: management_api.Management, vhosts: Collection[str], apps: Sequen
         "alarms": sorted(set(map(_alarm_name, alarms))),
         "nodes": [node_figures(node, alarms) for node in nodes],
         "queues": shown,
-        "delayed": {vhost: _delayed_count(queues, vhost) for vhost in vhosts},
+        "delayed": {vhost: _delayed_count(queues, vhost, connect) for vhost in vhosts},
         "consumers": [
             {
                 "vhost": each["queue"]["vhost"],
@@ -161,11 +167,18 @@ def _entries(answer: Any) -> list[Any]:
     return answer if isinstance(answer, list) else []
 
 
-def _delayed_count(queues: list[Any], vhost: str) -> int:
-    delay_queues = (
-        queue for queue in queues if queue["vhost"] == vhost and queue["name"].startswith(DELAYED)
-    )
-    return sum(queue.get("messages", 0) for queue in delay_queues)
+def _delayed_count(queues: ApiList, vhost: str, connect: Callable[[str], Connection] | None) -> int:
+    """How many messages wait for a countdown. The API's figures are seconds old, so AMQP confirms them."""
+    listed = {
+        queue["name"]: queue.get("messages", 0)
+        for queue in queues
+        if queue["vhost"] == vhost and queue["name"].startswith(DELAYED)
+    }
+    if connect and any(listed.values()):
+        # The monitor of a managed broker may have no right to AMQP.
+        with suppress(AmqpError, OSError), connect(vhost) as connection:
+            return sum((connection.count(name) or (0, 0))[0] for name in listed)
+    return int(sum(listed.values()))
 
 
 def _is_listed(queue: Mapping[str, Any]) -> bool:
@@ -224,16 +237,23 @@ def broker_at(end: Endpoint, question: Question) -> BrokerAnswer:
     consumers that the API does not list yet. Raises NoAnswer.
     """
     vhosts = [app.vhost for app in question.stack.apps]
-    answer = by_api(question.management(end, "monitor", TIMEOUT), vhosts, question.stack.apps)
     same_node = (broker.amqp for broker in question.stack.brokers if broker.management == end)
+    amqp = next(same_node, question.stack.endpoints.amqp)
+    connect = functools.partial(_as_monitor, question, amqp) if amqp else None
+    answer = by_api(question.management(end, "monitor", TIMEOUT), vhosts, question.stack.apps, connect)
     try:
-        if amqp := next(same_node, question.stack.endpoints.amqp):
+        if amqp:
             _add_new_consumers(answer, amqp, question)
     except (AmqpError, OSError) as error:
         # The monitor of a managed broker may have no right to AMQP.
         if "consumers" not in answer:
             raise NoAnswer(f"RabbitMQ has no statistics, and counts no consumers by AMQP: {error}") from error
     return answer
+
+
+def _as_monitor(question: Question, end: Endpoint, vhost: str) -> Connection:
+    login = question.login("monitor")
+    return Connection(end.host, end.port, *login, vhost, timeout=TIMEOUT, context=question.context(end))
 
 
 def _add_new_consumers(answer: BrokerAnswer, end: Endpoint, question: Question) -> None:
@@ -250,8 +270,7 @@ def _add_new_consumers(answer: BrokerAnswer, end: Endpoint, question: Question) 
         short = [queue for queue in own if not is_listed or 0 < workers[queue["name"]] != queue["consumers"]]
         if not short:
             continue
-        place, login = (end.host, end.port), question.login("monitor")
-        with Connection(*place, *login, vhost, timeout=TIMEOUT, context=question.context(end)) as connection:
+        with _as_monitor(question, end, vhost) as connection:
             for queue in short:
                 _, counted = connection.count(queue["name"]) or (0, 0)
                 listed = queue["consumers"] if is_listed else counted

@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import (
@@ -107,6 +108,15 @@ def test_the_broker_tells_alarms_queues_and_who_consumes(web: int) -> None:
         {"vhost": "a/b", "queue": "math", "peer": peer, "prefetch": 8} for peer in (40001, 0, 0)
     ]
     assert found["nodes"][0]["mem_used"] == 5
+
+
+@pytest.mark.parametrize(("counted", "delayed"), [((0, 0), 0), ((9, 0), 9), (ConnectionRefusedError(), 4)])
+def test_tasks_with_a_countdown_are_counted_as_they_are_now(web: int, counted: Any, delayed: int) -> None:
+    connection = mock.create_autospec(rabbitmq_figures.Connection, instance=True)
+    connection.__enter__.return_value, connection.__exit__.return_value = connection, None
+    connection.count.side_effect = [counted]
+    assert rabbitmq_figures.by_api(api(web), ["a/b"], (), lambda _: connection)["delayed"] == {"a/b": delayed}
+    connection.count.assert_called_once_with("celery_delayed_3")
 
 
 BOUND = {"source": "celery", "destination_type": "queue", "destination": "other"}
