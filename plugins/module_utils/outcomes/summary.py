@@ -148,14 +148,13 @@ def only_retrying(
     latest = {one.task: one for one in reversed(retries) if not one.is_expected}
     for total in (one for one in totals if hour.get(one.task, Counts()).retried):
         since, retry = total.retrying_since, latest.get(total.task)
-        if since is None and retry and retry.time >= minutes[0].start and not hour[total.task].ended:
-            # Workers of Rabbitry 1.5.0 tell only the minute, so its end is the earliest sure moment.
-            first = next(one for one in minutes if any(row.task == total.task for row in one.rows))
-            since = min(first.start + first.seconds, retry.time)
-        # Beside newer workers, their successes show only in the counts.
-        if since and not any(row.task == total.task and row.counts.ended for row in rows_of(minutes, since)):
-            last = total.last if total.retrying_since or not retry else retry.time
-            found[total.task] = Retrying(float(since), float(max(since, last)), retry)
+        if since is None:
+            # Workers of Rabbitry 1.5.0 count polling with the other retries, so only the latest is certain.
+            if retry and retry.time >= minutes[0].start and not hour[total.task].ended:
+                found[total.task] = Retrying(retry.time, retry.time, retry)
+        # If such workers run beside newer ones, their successes show only in the counts.
+        elif since and not by_task(rows_of(minutes, since)).get(total.task, Counts()).ended:
+            found[total.task] = Retrying(since, max(since, float(total.last)), retry)
     return found
 
 

@@ -53,7 +53,7 @@ def polls_with_errors(_, message):
     )
 
 
-@pytest.mark.parametrize("workers", [1, 3])
+@pytest.mark.parametrize("workers", [1, 2])
 @pytest.mark.parametrize("seconds", [8, 70], ids=["in one minute", "in the next minute"])
 @pytest.mark.parametrize("slow", [2, 15])
 def test_only_successes_that_began_after_a_failed_batch_show_a_recovery(site, slow, seconds, workers):
@@ -67,9 +67,10 @@ def test_only_successes_that_began_after_a_failed_batch_show_a_recovery(site, sl
     site.workers.reverse()
     site.send(40 - slow, FAILS)
     site.pause(seconds + 5)
-    assert site.findings() == ["task_failing"]
+    # While that worker runs, the comparison of the workers has a finding in any case.
     site.workers[0].stop()
     site.start("next", processes=15)
+    assert site.findings() == ["task_failing"]
     site.send(15, Run(seconds))
     site.pause(seconds + 5)
     assert site.findings() == []
@@ -151,14 +152,14 @@ def test_a_success_on_another_worker_ends_the_retries_whichever_writes_first(sit
     assert site.first_line().startswith("nothing wrong")
 
 
-@pytest.mark.parametrize(("exception", "findings"), [(ERROR, ["task_retrying"]), ("", [])])
-def test_retries_in_the_record_of_1_5_0_are_judged_by_their_minutes(site, exception, findings):
+@pytest.mark.parametrize(("exception", "state"), [(ERROR, "no findings"), ("", "nothing wrong")])
+def test_retries_in_the_record_of_1_5_0_are_named_without_a_finding(site, exception, state):
     site.alerts = {"wait_seconds": 30}
     site.start()
     site.send(1, retries(exception=exception))
     site.pause(100)
     site.redis.hdel(TOTAL, "shop.work\tretrying since", "shop.work\tlast other outcome")
-    assert site.findings() == findings
+    assert site.first_line().startswith(state)
 
 
 def test_ten_minutes_with_retries_and_rare_failures_give_no_finding(site):
