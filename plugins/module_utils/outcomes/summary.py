@@ -189,7 +189,7 @@ def _periods(
                     numbers[1] += sign * (counts.bad - counts.expired)
                     numbers[2] += sign * counts.expired
                     numbers[3] += sign * counts.shifted
-            for (task, release), (*ends, shifted) in sums.items():
-                if max(ends) > 0 or shifted > 0:
-                    succeeded, failed, expired = (max(0, number) for number in ends)
+            for (task, release), (*outcomes, shifted) in sums.items():
+                if max(outcomes) > 0 or shifted > 0:
+                    succeeded, failed, expired = (max(0, number) for number in outcomes)
                     yield task, Period(bucket.start, release, succeeded, failed, expired, shifted)
