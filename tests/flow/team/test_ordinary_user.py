@@ -108,8 +108,9 @@ def test_wrong_passwords_end_with_one_error(laptop: Laptop) -> None:
 def test_up_after_another_sudo_asks_once(laptop: Laptop) -> None:
     screen = laptop.with_ticket("invoke up")
     assert screen.asked == 1 and "2 of 2 queues carried a task" in screen.text
-    # Of the 25 lines, two are for the note on read-only code; warnings depend on the machine.
+    # Warnings come after these lines, and depend on the machine.
     assert re.search(r"(?m)^= Preflight .*\n(.*\n){,21}next ", screen.text), screen.text
+    assert "up --default-logins" in screen.text and "note: the deployed code" not in screen.text
     assert laptop.echoes()
 
 

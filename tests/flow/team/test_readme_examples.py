@@ -1,9 +1,10 @@
-"""README's examples of a vhost and of "command not found" do what it says, for an ordinary user."""
+"""README's examples, and the tutorials' code that it leads to, do what it says for an ordinary user."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from contextlib import ExitStack
 
 import pytest
 
@@ -15,6 +16,22 @@ from tests.support.terminal import Shell, add_user
 pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
 
 CLONE = "/home/dev/rabbitry"
+CHANNEL = """import pika
+channel = pika.BlockingConnection(pika.ConnectionParameters("localhost")).channel()
+channel.queue_declare("hello", durable=True)
+"""
+SEND = f'{CHANNEL}channel.basic_publish("", "hello", "Hello World")\nchannel.connection.close()\n'
+RECEIVE = f'{CHANNEL}print(next(channel.consume("hello", auto_ack=True))[2])\n'
+MORE_OF_TUTORIALS = """
+from celery_once import QueueOnce
+
+app.conf.beat_schedule = {"often": {"task": "tasks.add", "schedule": 3, "args": (20, 22)}}
+app.conf.ONCE = {"backend": "celery_once.backends.Redis", "settings": {"url": "redis://localhost:6379/0"}}
+
+
+@app.task(base=QueueOnce, once={"graceful": True})
+def once(): ...
+"""
 
 
 def example(page: str, heading: str) -> str:
@@ -35,6 +52,53 @@ def shell(host: Host) -> Iterator[Shell]:
         shell.type(f"{TRUST_ORIGIN} && git clone -q file://{ORIGIN} {CLONE}")
         shell.type(f"cd {CLONE} && ./inv up")
         yield shell
+
+
+def test_a_tutorials_commands_of_rabbitmq_lead_to_sudo(host: Host, shell: Shell) -> None:
+    for command in ("rabbitmq-server", "rabbitmqctl status"):
+        said = host.run(["su", "-", "dev", "-c", f"{command} 2>&1 | {CLONE}/inv explain"]).out
+        assert said.startswith("rabbitmq/needs_sudo")
+    shell.type(re.search(r"hint: (.*?)   #", said)[1])
+
+
+def test_a_refused_guest_leads_to_the_default_logins(host: Host, shell: Shell) -> None:
+    assert "guest" not in shell.type("./inv smoke >/dev/null && ./inv doctor").text
+    host.write("/home/dev/send.py", SEND, "0644")
+    assert (
+        "hint: ./inv up --default-logins"
+        in shell.type(".venv/bin/python ~/send.py 2>&1 | ./inv explain").text
+    )
+    assert "hint: ./inv up --default-logins" in shell.type("./inv doctor").text
+
+
+def test_a_tutorials_code_runs_by_the_page_that_readme_names(host: Host, shell: Shell) -> None:
+    page, first = re.search(r"\((\S+)\) logs in as `guest`.*`(.*)`", text("README.md")).groups()
+    setup, code, commands = re.findall(r"(?s)```\w+\n(.*?)```", text(page))[:3]
+    worker, flower, call = re.findall(r"(?m)^\$ (.*)", commands)
+    assert setup.startswith(f"$ {first}\n")
+    for line in re.findall(r"(?m)^\$ (.*)", setup):
+        shell.type(line)
+    host.write("/home/dev/hello/tasks.py", code + MORE_OF_TUTORIALS, "0644")
+    host.write("/home/dev/receive.py", RECEIVE, "0644")
+    assert "Hello World" in shell.type("python ~/send.py && python ~/receive.py").text
+    with ExitStack() as terminals:
+        running = []
+        for line, ready in (
+            (worker, "ready"),
+            (flower, "Visit me"),
+            ("celery -A tasks beat -l INFO", "Sending due"),
+        ):
+            terminal = terminals.enter_context(Shell.of(host, "dev"))
+            running.append(terminal.begin(f"cd ~/hello && . .venv/bin/activate && {line}"))
+            running[-1].shows(ready)
+        assert shell.type(call).text.split()[-1] == commands.split()[-1]
+        running[0].shows(r"succeeded in \S+ 42")
+        twice = "from tasks import once; print([once.apply_async(countdown=60).state for _ in range(2)])"
+        assert "['PENDING', 'REJECTED']" in shell.type(f"python -c '{twice}'").text
+        for program in running:
+            program.press("\x03")
+            program.ends()
+    shell.type(f"deactivate && cd {CLONE} && ./inv up --no-default-logins")
 
 
 def test_up_creates_the_vhost_and_its_user(host: Host, shell: Shell) -> None:
