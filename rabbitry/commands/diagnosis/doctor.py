@@ -28,8 +28,9 @@ from rabbitry.doctor import collect
 from rabbitry.doctor.collect import StackEvidence
 from rabbitry.doctor.quoted_errors import with_known_error
 from rabbitry.errors import Fault, StackError, listed
-from rabbitry.stack import pins, stopped
+from rabbitry.stack import default_logins, pins, stopped
 from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import BROKER
 from rabbitry.stack.status_document import verdict_entry
 
 FAULT, BLIND = 1, 2
@@ -84,6 +85,8 @@ def doctor(
     if not slug and not from_ and not collected.stack.found:
         has_vendor = any(host.facts["vendor"] for host in collected.evidence)
         report.warnings(pins.ended(environment, datetime.now(UTC).date(), has_vendor=has_vendor))
+        logged = (line for host in collected.evidence for line in host.log(BROKER))
+        report.warnings(default_logins.refused_guest(collected.stack, logged))
         callers = (host.facts["caller"] for host in collected.evidence)
         # For the others there is a finding.
         report.warnings(
