@@ -11,7 +11,7 @@ from rabbitry.cli import help_text
 from rabbitry.errors import StackError
 from tests.support.repository import ROOT, files, text
 
-MOST_WORDS_OF_MANUAL = 62_500
+MOST_WORDS_OF_MANUAL = 57_150
 MOST_WORDS_OF_README = 1_000
 # Pages that the source of a released version names.
 RELEASED = """
