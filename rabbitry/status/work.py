@@ -35,11 +35,11 @@ from rabbitry.table import Row, Table
 # The queues by which Celery controls workers, and those of the readers of its events.
 CELERYS_QUEUE = re.compile(r"^celeryev\.|\.pidbox$")
 OUTCOMES = {"SUCCESS": "succeeded", "FAILURE": "failed", "RETRY": "retried", "REVOKED": "expired"}
-# The table of tasks has a column for another fate only if a message has had that fate.
-USUAL_FATES = ("succeeded", "failed", "retried")
+# The table of tasks has a column for another outcome only if a message has had it.
+USUAL_COLUMNS = ("succeeded", "failed", "retried")
 
 
-def _fates(counts: Counts) -> dict[str, int]:
+def _outcomes(counts: Counts) -> dict[str, int]:
     return {
         "succeeded": counts.succeeded,
         "failed": counts.failed - counts.expected,
@@ -50,7 +50,7 @@ def _fates(counts: Counts) -> dict[str, int]:
 
 
 def share(counts: Counts) -> str:
-    """Return the share of bad ends as a percentage for a table; a rare failure is `<0.1 %`, not 0."""
+    """Return the share of failures as a percentage for a table; a rare failure is `<0.1 %`, not 0."""
     percent = 100 * counts.bad / (counts.ended + counts.discarded) if counts.bad else 0
     return "<0.1 %" if 0 < percent < 0.1 else f"{percent:.{int(0 < percent < 9.95)}f} %"
 
@@ -160,12 +160,12 @@ class AppWork:
         return f"{hour_in_words(self.hour).capitalize()}."
 
     def task_table(self) -> Table:
-        fates = [name for name, count in _fates(self.hour).items() if count or name in USUAL_FATES]
+        columns = [name for name, count in _outcomes(self.hour).items() if count or name in USUAL_COLUMNS]
         rows = [
             Row(
                 (
                     task.task,
-                    *(f"{_fates(task.hour)[name]:,}" for name in fates),
+                    *(f"{_outcomes(task.hour)[name]:,}" for name in columns),
                     seconds(task.hour.mean_wait),
                     seconds(task.hour.mean_run),
                 ),
@@ -173,9 +173,9 @@ class AppWork:
                 task.task,
             )
             for task in self.tasks
-            if any(_fates(task.hour).values())
+            if any(_outcomes(task.hour).values())
         ]
-        head = ("task", *fates, "waited", "ran")
+        head = ("task", *columns, "waited", "ran")
         return Table("Tasks", head, rows, head[1:], ("retried",))
 
     def failure_table(self) -> Table:

@@ -111,7 +111,7 @@ def tasks_summary(last_ends: Mapping[str, int], look: Look, stack: Stack) -> Ite
             yield f"It is not known whether tasks{of_app} still run: {why}.{waiting}"
         elif (ago := max(0, look.time - last)) <= RECENT:
             tally = Tally.of([Flow(replace(stack, apps=(app,)), look.evidence)])
-            counts = "" if tally.is_clean else f" {str(tally).capitalize()}."
+            counts = "" if tally.is_clean else f" {str(tally)[:1].upper()}{str(tally)[1:]}."
             yield f"Tasks{of_app} still run: the last one ended {ago:.0f} s ago.{waiting}{counts}"
         else:
             yield f"No task{of_app} has ended {f'since {clock(last)}' if last else 'yet'}.{waiting}"

@@ -26,9 +26,9 @@ def task_lost(stack: Stack, evidence: Evidence) -> list[Finding]:
     found = []
     for runs in _by_task(stack, (run for run in lost if not run.starts)):
         last = runs[0]
-        fate = "the broker delivers it again" if last.comes_again else "nothing sends it again"
+        then = "the broker delivers it again" if last.comes_again else "nothing sends it again"
         workers = " and ".join(dict.fromkeys(f"`{run.worker}`" for run in runs[:NAMED]))
-        wrong = f"the task `{last.task}` ({_named(runs)}) was lost on {workers}: {last.why}, and {fate}"
+        wrong = f"the task `{last.task}` ({_named(runs)}) was lost on {workers}: {last.why}, and {then}"
         found.append(_finding(stack, last, wrong, tuple(run.id for run in runs)))
     return found
 
