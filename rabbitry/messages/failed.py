@@ -8,6 +8,7 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record, summary
@@ -16,6 +17,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.kept impor
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import UNFINISHED
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.unfinished import Begun
 
+from rabbitry.messages import redis_session
 from rabbitry.messages.dead_letters import OF_BROKER, Refused
 from rabbitry.messages.signals import signals_deferred
 from rabbitry.servers.clients import PUBLISH_TIMEOUT, Clients
@@ -181,3 +183,21 @@ def sender(clients: Clients, redis: record.Reader) -> Iterator[Callable[[Kept], 
         on_return = (lambda *error: returned.append(error)) if has_amqp else None
         producer = Producer(connection.channel(), on_return=on_return)
         yield send
+
+
+def kept_senders(
+    held: contextlib.ExitStack, applications: Sequence[Clients], ids: set[str]
+) -> dict[str, Callable[[], bool]]:
+    """Find the failed tasks among `ids` whose arguments the workers have kept; returns, by task ID, a
+    function that sends the task again.
+    """
+    senders: dict[str, Callable[[], bool]] = {}
+    for clients in applications:
+        if ids and clients.stack.app.task_outcomes:
+            redis = held.enter_context(redis_session.opened(clients))
+            if found := [
+                message for message in chosen_messages(kept.list_messages(redis), ()) if message.id in ids
+            ]:
+                send = held.enter_context(sender(clients, redis))
+                senders |= {message.id: partial(send, message) for message in found}
+    return senders

@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from typing import TypedDict
 
+from ..durations import brief
 from ..errors import Fault
 from ..in_application.worker import SmokeEnd
 from ..masking import masked
@@ -233,7 +234,7 @@ class Trial:
             judged["overdue"] += 0 if task in verdict.outages else baseline.overdue(runs)[1].bad
         where = _where(service)
         for task, (before, now) in verdict.slowdowns(look).items():
-            message = f"`{task}` is slower {where}: a run takes {_seconds(now)} (before: {_seconds(before)})"
+            message = f"`{task}` is slower {where}: a run takes {brief(now)} (before: {brief(before)})"
             hint = "./inv rollback   # if that is not meant"
             self.notes.append({"message": message, "hint": hint, "subject": f"slower {task}"})
         if verdict.outages:
@@ -369,7 +370,7 @@ def _sentence(worse: Worse, service: Service, verdict: Verdict, look: Look) -> s
     if worse.kind == OVERDUE:
         baseline, runs = verdict.baseline(worse.tasks[0]), tasks[worse.tasks[0]]
         message = f"{names} did not end within {baseline.trial_limit(runs):.0f} s in {worse.now.bad:,} of"
-        usual = _seconds(baseline.usual.mean_run or 0)
+        usual = brief(baseline.usual.mean_run or 0)
         return f"{message} {worse.now.runs:,} runs {where} (before: {usual} a run)"
     failed = sum(tasks[task].failed for task in worse.tasks)
     if (retried := sum(tasks[task].retried for task in worse.tasks)) > failed:
@@ -381,10 +382,6 @@ def _sentence(worse: Worse, service: Service, verdict: Verdict, look: Look) -> s
 
 def _where(service: Service) -> str:
     return f"in `{service.name}` on {socket.gethostname()}"
-
-
-def _seconds(seconds: float) -> str:
-    return f"{1000 * seconds:.0f} ms" if seconds < 1 else f"{seconds:.1f} s"
 
 
 def _own(tasks: Collection[str]) -> list[str]:

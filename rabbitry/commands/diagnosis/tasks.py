@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import shlex
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from contextlib import ExitStack
 from dataclasses import asdict
-from functools import partial
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
-from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.kept import list_messages
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
 
 from rabbitry import report
@@ -19,7 +17,6 @@ from rabbitry.commands.diagnosis import failed_tasks
 from rabbitry.errors import Fault, StackError
 from rabbitry.messages import (
     called,
-    redis_session,
     results,
     revocations,
     stranded,
@@ -35,7 +32,7 @@ from rabbitry.messages.dead_letters import (
     open_dead_letters,
     with_dead_letter_queue,
 )
-from rabbitry.messages.failed import chosen_messages, sender
+from rabbitry.messages.failed import kept_senders
 from rabbitry.messages.found import DELAYED, DELAYS, RUNNING, SCHEDULED, Found
 from rabbitry.messages.search import DEPTH, Search
 from rabbitry.servers import redis_queues
@@ -263,7 +260,7 @@ def send_again(environment: Environment, ids: Sequence[str], *, app: str = "") -
             for clients in applications
             if results.is_repeatable(clients, record := results.record(clients, identifier))
         }
-        kept = _kept_senders(held, applications, set(ids) - set(letters))
+        kept = kept_senders(held, applications, set(ids) - set(letters))
         if lost := [identifier for identifier in ids if identifier not in {*letters, *ended, *kept}]:
             raise StackError.of(
                 Fault(
@@ -309,24 +306,6 @@ def send_again(environment: Environment, ids: Sequence[str], *, app: str = "") -
     if refused:
         raise StackError.of(refused)
     return 0
-
-
-def _kept_senders(
-    held: ExitStack, applications: Sequence[Clients], ids: set[str]
-) -> dict[str, Callable[[], bool]]:
-    """Find the failed tasks among `ids` whose arguments the workers have kept; returns, by task ID, a
-    function that sends the task again.
-    """
-    senders: dict[str, Callable[[], bool]] = {}
-    for clients in applications:
-        if ids and clients.stack.app.task_outcomes:
-            redis = held.enter_context(redis_session.opened(clients))
-            if found := [
-                message for message in chosen_messages(list_messages(redis), ()) if message.id in ids
-            ]:
-                send = held.enter_context(sender(clients, redis))
-                senders |= {message.id: partial(send, message) for message in found}
-    return senders
 
 
 def _dead_letters(

@@ -32,7 +32,7 @@ def commands(site, monkeypatch):
     for module in (tasks, failed_tasks):
         monkeypatch.setattr(module, "current", lambda _: site.stack())
         monkeypatch.setattr(module, "open_clients", open_clients)
-    monkeypatch.setattr(tasks.redis_session, "opened", lambda _: nullcontext(site.redis))
+    monkeypatch.setattr(failed_tasks.redis_session, "opened", lambda _: nullcontext(site.redis))
     monkeypatch.setattr(tasks.results, "record", lambda *_: {})
 
 

@@ -27,7 +27,7 @@ RECORD = {"status": "SUCCESS", "name": "shop.mail", "args": [1], "kwargs": {}, "
 @pytest.fixture(autouse=True)
 def one_task_and_no_kept_messages(monkeypatch):
     monkeypatch.setattr(workers, "task_names", lambda _: {"shop.work"})
-    monkeypatch.setattr(verb.redis_session, "opened", lambda _: nullcontext(FakeRedis()))
+    monkeypatch.setattr(verb.revocations.redis_session, "opened", lambda _: nullcontext(FakeRedis()))
 
 
 @pytest.fixture
@@ -209,7 +209,7 @@ def test_a_lost_task_is_revoked_although_it_has_failed(environment, records, mon
     redis, now, records["b"] = FakeRedis(), time.time(), {"status": "FAILURE"}
     run = {"task": "shop.work", "id": "b", "worker": "w", "start": now, "time": now, "why": "killed"}
     redis.hset("rabbitry:outcomes:lost", "shop.work\tb", json.dumps(run))
-    monkeypatch.setattr(verb.redis_session, "opened", lambda _: nullcontext(redis))
+    monkeypatch.setattr(verb.revocations.redis_session, "opened", lambda _: nullcontext(redis))
     monkeypatch.setattr(workers, "revoke", lambda *_: 1)
     assert verb.revoke_tasks(environment, ["b"]) == 0
     assert verb.revocations.unfinished.read(redis, now).lost[0].is_revoked
@@ -242,7 +242,7 @@ def test_a_doubtful_command_is_refused(
 
 def test_a_revocation_is_stored_for_later_workers_or_said_not_to_last(environment, monkeypatch, capsys):
     redis = FakeRedis()
-    monkeypatch.setattr(verb.redis_session, "opened", lambda _: nullcontext(redis))
+    monkeypatch.setattr(verb.revocations.redis_session, "opened", lambda _: nullcontext(redis))
     monkeypatch.setattr(workers, "revoke", lambda *_: 0)
     assert verb.revoke_tasks(environment, ["b"]) == 0 and list(redis.data[verb.revocations.revoked.KEY]) == [
         "b"
@@ -254,7 +254,7 @@ def test_a_revocation_is_stored_for_later_workers_or_said_not_to_last(environmen
     def down(_):
         raise StackError("Redis cannot be read")
 
-    monkeypatch.setattr(verb.redis_session, "opened", down)
+    monkeypatch.setattr(verb.revocations.redis_session, "opened", down)
     with pytest.raises(StackError, match="none revokes a task"):
         verb.revoke_tasks(environment, ["b"])
     monkeypatch.setattr(workers, "revoke", lambda *_: 2)
