@@ -65,7 +65,7 @@ def of_developer(app: App, entries: Iterable[Entry]) -> Iterator[str]:
                 f"the server gets your `{name}`, which names a database in {some(left)}: "
                 "code that reads it there uses that database\n"
                 f"hint: give {left[0]} the server's value in `{variable_of(app, 'environment')}`; "
-                f"or keep the file here: `{variable_of(app, 'exclude')}: [{name}]`"
+                f"or do not send the file: `{variable_of(app, 'exclude')}: [{name}]`"
             )
 
 

@@ -71,36 +71,6 @@ def test_a_refused_guest_leads_to_the_default_logins(host: Host, shell: Shell) -
     assert "hint: ./inv up --default-logins" in shell.type("./inv doctor").text
 
 
-def test_a_tutorials_code_runs_by_the_page_that_readme_names(host: Host, shell: Shell) -> None:
-    page, first = re.search(r"\((\S+)\) logs in as `guest`.*`(.*)`", text("README.md")).groups()
-    setup, code, commands = re.findall(r"(?s)```\w+\n(.*?)```", text(page))[:3]
-    worker, flower, call = re.findall(r"(?m)^\$ (.*)", commands)
-    assert setup.startswith(f"$ {first}\n")
-    for line in re.findall(r"(?m)^\$ (.*)", setup):
-        shell.type(line)
-    host.write("/home/dev/hello/tasks.py", code + MORE_OF_TUTORIALS, "0644")
-    host.write("/home/dev/receive.py", RECEIVE, "0644")
-    assert "Hello World" in shell.type("python ~/send.py && python ~/receive.py").text
-    with ExitStack() as terminals:
-        running = []
-        for line, ready in (
-            (worker, "ready"),
-            (flower, "Visit me"),
-            ("celery -A tasks beat -l INFO", "Sending due"),
-        ):
-            terminal = terminals.enter_context(Shell.of(host, "dev"))
-            running.append(terminal.begin(f"cd ~/hello && . .venv/bin/activate && {line}"))
-            running[-1].shows(ready)
-        assert shell.type(call).text.split()[-1] == commands.split()[-1]
-        running[0].shows(r"succeeded in \S+ 42")
-        twice = "from tasks import once; print([once.apply_async(countdown=60).state for _ in range(2)])"
-        assert "['PENDING', 'REJECTED']" in shell.type(f"python -c '{twice}'").text
-        for program in running:
-            program.press("\x03")
-            program.ends()
-    shell.type(f"deactivate && cd {CLONE} && ./inv up --no-default-logins")
-
-
 def test_up_creates_the_vhost_and_its_user(host: Host, shell: Shell) -> None:
     lines = example("README.md", "A vhost and its user")
     host.write(f"{CLONE}/{lines.split()[1]}", lines)
@@ -138,6 +108,36 @@ def test_the_manuals_plugin_and_settings_reach_the_servers(host: Host, shell: Sh
     assert "67108864" in host.run("rabbitmqctl eval 'application:get_env(rabbit, max_message_size).'").out
     login = {"REDISCLI_AUTH": host.read(f"{CLONE}/.state/local/secrets/redis").strip()}
     assert host.run("redis-cli config get maxclients", env=login).out.split() == ["maxclients", "5000"]
+
+
+def test_a_tutorials_code_runs_by_the_page_that_readme_names(host: Host, shell: Shell) -> None:
+    page, first = re.search(r"\((\S+)\) logs in as `guest`.*`(.*)`", text("README.md")).groups()
+    setup, code, commands = re.findall(r"(?s)```\w+\n(.*?)```", text(page))[:3]
+    worker, flower, call = re.findall(r"(?m)^\$ (.*)", commands)
+    assert setup.startswith(f"$ {first}\n")
+    for line in re.findall(r"(?m)^\$ (.*)", setup):
+        shell.type(line)
+    host.write("/home/dev/hello/tasks.py", code + MORE_OF_TUTORIALS, "0644")
+    host.write("/home/dev/receive.py", RECEIVE, "0644")
+    assert "Hello World" in shell.type("python ~/send.py && python ~/receive.py").text
+    with ExitStack() as terminals:
+        running = []
+        for line, ready in (
+            (worker, "ready"),
+            (flower, "Visit me"),
+            ("celery -A tasks beat -l INFO", "Sending due"),
+        ):
+            terminal = terminals.enter_context(Shell.of(host, "dev"))
+            running.append(terminal.begin(f"cd ~/hello && . .venv/bin/activate && {line}"))
+            running[-1].shows(ready)
+        assert shell.type(call).text.split()[-1] == commands.split()[-1]
+        running[0].shows(r"succeeded in \S+ 42")
+        twice = "from tasks import once; print([once.apply_async(countdown=60).state for _ in range(2)])"
+        assert "['PENDING', 'REJECTED']" in shell.type(f"python -c '{twice}'").text
+        for program in running:
+            program.press("\x03")
+            program.ends()
+    shell.type(f"deactivate && cd {CLONE}")
 
 
 def test_destroy_removes_the_stack(host: Host, shell: Shell) -> None:
