@@ -113,6 +113,7 @@ def test_down_waits_for_the_task_that_runs_and_up_finds_the_data(stack: Containe
     assert f"[{letter.id}] succeeded" in said()
     assert {one["State"]["Status"] for one in stack.containers().values()} == {"exited"}
     assert [name for name, one in stack.containers().items() if one["State"]["ExitCode"]] == []
+    assert "the stack is stopped; hint: " in stack.inv("status", check=False).out
     stack.inv("up", seconds=UP)
     assert stack.clients().redis().get(KEY) == "1"
 

@@ -56,3 +56,36 @@ def test_probes_keep_redis_where_the_application_uses_another(own: str) -> None:
     found = ask(CELERY_RESULT_BACKEND=own, RABBITRY_RESULT_BACKEND=REDIS)
     assert str(found["probe"]).startswith("RedisBackend")
     assert not found["one"] and not str(found["own"]).startswith("RedisBackend")
+
+
+LIMITED = """
+import json, sys
+from celery import Celery
+import rabbitry_probe
+app = Celery("shop", changes=json.loads(sys.argv[1]))
+@app.task(name="shop.sell")
+def sell(): pass
+app.finalize()
+tasks = (sell, app.tasks["rabbitry.probe.flaky"])
+print(json.dumps([[bool(task.rate_limit), task.max_retries, task.backend.expires] for task in tasks]))
+"""
+
+
+@pytest.mark.parametrize(
+    ("settings", "own"),
+    [
+        ({"task_default_rate_limit": "10/m", "result_expires": None}, [True, 3, None]),
+        (
+            {"task_annotations": {"*": {"rate_limit": "2/s", "max_retries": 0}}, "result_expires": 2},
+            [True, 0, 2],
+        ),
+    ],
+)
+def test_limits_for_all_tasks_hold_for_the_application_s_alone(settings: object, own: object) -> None:
+    pytest.importorskip("celery")
+    known = {"PYTHONPATH": str(LIB), "PYTHONDONTWRITEBYTECODE": "1", "CELERY_RESULT_BACKEND": REDIS}
+    words = [sys.executable, "-c", LIMITED, json.dumps(settings)]
+    done = subprocess.run(words, env=known, capture_output=True, text=True, check=True, timeout=60)
+    of_application, (is_limited, retries, expires) = json.loads(done.stdout)
+    assert of_application == own
+    assert not is_limited and retries != 0 and expires >= 600

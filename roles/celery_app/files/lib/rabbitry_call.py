@@ -36,6 +36,8 @@ from rabbitry_masking import is_secret, mask_exception_text
 ENTRY = "rabbitry_entry"
 # Seconds for which Redis keeps an answer that nobody has taken.
 ANSWER_KEPT = 60
+# Seconds for which it keeps the result of a test task, if the application's setting does not fit.
+RESULTS_EXPIRE = 3600
 # Seconds between two reports of one kind of error.
 COMPLAINING = 3600
 # Characters of a value or a traceback that are kept.
@@ -57,7 +59,7 @@ def stack_backend(app: Celery, url: str) -> Any:
     the application's own backend and serializer are.
     """
     backend, location = by_url(url, app.loader)
-    return backend(app=app, url=location, serializer="json", accept=["json"])
+    return backend(app=app, url=location, serializer="json", accept=["json"], expires=RESULTS_EXPIRE)
 
 
 def client(app: Celery) -> Any:

@@ -42,20 +42,31 @@ logger = logging.getLogger(__name__)
 
 
 def results(task: Task) -> Any:
-    """Return the result backend for Rabbitry's test tasks: the stack's Redis with JSON, whatever backend and
-    serializer the application uses.
+    """Return the result backend for Rabbitry's test tasks: the stack's Redis with JSON, whatever backend,
+    serializer and expiry the application uses.
     """
     url, conf = os.environ.get("RABBITRY_RESULT_BACKEND", ""), task.app.conf
     is_json = conf.result_serializer == "json" and "json" in (
         conf.result_accept_content or conf.accept_content
     )
-    url = url or ("" if is_json else os.environ.get("CELERY_RESULT_BACKEND", ""))
+    is_usual = is_json and not url and (task.app.backend.expires or 0) >= rabbitry_call.RESULTS_EXPIRE
+    url = url or ("" if is_usual else os.environ.get("CELERY_RESULT_BACKEND", ""))
     return rabbitry_call.stack_backend(task.app, url) if url else task.app.backend
+
+
+class Probe(Task):
+    """A task to which the application's default rate limit and annotations do not apply."""
+
+    rate_limit = 0
+
+    @classmethod
+    def annotate(cls) -> None:
+        """Do nothing: an annotation for `*` may limit the rate or the retries, or wrap the task."""
 
 
 # A probe in all else is a task as the application's are; its result is kept also where theirs are not.
 # Their base class could change its result, or want arguments or a database.
-probe: Callable[..., Any] = partial(shared_task, base=Task, backend=property(results), ignore_result=False)
+probe: Callable[..., Any] = partial(shared_task, base=Probe, backend=property(results), ignore_result=False)
 
 
 @probe(name="rabbitry.probe.add")
