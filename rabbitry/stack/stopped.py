@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence imp
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding, shown_name
 
 from rabbitry import report
-from rabbitry.stack.model import COMPOSE, App, Host, Stack
+from rabbitry.stack.model import COMPOSE, App, Stack
 
 
 def subject(stack: Stack, evidence: Iterable[Evidence], others: Sequence[App] = ()) -> str:
@@ -21,7 +21,7 @@ def subject(stack: Stack, evidence: Iterable[Evidence], others: Sequence[App] = 
     if any(host.name not in seen for host in stack.hosts):
         return ""
     every = [(host, service.name) for host in stack.hosts for service in host.services]
-    stopped = [(host, name) for host, name in every if _is_stopped(host, seen[host.name], name)]
+    stopped = [(host, name) for host, name in every if _is_stopped(stack, seen[host.name], name)]
     if stopped and stopped == every:
         return "the stack"
     own = [(host, name) for host, name in every if stack.app_of(name)]
@@ -29,11 +29,11 @@ def subject(stack: Stack, evidence: Iterable[Evidence], others: Sequence[App] = 
     return f"`{shown_name(stack.app)}`" if others and own and own == stopped == failing else ""
 
 
-def _is_stopped(host: Host, evidence: Evidence, name: str) -> bool:
+def _is_stopped(stack: Stack, evidence: Evidence, name: str) -> bool:
     state = evidence.service(name)
     # A service may end with an error when it is told to stop. `down` also disables it, and Docker starts
     # each container again that has ended by itself.
-    was_told = host.supervisor == COMPOSE or not state["enabled"]
+    was_told = stack.runs_on == COMPOSE or not state["enabled"]
     return evidence.was_stopped(name) or (state["state"] == "failed" and was_told)
 
 

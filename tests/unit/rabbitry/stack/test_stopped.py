@@ -45,7 +45,7 @@ def test_one_other_state_is_enough_to_say_more(state):
 
 
 def test_a_container_may_end_with_any_status():
-    stack = replace(STACK, hosts=(replace(STACK.hosts[0], supervisor=COMPOSE),))
+    stack = replace(STACK, runs_on=COMPOSE)
     assert stopped.subject(stack, seen({**DOWN, WORKER: FAILED})) == "the stack"
 
 
