@@ -28,25 +28,29 @@ ERASE_LINE = "\x1b[2K"
 
 
 def open_shop(host: Host) -> None:
-    """Set the project up, and let customers send it tasks."""
+    """Set the project up."""
     host.copy_in(ROOT / "tests/flow/watch/shop", SOURCE)
     host.write(f"{SOURCE}/shop.py", (PICTURED / "shop.py").read_text())
     host.write(f"{SOURCE}/requirements.txt", "celery[redis]\n")
     host.write(MAIL_SERVER, (PICTURED / "mail_server.py").read_text())
     steps = ("git init -q -b main", "rabbitry init", f"echo 'stack_watch: true' >>{VARIABLES}", COMMIT)
     host.run(" && ".join([*steps, "rabbitry up"]), cwd=SOURCE, env=ENVIRONMENT, seconds=10 * MINUTE)
+
+
+def let_customers_in(host: Host) -> None:
+    """Let customers send tasks."""
     for name, file in (("mail", MAIL_SERVER), ("customers", f"{SOURCE}/customers.py")):
         command = application.command("python", file, app="shop")
         start(host, name, application.account("shop"), f"/srv/{name}.out", command)
     pause(MINUTE, "the first release works")
 
 
-def screen(host: Host, command: str) -> str:
-    """What stays on a terminal after a command that ends with 1, below the line that was typed."""
+def screen(host: Host, command: str, code: int) -> str:
+    """What stays on a terminal after a command that ends with `code`, below the line that was typed."""
     typed = ["script", "--quiet", "--return", "--command", f"stty cols {COLUMNS}; {command}", "/dev/null"]
     terminal = {**ENVIRONMENT, "TERM": "xterm"}
     result = host.run(typed, cwd=SOURCE, env=terminal, check=False, seconds=5 * MINUTE)
-    assert result.rc == 1 and "site-packages/ansible_collections" not in result.out, result.out
+    assert result.rc == code and "site-packages/ansible_collections" not in result.out, result.out
     lines = [f"$ {command}"]
     for line in result.out.replace("\r", "").split("\n"):
         # The moving line of the progress ends by going one line up and erasing that.
@@ -59,14 +63,7 @@ def screen(host: Host, command: str) -> str:
 def rolled_back(host: Host) -> str:
     """`deploy` of a commit with a wrong key in one task; `…` stands for Celery's frames in the traceback."""
     host.run(f"""sed -i 's/RATES\\["EUR"]/RATES["eur"]/' shop.py && {COMMIT}""", cwd=SOURCE)
-    return CELERYS_FRAMES.sub("    …\n", screen(host, "rabbitry deploy"))
-
-
-def failing_mails(host: Host) -> str:
-    """`status` while the mail server is stopped."""
-    host.run(["systemctl", "stop", "mail"])
-    pause(MINUTE, "mails fail")
-    return screen(host, "rabbitry status")
+    return CELERYS_FRAMES.sub("    …\n", screen(host, "rabbitry deploy", 1))
 
 
 def draw(name: str, text: str) -> None:
@@ -83,8 +80,9 @@ def main() -> None:
     with Checkout.fresh("pictures") as checkout:
         install_command(checkout)
         open_shop(checkout.host)
+        draw("smoke", screen(checkout.host, "rabbitry smoke", 0))
+        let_customers_in(checkout.host)
         draw("deploy", rolled_back(checkout.host))
-        draw("status", failing_mails(checkout.host))
 
 
 if __name__ == "__main__":
