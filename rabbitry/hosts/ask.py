@@ -50,6 +50,8 @@ def all_hosts(
 
     imports = collector == "evidence.collect"
     seconds = DEADLINE + (deadlines.for_import(0, import_seconds(environment)) if imports else 0)
+    # The pages are requested first, on a host that has just started services.
+    seconds += DEADLINE if collector == "evidence.programs" else 0
     used = (own_broker.as_used(environment, own) for own in stack.per_app() if own.app.servers_only)
     of_dev = {app.name: dev_state.read(environment, app.name) for app in stack.apps}
     sent = {name: dev.sent for name, dev in of_dev.items() if dev}

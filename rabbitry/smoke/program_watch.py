@@ -41,7 +41,13 @@ def watch(environment: Environment, stack: Stack, places: Collection[Place], pha
         return [Evidence.from_data(answer) for answer in answers.values()]
 
     programs = Watch(stack, places, WATCHED + ask.import_seconds(environment))
-    findings = programs.until_decided(look)
+    try:
+        findings = programs.until_decided(look)
+    except StackError as error:
+        # That says nothing against a release.
+        phase.is_unproven, phase.remark = True, "not checked"
+        report.warnings([Fault(f"the programs could not be checked: {error.message}", "./inv status")])
+        return []
     if down := [finding for finding in findings if finding.slug == DOWN]:
         sentence = Overview(stack, {}).sentence
         raise StackError.of(Fault(sentence(one), one.command, one.evidence) for one in down)

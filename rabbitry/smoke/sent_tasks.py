@@ -24,6 +24,8 @@ COUNTDOWN = 2
 RETRY_DELAY = 1
 ANSWER = 5.0
 SLOW = 1.0
+# Seconds for two tasks from which that is worth a remark.
+SLOW_PACE = 0.25
 # How many other tasks than `where` run because of `send`: a retried task counts three, a chord five.
 OTHER_RUNS = 11
 # With `refresh` Flower asks the workers, which takes a second: its stored list may be empty or outdated.
@@ -119,7 +121,7 @@ class SmokeTasks:
     @property
     def remark(self) -> str:
         """A note that the workers are slow, with the measured seconds; "" when they are not slow."""
-        if self.slack < SLOW:
+        if self.slack < SLOW or (self.pace or 0.0) < SLOW_PACE:
             return ""
         queue, more = self.queues[0], self.slack
         return f"slow: tasks on queue {queue} took {self.pace:.1f} s, so each check has {more:.0f} s more"

@@ -46,7 +46,8 @@ def test_a_plain_task_overtakes_a_backlog_of_countdown_tasks(
         )
     for head in heads.values():
         # Celery publishes the callbacks before it stores the result, so they are in the queue now.
-        probe_tasks.answer(head, seconds=smoke_tasks.timeout)
+        # The tasks of the other checks come first.
+        probe_tasks.answer(head, seconds=smoke_tasks.timeout + slack)
     plain = {queue: probe_tasks.send("add", 2, 3, queue=queue) for queue in smoke_tasks.queues}
     # These come after the callbacks, which store no result, and so tell `smoke` when all have run.
     for queue in smoke_tasks.queues:

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from unittest.mock import Mock
 
 import pytest
 
+from rabbitry.errors import StackError
+from rabbitry.hosts import ask
 from rabbitry.report import Progress
 from rabbitry.smoke import programs
 from rabbitry.smoke.program_watch import DOWN, PAGE, WATCHED, Watch
@@ -148,3 +151,10 @@ def test_the_hint_for_a_stopped_program_is_a_restart():
 )
 def test_no_host_is_asked_unless_a_program_was_started(stack, started, capsys):
     assert programs.check(None, stack, Progress(), started) == [] and not capsys.readouterr().err
+
+
+def test_a_host_without_an_answer_fails_no_release(monkeypatch, capsys):
+    monkeypatch.setattr(ask, "import_seconds", lambda _: 0)
+    monkeypatch.setattr(ask, "all_hosts", Mock(side_effect=StackError("host localhost gave no answer")))
+    assert programs.check(None, stack_with(), Progress()) == []
+    assert "the programs could not be checked: host localhost gave no answer" in capsys.readouterr().err
