@@ -42,7 +42,8 @@ def restart(environment: Environment, service: str = "") -> None:
         return f" on {host.name}" if len(hosts) > 1 else ""
 
     # Each of these must be ready before the next one stops, so that another one works meanwhile.
-    awaited = {one.service for app in stack.apps for one in (*app.workers, *app.programs)}
+    awaited = {worker.service for app in stack.apps for worker in app.workers}
+    awaited |= {program.service for app in stack.apps for program in app.programs}
     warnings: list[Fault] = []
     with alerts_silenced(environment, stack, "restart"), report.progress() as progress:
         try:
