@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.option impor
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.setting import Setting
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import CHAPTERS
 
-from rabbitry.commands.setup.init_servers import DATABASE
+from rabbitry.projects.secrets_file import DATABASE
 
 PAGE = "docs/reference/variables.md"
 TYPES = {

@@ -312,7 +312,7 @@ def _replace_dotenv_databases(
     That file is sent with the code, which may read the variable in a way that no file shows.
     """
     files = layout.files
-    local = dotenv.read(files, layout.source / ".env") | in_dotenv
+    local = {**dotenv.read(files, layout.source / ".env"), **in_dotenv}
     entries = {entry.name: entry for entry in project.environment}
     given = {name: entry.value.text for name, entry in entries.items() if entry.is_live}
     for name, scheme in database.of_dotenv(local, given):
