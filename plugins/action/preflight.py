@@ -396,6 +396,5 @@ def judge_host(inventory: Inventory, host: ProbedHost, project: str) -> list[str
             str(host.stack["stack_env"]),
             host.target.host,
         )
-    # A project's servers may include this machine, and so may any inventory by ssh.
     is_server = given.get("ansible_connection") != "local" or "rabbitry_settings" in given
     return warnings + host.warnings() + (host.of_dotenv() if is_server else [])

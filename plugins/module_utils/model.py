@@ -12,7 +12,6 @@ from urllib.parse import quote
 
 from .alert_limits import AlertLimits
 from .from_json import ONLY_IF_SET, build
-from .layout import SAMPLE_MODULE
 from .model_settings import PLAIN, Change, Client, SmokeTask
 
 
@@ -179,11 +178,6 @@ class App:
     smoke_tasks: tuple[SmokeTask, ...] = ()
     servers_only: bool = field(default=False, metadata=ONLY_IF_SET)
     """Whether it has no release, services or declared queues: the developer runs its processes."""
-
-    @property
-    def is_sample(self) -> bool:
-        """Whether it is Rabbitry's sample, which runs until the user names an application."""
-        return self.module == SAMPLE_MODULE
 
     @property
     def path(self) -> str:

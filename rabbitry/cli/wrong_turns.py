@@ -59,8 +59,7 @@ def _with_other_stacks(error: NoStack, command: str) -> StackError:
         return StackError(message, hint)
     message += f"; other environments: {listed(others)}"
     if command not in FOR_SERVERS_TOO:
-        remark = error.hint.partition("   # ")[2] if error.hint.startswith(hint) else ""
-        return StackError(message, f"{hint}   # {remark or 'for this machine'}; servers need `--env NAME`")
+        return StackError(f"{message} (with `--env`)", hint if elsewhere else error.hint)
     return StackError(message, f"{_repeated(command, others[0])}   # or, for this machine: {hint}")
 
 

@@ -10,6 +10,7 @@ from typing import cast
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import SAMPLE_MODULE
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
 
 from rabbitry import report
@@ -56,7 +57,7 @@ def show_new(environment: Environment, stack: Stack, *, verbose: bool = False) -
         before = dict(json.loads(path.read_text(encoding="utf-8")))
     except (OSError, TypeError, ValueError):
         before = {}
-    apps = [app for app in stack.apps if verbose or not app.is_sample]
+    apps = [app for app in stack.apps if verbose or app.module != SAMPLE_MODULE]
     now = before | {
         app.name: [[change.setting, change.ours, change.why] for change in app.changes] for app in apps
     }

@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import SAMPLE_MODULE
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
 
 from rabbitry import report
@@ -133,7 +134,8 @@ def show(environment: Environment, stack: Stack, log: Path | None = None, *, ver
             ", ./inv watch" if stack.watched else "; alerts are off until `stack_watch_notify` has an address"
         )
     logins = [("default logins", default_logins.ON)] if stack.default_logins else []
-    if log and default_logins.may_help(stack) and stack.is_local and all(app.is_sample for app in stack.apps):
+    has_only_sample = all(app.module == SAMPLE_MODULE for app in stack.apps)
+    if log and has_only_sample and not host_column and default_logins.may_help(stack):
         report.line(f"\n{default_logins.FOR_TUTORIALS}")
     lines = report.aligned([*(details if verbose else []), *logins, ("next", steps)])
     report.line("\n" + report.wrapped("\n".join(lines)))

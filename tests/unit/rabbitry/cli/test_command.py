@@ -232,7 +232,7 @@ def test_the_text_of_explain_may_follow_two_dashes():
     [
         ("status --json", "./inv status --env prod --json   # or, for this machine: ./inv dev"),
         *(
-            (typed, "./inv dev   # for this machine; servers need `--env NAME`")
+            (typed, "./inv dev")
             for typed in ("run -- python manage.py flush", "call shop.wipe", "tasks --empty mail", "env")
         ),
     ],
