@@ -9,6 +9,7 @@ import errno
 import fcntl
 import hashlib
 import os
+import shutil
 import stat
 import sys
 from collections.abc import Mapping
@@ -230,3 +231,23 @@ def own_directory(path: Path, mode: int, uid: int, gid: int) -> None:
         os.fchmod(descriptor, mode)
     finally:
         os.close(descriptor)
+
+
+def is_shared(status: os.stat_result) -> bool:
+    """Whether this is the status of a file that has further names."""
+    return status.st_nlink > 1 and stat.S_ISREG(status.st_mode)
+
+
+def unshare(path: Path) -> bool:
+    """Replace a file that has further names by a copy, so that it may be changed; returns whether it had."""
+    if not is_shared(status := path.lstat()):
+        return False
+    copy = path.with_name(f".{os.getpid()}.rabbitry")
+    copy.unlink(missing_ok=True)
+    copy.touch(0o600)
+    shutil.copyfile(path, copy)
+    os.chown(copy, -1, status.st_gid)
+    copy.chmod(status.st_mode & 0o755)
+    os.utime(copy, ns=(status.st_atime_ns, status.st_mtime_ns))
+    copy.replace(path)
+    return True

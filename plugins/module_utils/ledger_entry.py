@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from typing import Any, TypedDict
 
+# The kind of a Difference about a folder that is not Rabbitry's, and that a service cannot enter.
+CLOSED = "closed"
+
 
 class Original(TypedDict, total=False):
     """The owner and mode of a path before Rabbitry, and the name under which a file's content is kept."""
@@ -80,6 +83,10 @@ class Facts(TreeOptions, total=False):
     definition: dict[str, Any]
     # The data directory of a service that began without data, until the service is ready.
     first_start: str
+    # A server's data: the patterns of its names, the names that it `holds`, and `since` when.
+    patterns: list[str]
+    holds: list[str]
+    since: float
     # A packaged unit of systemd, as it was before Rabbitry.
     enabled: bool
     # The settings of Redis. `declared` are {setting: values} here, and a list of names for plugins.

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 from ..module_utils.arguments.member import ARGUMENTS
@@ -99,7 +100,8 @@ def main() -> None:
     with ansible_module(ARGUMENTS) as module:
         params = module.params
         api = Management(params["url"], params["username"], params["password"])
-        broker = Broker(api, params["username"], module.run_command, params["rabbitmqctl"])
+        run = partial(module.run_command, handle_exceptions=False)
+        broker = Broker(api, params["username"], run, params["rabbitmqctl"])
         changes = [] if module.check_mode else change(broker, params)
         module.exit_json(changed=bool(changes), changes=changes)
 

@@ -13,7 +13,8 @@ description:
   - Corrects the owners and modes that a service started as root, or a C(chmod) by hand, has changed. It needs
     only the ledgers.
   - Covers files, links, directories and directory trees. Their content is not read.
-  - Lets a Redis whose last save failed save again, without a restart.
+  - Lets a Redis whose last save failed save again, without a restart. Restarts a RabbitMQ that has stopped
+    working while it could not use its files.
   - When the files of a ledger show signs of an intrusion, or one of its servers runs as root, the module
     changes nothing in that ledger and fails.
 options:
@@ -55,6 +56,7 @@ hint:
 """
 
 import socket
+from functools import partial
 
 from ..module_utils.arguments.ownership import ARGUMENTS
 from ..module_utils.changes import Changes
@@ -62,6 +64,25 @@ from ..module_utils.drift.ownership import Ownership
 from ..module_utils.errors import HintedError
 from ..module_utils.ledger import load_all
 from ..module_utils.module import ansible_module
+from ..module_utils.phrases import some
+from ..module_utils.services import locked_out, request, supervisor
+
+
+def _restart_locked_out(ownership: Ownership) -> None:
+    """Restart a broker that has stopped working. Raises HintedError if a service is down and files are
+    missing, since the wait for its start would be in vain.
+    """
+    entries = supervisor.recorded()
+    stuck = [
+        name for name, one in entries.items() if locked_out.needs_restart(supervisor.service_of_entry(one))
+    ]
+    is_down = stuck or not all(state["running"] for state in supervisor.states(list(entries)).values())
+    if is_down and (losses := ownership.losses()):
+        message = f"host {socket.gethostname()} has the right owners and modes, but {some(losses)}"
+        raise HintedError(message, "./inv up")
+    for name in stuck:
+        restart = partial(request.by_name, [name], "restarted")
+        ownership.changes.make(name, "has stopped working\n", "restarted\n", restart)
 
 
 def main() -> None:
@@ -69,7 +90,10 @@ def main() -> None:
     with ansible_module(ARGUMENTS, result) as module:
         changes, password = Changes(check=module.check_mode), module.params["backend_password"]
         try:
-            faults = Ownership(load_all(), changes=changes, password=password).restore()
+            ownership = Ownership(load_all(), changes=changes, password=password)
+            faults = ownership.restore()
+            if not (faults or module.check_mode):
+                _restart_locked_out(ownership)
         finally:
             restored = [
                 {

@@ -181,6 +181,11 @@ paths:
   type: list
   elements: str
   returned: always
+notes:
+  description: What the user should know, as C({message, hint}).
+  type: list
+  elements: dict
+  returned: success
 hint:
   description: A command that helps to find the cause.
   type: str
@@ -192,6 +197,7 @@ from ..module_utils.ledger import Ledger
 from ..module_utils.module import ansible_module
 from ..module_utils.placement import provisional
 from ..module_utils.placement.place import Placement
+from ..module_utils.services import new_account
 
 
 def main() -> None:
@@ -202,12 +208,16 @@ def main() -> None:
         changed = so_far["paths"] = placement.changes.names
         if module.params["provisional"] and not module.check_mode:
             provisional.remember(module.params["provisional"], module.params["secret_files"][0])
+        if not module.check_mode:
+            new_account.stop_services(ledger, module.params["trees"] or ())
         try:
             placement.all(module.params)
         finally:
             if not module.check_mode:
                 ledger.save()  # also what was created before a failure
-        module.exit_json(changed=bool(changed), paths=changed, diff=placement.changes.diff)
+        module.exit_json(
+            changed=bool(changed), paths=changed, diff=placement.changes.diff, notes=placement.notes
+        )
 
 
 if __name__ == "__main__":

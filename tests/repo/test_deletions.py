@@ -58,7 +58,8 @@ EXCEPTIONS = {
     """,
     "it is inside of a release or an environment that Rabbitry has built": """
         compose/fill.py main
-        releases/access.py _seal unshare
+        files.py unshare
+        releases/access.py _seal
         releases/installing/data_folders.py _take_over keep_databases link
         releases/restore.py _replace record_built
         releases/sharing.py link_bytecode replace_copies

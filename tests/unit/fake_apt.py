@@ -25,7 +25,7 @@ if tool == "apt-cache":
     sys.exit(0)
 if tool == "systemctl":
     for unit in words[1:]:
-        print("active" if unit == "running.service" else "inactive")
+        print(dict(running="active", looping="activating").get(unit.partition(".")[0], "inactive"))
     sys.exit(3)
 answers = root / "answers"
 if answers.exists():

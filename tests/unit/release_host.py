@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import grp
 import os
 import pwd
 import sys
@@ -14,6 +15,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.drift.differences import drift
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import writes
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.placement.place import Placement
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, import_check, transfer
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import in_use, install
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import checksums
@@ -60,6 +62,24 @@ class Host:
             "public": [], "beat": False, "before_servers": False, "keeps_backend": False,
         }  # fmt: skip
         return (in_use.try_in_use if more.get("kept") else install.converge)(given | more, is_check)
+
+    def place(self, *, is_check: bool = False) -> Placement:
+        """Apply the role's rules for releases and environments, as `up` does before it installs one."""
+        tree = {
+            "user": "root",
+            "group": "root",
+            "directory_mode": "0755",
+            "file_mode": "0755",
+            "guarded": False,
+        }
+        group = grp.getgrgid(pwd.getpwnam(self.user).pw_gid).gr_name
+        closed = {"also": [f"root:{group}"], "directory_least": "0750", "file_least": "0640"}
+        trees = [{**tree, **closed, "path": f"{self.home}/releases"}, {**tree, "path": f"{self.home}/venvs"}]
+        placement = Placement(Ledger("celery_app", self.root / "ledger"), is_check)
+        lists = ("groups", "users", "directories", "files", "secret_files", "links", "absent")
+        placement.all({**dict.fromkeys(lists, ()), "trees": trees})
+        placement.ledger.save()
+        return placement
 
     def runs(self, code: str) -> str:
         """What the application's account gets of some code in the release in use."""

@@ -11,8 +11,11 @@ from ..accounts import name_of_id
 from ..ledger import Entry
 from ..packages import managers
 from ..releases import manifest, repair
-from ..releases.side_by_side import VersionedDirectory
+from ..releases.side_by_side import NOTE, VersionedDirectory
+from ..services import lost_data
 from ..shell_path import managed_block
+
+EMPTY = "is empty"
 
 
 def _attributes(entry: Entry) -> str | None:
@@ -36,11 +39,14 @@ def _file(entry: Entry) -> str | None:
     if content is None:
         return f"`{entry['name']}` is gone"
     if files.digest(content) != entry.get("sha256"):
-        return f"`{entry['name']}` has other content"
+        return f"`{entry['name']}` {manifest.CHANGED if content else EMPTY}"
     return _attributes(entry)
 
 
 def _directory(entry: Entry) -> str | None:
+    # Without an owner it is recorded only for `destroy`; what is needed in it has entries of its own.
+    if not entry.get("user"):
+        return None
     status = files.status(Path(entry["name"]))
     if status is None or not stat.S_ISDIR(status.st_mode):
         return f"the directory `{entry['name']}` is gone"
@@ -69,11 +75,14 @@ def _account(entry: Entry) -> str | None:
 
 
 def _package(entry: Entry) -> str | None:
+    # Without a version it came as a dependency, which the package manager may drop.
+    if "version" not in entry:
+        return None
     manager = managers.manager_or_none()
     version = manager.installed().get(entry["name"]) if manager else None
     if version is None:
         return f"the package `{entry['name']}` is not installed"
-    if entry.get("version") not in (None, version):
+    if entry["version"] != version:
         return f"the package `{entry['name']}` is version {version}, not {entry['version']}"
     return None
 
@@ -86,15 +95,26 @@ def _service(entry: Entry) -> str | None:
     return None
 
 
-def _tree(entry: Entry) -> str | None:
+def _version(entry: Entry) -> str | None:
+    """The changes in a release or an environment, if it is the one in use: `up` restores no other."""
     path = Path(str(entry.get("path") or entry["name"]))
-    if not path.exists():
-        return f"the {entry['kind'] if entry.get('digest') else 'directory'} `{path}` is gone"
     versions = VersionedDirectory(path.parent.parent, entry["kind"])
-    if entry.get("digest") and repair.in_use(versions) == path.name:
-        shown = versions.home / repair.LINKS[versions.kind]
-        return manifest.sentence(shown, repair.damage(versions, path.name)) or None
-    return None
+    if not entry.get("digest") or versions.linked(repair.LINKS[versions.kind]) != path.name:
+        return None
+    if not path.exists():
+        return f"the {entry['kind']} `{path}` is gone"
+    if not versions.note(path.name):
+        return f"`{path / NOTE}` is gone or empty"
+    damage = [
+        one._replace(how=EMPTY) if one.how == manifest.CHANGED and _is_empty(path / one.name) else one
+        for one in repair.damage(versions, path.name)
+    ]
+    return manifest.sentence(versions.home / repair.LINKS[versions.kind], damage) or None
+
+
+def _is_empty(path: Path) -> bool:
+    status = files.status(path)
+    return status is not None and stat.S_ISREG(status.st_mode) and not status.st_size
 
 
 CHECKS: dict[str, Callable[[Entry], str | None]] = {
@@ -107,8 +127,9 @@ CHECKS: dict[str, Callable[[Entry], str | None]] = {
     "group": _account,
     "package": _package,
     "service": _service,
-    "release": _tree,
-    "venv": _tree,
+    lost_data.KIND: lost_data.sentence,
+    "release": _version,
+    "venv": _version,
 }
 
 
@@ -118,4 +139,7 @@ def drift(entry: Entry) -> str | None:
     Whether services run and the broker has its definitions is checked in verify.py.
     """
     check = CHECKS.get(str(entry["kind"]))
-    return check(entry) if check else None
+    try:
+        return check(entry) if check else None
+    except PermissionError:  # without root, as on a Mac
+        return f"`{entry['name']}` cannot be read"

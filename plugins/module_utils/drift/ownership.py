@@ -2,24 +2,32 @@
 
 from __future__ import annotations
 
-import os
 import stat
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
+from typing import TypeVar
 
 from .. import accounts, files
 from ..changes import Changes
+from ..health.changes import MISSING
 from ..layout import HERE
 from ..ledger import Entry, Ledger
 from ..ledger_entry import Difference
+from ..packages.contents import Contents, Loss
 from ..placement.permission_rules import Owners, Tree, paths_with_own_entry
-from ..placement.permission_walk import FULL_LIMIT, QUICK_LIMIT, Sign, Walk, correct, describe, open_directory
+from ..placement.permission_walk import FULL_LIMIT, Deviation, Sign, Walk, correct_path, describe
 from ..placement.permissions import record_deviations
 from ..redis import persistence
-from . import intrusion, root_daemons
+from ..releases.permissions import trees_of
+from . import closed_folders, intrusion, root_daemons
+from .differences import drift
 from .findings import Finding
+
+# Of a tree or a package, so many differences are reported.
+MOST = 5
+Found = TypeVar("Found", bound="Deviation | Loss")
 
 
 @dataclass
@@ -31,30 +39,50 @@ class Ownership:
     ledgers: Sequence[Ledger]
     changes: Changes = field(default_factory=Changes)
     password: str = ""
+    is_quick: bool = False
+    """Whether `drift` looks only at the first paths of a very large tree."""
 
     def __post_init__(self) -> None:
         self.owners = Owners()
         self.single, self.trees = paths_with_own_entry(
             [entry for ledger in self.ledgers for entry in ledger.entries]
         )
+        self.contents = {ledger.owner: Contents.read(ledger) for ledger in self.ledgers}
 
     def drift(self, ledger: Ledger) -> tuple[list[Difference], list[Finding]]:
-        """Check the owners and modes in a ledger's directory trees; returns the differences, and the signs of
-        an intrusion.
+        """Check the paths of a ledger's packages, and the owners and modes in its directory trees; returns
+        the differences, and the signs of an intrusion. A folder stands for the differences in it.
         """
-        differences, faults = [], []
+        differences: dict[str, Difference] = {}
+        faults = []
         for tree in self._trees(ledger):
-            difference = ""
-            for finding in self._walk(tree, act=False, limit=QUICK_LIMIT):
-                if isinstance(finding, Sign):
-                    faults.append(finding_of(finding))
-                elif not difference:
-                    difference = f"`{finding.path}` is {finding.before}, not {finding.after}"
-            if difference:
-                differences.append(
-                    Difference(owner=ledger.owner, kind="tree", name=str(tree.path), why=difference)
+            found = list(self._walk(tree, act=False, limit=tree.quick if self.is_quick else FULL_LIMIT))
+            faults += [finding_of(one) for one in found if isinstance(one, Sign)]
+            for one in _outermost(one for one in found if not isinstance(one, Sign)):
+                differences[one.path] = Difference(
+                    owner=ledger.owner, kind="tree", name=str(tree.path), why=one.sentence
                 )
-        return differences, faults
+        for other in _outermost(self.contents[ledger.owner].differences()):
+            kind, name = ("package", other.package) if isinstance(other, Loss) else ("tree", other.path)
+            differences.setdefault(
+                other.path, Difference(owner=ledger.owner, kind=kind, name=name, why=other.sentence)
+            )
+        return list(differences.values()), faults
+
+    def closed_folders(self) -> list[Difference]:
+        """The folders of others that keep a service from its files."""
+
+        def is_ours(folder: str) -> bool:
+            trees = [tree for ledger in self.ledgers for tree in self._trees(ledger)]
+            is_in_tree = any(
+                folder == str(tree.path) or (tree.depth is None and tree.path in Path(folder).parents)
+                for tree in trees
+            )
+            return (
+                folder in self.single or is_in_tree or any(one.has(folder) for one in self.contents.values())
+            )
+
+        return closed_folders.differences(self.ledgers, list(self.contents.values()), is_ours)
 
     def faults(self, ledger: Ledger) -> list[Finding]:
         """The reasons to change no file of a ledger: signs of an intrusion, and services started as root."""
@@ -74,17 +102,26 @@ class Ownership:
             ledger_faults = self.faults(ledger)
             faults += ledger_faults
             if not ledger_faults:
+                self.contents[ledger.owner].restore(self.changes, creates=False)
                 faults += [fault for entry in ledger.entries for fault in self._single(entry)]
                 for tree in self._trees(ledger):
                     remaining = record_deviations(
-                        self._walk(tree, act=not self.changes.check), tree, self.changes
+                        self._walk(tree, act=not self.changes.check), str(tree.path), self.changes
                     )
                     faults += [finding_of(sign) for sign in remaining]
                 self._save(ledger)
         return faults
 
+    def losses(self) -> list[str]:
+        """Sentences on the files and packages that are missing, which only `up` brings back."""
+        of_entries = (drift(entry) or "" for ledger in self.ledgers for entry in ledger.entries)
+        of_packages = (one.sentence for contents in self.contents.values() for one in contents.differences())
+        return [sentence for sentence in (*of_entries, *of_packages) if MISSING.search(sentence)]
+
     def _trees(self, ledger: Ledger) -> list[Tree]:
-        return [Tree.from_options(entry) for entry in ledger.entries if entry["kind"] == "tree"]
+        return [
+            tree for entry in ledger.entries if entry["kind"] == "tree" for tree in trees_of(entry, ledger)
+        ]
 
     def _walk(self, tree: Tree, act: bool, limit: int = FULL_LIMIT) -> Walk:
         return Walk(tree, self.owners, self.single, self.trees - {str(tree.path)}, act, limit)
@@ -112,7 +149,7 @@ class Ownership:
             why = f"`{path}` ({before}) is a hard link to a file that has another name too"
             return [finding_of(Sign.of(why, str(path)))]
         self.changes.make(
-            str(path), f"{before}\n", f"{after}\n", lambda: _restore(path, status, uid, gid, mode)
+            str(path), f"{before}\n", f"{after}\n", lambda: correct_path(path, status, uid, gid, mode)
         )
         return []
 
@@ -129,12 +166,12 @@ def finding_of(sign: Sign) -> Finding:
     return {"message": sign.message, "hint": sign.hint}
 
 
-def _restore(path: Path, status: os.stat_result, uid: int, gid: int, mode: int) -> None:
-    directory = open_directory(path.parent)
-    try:
-        if stat.S_ISLNK(status.st_mode):
-            os.chown(path.name, uid, gid, dir_fd=directory, follow_symlinks=False)
-        else:
-            correct(directory, path.name, status, uid, gid, mode)
-    finally:
-        os.close(directory)
+def _outermost(found: Iterable[Found]) -> list[Found]:
+    """The first differences that lie below no other one of their kind; parents come first in `found`."""
+    kept: list[Found] = []
+    for one in found:
+        if not any(one.path.startswith(f"{above.path}/") and type(one) is type(above) for above in kept):
+            kept.append(one)
+            if len(kept) == MOST:
+                break
+    return kept

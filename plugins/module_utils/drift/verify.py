@@ -27,7 +27,9 @@ from .ownership import Ownership, finding_of
 SOURCES = "sources"
 
 
-def verify(root: Path, broker: Mapping[str, str] | None, redis_password: str = "") -> dict[str, Any]:
+def verify(
+    root: Path, broker: Mapping[str, str] | None, redis_password: str = "", *, is_quick: bool = True
+) -> dict[str, Any]:
     """Summarise the ledgers below `root`, and list where the host differs from them.
 
     Returns a dictionary with these keys:
@@ -49,7 +51,7 @@ def verify(root: Path, broker: Mapping[str, str] | None, redis_password: str = "
     undeclared: descriptions of objects that only the broker has
 
     `broker` is {username, password} of an account that can read the definitions; without it they are not
-    compared.
+    compared. With `is_quick` only the first paths of a very large tree are checked for owner and mode.
     """
     try:
         ledgers = load_all(root)
@@ -64,7 +66,7 @@ def verify(root: Path, broker: Mapping[str, str] | None, redis_password: str = "
     ]
     new_differences, running = service_drift(pairs, root)
     differences += new_differences
-    new_differences, suspicions = ownership_drift(ledgers, redis_password)
+    new_differences, suspicions = ownership_drift(ledgers, redis_password, is_quick)
     differences += new_differences
     entries = [entry for _, entry in pairs]
     damaged = {difference["name"] for difference in differences}
@@ -99,12 +101,14 @@ def verify(root: Path, broker: Mapping[str, str] | None, redis_password: str = "
     }
 
 
-def ownership_drift(ledgers: Sequence[Ledger], redis_password: str) -> tuple[list[Difference], list[Finding]]:
-    """Find directory trees with wrong owners or modes, and Redis servers that cannot save; returns these
-    differences, and the signs of an intrusion.
+def ownership_drift(
+    ledgers: Sequence[Ledger], redis_password: str, is_quick: bool = True
+) -> tuple[list[Difference], list[Finding]]:
+    """Find wrong owners or modes, damaged packages, closed folders, and Redis servers that cannot save;
+    returns these differences, and the signs of an intrusion.
     """
-    ownership = Ownership(ledgers, password=redis_password)
-    differences, suspicions = [], []
+    ownership = Ownership(ledgers, password=redis_password, is_quick=is_quick)
+    differences, suspicions = ownership.closed_folders(), []
     for ledger in ledgers:
         ledger_differences, signs = ownership.drift(ledger)
         differences += ledger_differences

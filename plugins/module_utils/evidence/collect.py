@@ -44,7 +44,8 @@ def _facts(question: Question) -> FactsSection:
             "username": username,
             "password": password,
             "redis_password": question.login("redis")[1],
-        }
+        },
+        is_quick=False,
     )
     section = cast(FactsSection, facts)
     section["drift"] = [

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+import shlex
+from collections import Counter
+from collections.abc import Collection, Iterable
 
 from ..ledger_entry import Difference
 from .finding import Finding
 
 CHANGED = "host/changed_by_hand"
-# The beginning of the subject of a finding about the owner or mode of a directory, or of a file in it.
+# The beginning of the subject of a finding about a path that is missing, or has a wrong owner or mode.
 DIRECTORY = "directory "
 APPLICATION = ("celery_app", "celery_worker")
 # {beginning of a finding's service, or else of its slug: the roles whose files and settings can cause it}
@@ -28,18 +30,66 @@ ROLES = {
     "host/disk_full": ("rabbitmq", "redis"),
 }
 PATH = re.compile(r"`(/[^`]+/[^`]+)`")
+# In the sentence of a change of an owner or a mode, and in that of something that is missing.
+PERMISSION = re.compile(r"` is \S+:\S+ \d{4}, not |` has (mode|user|group) `")
+MISSING = re.compile(r" is (gone|empty|lost|not installed)\b")
+# So many damaged paths in one directory have a finding each.
+MANY = 8
+ON_DISK = ("file", "directory", "tree", "link", "package", "service", "release", "venv", "data")
+
+
+def remedy(sentences: Collection[str]) -> str:
+    """`fix permissions` if the changes in these sentences are all of owners and modes, else ""."""
+    return "./inv fix permissions" if all(map(PERMISSION.search, sentences)) else ""
+
+
+def opening(folder: str) -> str:
+    """The command that lets every account pass through a folder, and read no more than before."""
+    return f"sudo chmod a+x {shlex.quote(folder)}"
+
+
+def is_damage(change: Difference) -> bool:
+    """Whether a path or package is missing, or a path has a wrong owner or mode."""
+    return change["kind"] in ON_DISK and bool(
+        MISSING.search(change["why"]) or PERMISSION.search(change["why"])
+    )
+
+
+def of_service(changes: Iterable[Difference], service: str) -> list[str]:
+    """The sentences of the damage that can make a service fail."""
+    roles = next((ROLES[key] for key in ROLES if service.startswith(key)), ())
+    found = [one for one in changes if is_damage(one) and one["owner"].startswith((*roles, "service"))]
+    return [sentence for sentences in by_subject(found).values() for sentence in sentences]
 
 
 def by_subject(changes: Iterable[Difference]) -> dict[str, list[str]]:
-    """The sentences of the changes, by the subject of their finding: a directory, or else their role."""
-    subjects: dict[str, str] = {}
+    """The sentences of the changes, by the subject of their finding: the damaged thing, or else their role.
+
+    A directory is the subject of all damage in it if it is damaged itself, or has much of it.
+    """
+    named: dict[str, Difference] = {}
     for change in changes:
-        is_directory = change["kind"] in ("directory", "tree")
-        subjects.setdefault(change["why"], DIRECTORY + change["name"] if is_directory else change["owner"])
+        named.setdefault(change["why"], change)
+    damaged = [one for one in named.values() if one["kind"] in ("directory", "tree") or is_damage(one)]
+    folders = Counter(_path(one).rpartition("/")[0] for one in damaged)
+    tops = [*map(_path, damaged), *(folder for folder, number in folders.items() if folder and number > MANY)]
     grouped: dict[str, list[str]] = {}
-    for sentence, subject in subjects.items():
+    for sentence, change in sorted(named.items(), key=lambda pair: _depth(pair[1])):
+        subject = change["owner"]
+        if change in damaged:
+            above = (top for top in tops if f"{_path(change)}/".startswith(f"{top}/"))
+            subject = DIRECTORY + min(above, key=len)
         grouped.setdefault(subject, []).append(sentence)
     return grouped
+
+
+def _path(change: Difference) -> str:
+    """The first path that a change's sentence names, or else the name of the changed thing."""
+    return next(iter(PATH.findall(change["why"])), change["name"])
+
+
+def _depth(change: Difference) -> int:
+    return _path(change).count("/") if is_damage(change) else 0
 
 
 def explains(cause: Finding, change: Finding) -> bool:
@@ -50,6 +100,7 @@ def explains(cause: Finding, change: Finding) -> bool:
         named = PATH.findall(" ".join((cause.wrong, *cause.evidence)))
         paths = PATH.findall(change.wrong)
         is_named = any(f"{path}/".startswith(f"{above}/") for path in paths for above in named)
+        is_named |= any(change.wrong in line for line in (cause.wrong, *cause.evidence))
         return cause.host == change.host and (is_named or cause.slug == "host/daemon_as_root")
     keys = [key for name in (cause.service, cause.slug) for key in ROLES if name.startswith(key)]
     return bool(keys) and change.subject.startswith(ROLES[keys[0]])

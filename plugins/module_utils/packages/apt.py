@@ -159,6 +159,10 @@ class Apt(Dpkg):
             else:
                 raise failure(f"{errors.packages_to_blame(names, said)} cannot be installed", said)
 
+    def reinstall(self, names: Sequence[str]) -> None:
+        # With the version: apt would otherwise take a newer one, or succeed without a download.
+        self.install([f"{name}={self.installed()[name]}" for name in names], (), "--reinstall")
+
     def fetch(self, names: Sequence[str], sources: Sequence[Path] = ()) -> None:
         self.install(names, sources, "--download-only")
 

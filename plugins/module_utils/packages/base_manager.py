@@ -41,6 +41,10 @@ class Manager:
         """
         raise NotImplementedError
 
+    def reinstall(self, names: Sequence[str]) -> None:
+        """Write the files of installed packages again, in their present version. Raises PackageError."""
+        raise NotImplementedError
+
     def fetch(self, names: Sequence[str], sources: Sequence[Path] = ()) -> None:
         """Download the named packages without installing them; the metadata of the repository files `sources`
         is fetched first. Raises PackageError, as `install` would.
@@ -73,6 +77,14 @@ class Manager:
     def owned_paths(self, name: str) -> set[str]:
         """Paths of an installed package's files."""
         raise NotImplementedError
+
+    def files(self, name: str) -> set[str]:
+        """Paths of all that an installed package has brought."""
+        return self.owned_paths(name)
+
+    def overridden(self) -> set[str]:
+        """Paths for which an administrator has told the package manager another owner or mode."""
+        return set()
 
     def programs(self, name: str) -> set[str]:
         """Paths of an installed package's programs."""

@@ -127,6 +127,11 @@ class Dnf(Rpm):
                 f"{errors.packages_to_blame(names, said)} cannot be installed", said, reason_of, HINTS
             )
 
+    def reinstall(self, names: Sequence[str]) -> None:
+        done, said = self._run("reinstall", *names)
+        if not done:
+            raise failure(f"{quoted(names)} cannot be installed again", said, reason_of, HINTS)
+
     def fetch(self, names: Sequence[str], sources: Sequence[Path] = ()) -> None:
         self.install(names, sources, "--downloadonly")
 

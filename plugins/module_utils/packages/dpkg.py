@@ -63,6 +63,11 @@ class Dpkg(Manager):
         lists = [*info.glob(f"{name}.list"), *info.glob(f"{name}:*.list")]
         return {line for path in lists for line in path.read_text(encoding="utf-8").splitlines()}
 
+    def overridden(self) -> set[str]:
+        path = self.database / "statoverride"
+        lines = path.read_text(encoding="utf-8", errors="replace").splitlines() if path.exists() else ()
+        return {line.split(" ", 3)[-1] for line in lines}
+
     def manual(self) -> set[str]:
         marks = self.database.parent / "apt/extended_states"
         return set(self.installed()) - _having(marks, "Auto-Installed: 1")

@@ -27,12 +27,16 @@ def hold(units: Sequence[str], runtime: Path = RUNTIME) -> list[str]:
     if not units or not runtime.is_dir():
         return []
     wanted = [full_name(unit) for unit in units]
-    output = programs.run(["systemctl", "is-active", *wanted])
-    held = [unit for unit, state in zip(wanted, output.stdout.split(), strict=True) if state != "active"]
+    states = dict(zip(wanted, programs.run(["systemctl", "is-active", *wanted]).stdout.split(), strict=True))
+    held = [unit for unit in wanted if states[unit] != "active"]
     for unit in held:
         path = runtime / f"{unit}.d" / NAME
         path.parent.mkdir(exist_ok=True)
         path.write_text(TEXT, encoding="ascii")
+    # A unit that keeps restarting is loaded, and its package would wait for a start that is under way.
+    if busy := [unit for unit in held if states[unit] != "inactive"]:
+        programs.run(["systemctl", "daemon-reload"])
+        programs.run(["systemctl", "stop", *busy])
     return held
 
 

@@ -82,6 +82,17 @@ class Homebrew(Manager):
                 f"brew info {name}",
             )
 
+    def reinstall(self, names: Sequence[str]) -> None:
+        """Homebrew has only the newest version, so a formula that is outdated is refused."""
+        if outdated := [
+            name for name in names if name in self._run("outdated", "--formula", "--quiet")[1].split()
+        ]:
+            message = f"{quoted(outdated)} lacks files, and Homebrew has only a newer version"
+            raise PackageError(message, f"brew reinstall {' '.join(outdated)}   # then: ./inv up")
+        done, said = self._run("reinstall", "--formula", *names)
+        if not done:
+            raise failure(f"{quoted(names)} cannot be installed again", said, _reason_of, HINTS)
+
     def fetch(self, names: Sequence[str], sources: Sequence[Path] = ()) -> None:
         """Install the formulae instead of only downloading them: brew offers one version only, so this
         changes no formula that is installed.
@@ -132,6 +143,10 @@ class Homebrew(Manager):
         """The formula's files and directories outside of its keg, which brew does not remove."""
         directories = [self.prefix / parent / name for parent in OUTSIDE]
         return {str(path) for path in (*filter(Path.is_dir, directories), *self._files(name))}
+
+    def files(self, name: str) -> set[str]:
+        keg = self.cellar.keg(name).resolve()
+        return {str(path) for path in (keg, *keg.rglob("*"))} | self.owned_paths(name)
 
     def programs(self, name: str) -> set[str]:
         folders = ("bin", "sbin", "lib/erlang/erts-*/bin")

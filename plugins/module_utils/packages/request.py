@@ -26,12 +26,13 @@ OWNER = Owner(user="root", group="root")
 @dataclass(frozen=True, kw_only=True)
 class Request:
     """A request to install packages, as given to the module `packages`. `names` are `name` or `name=version`;
-    `sources` are repository files {path, content}.
+    `sources` are repository files {path, content}. The packages `again` have lost files, and get them anew.
     """
 
     owner: str
     names: Sequence[str]
     sources: Sequence[Mapping[str, str]] = ()
+    again: Sequence[str] = ()
     fetch: bool = False
     wait: bool = True
     mask: Sequence[str] = ()
@@ -129,7 +130,7 @@ class Request:
         running = False
         if self.wait:
             transactions.join(self.timeout)
-            if self._missing(self.manager.installed()):
+            if self.again or self._missing(self.manager.installed()):
                 self._start(transactions)
                 transactions.join(self.timeout)
             transactions.settle()
@@ -159,7 +160,8 @@ class Request:
             ledger.save()
 
     def _start(self, transactions: Transactions) -> None:
-        transactions.start(self.owner, self.names, self.mask, [file["path"] for file in self.sources])
+        sources = [file["path"] for file in self.sources]
+        transactions.start(self.owner, self.names, self.mask, sources, self.again)
 
 
 def _lines(names: Sequence[str]) -> str:

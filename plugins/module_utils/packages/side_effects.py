@@ -110,7 +110,7 @@ def record(transaction: Mapping[str, Any], said: str, host: Host, root: Path = R
         is_new = path not in before["directories"]
         if not (is_new or found or path in recorded):
             continue
-        if not (by := _naming(rf"(?m)(?<![\w./-]){re.escape(path)}(?![\w.-])", texts)):
+        if not (by := _naming(_path_pattern(path), texts)):
             continue
         if is_new:
             ledger.record("directory", path, created=True, data=True, by=by, content=[*host.content(path)])
@@ -121,6 +121,15 @@ def record(transaction: Mapping[str, Any], said: str, host: Host, root: Path = R
             ledger.amend("directory", path, original=found[path], found=found, content=content)
     ledger.save()
     return new
+
+
+def is_named_by(path: str, package: str, host: Host) -> bool:
+    """Whether a package's scripts or its file list name the path."""
+    return bool(re.search(_path_pattern(path), _text(package, host)))
+
+
+def _path_pattern(path: str) -> str:
+    return rf"(?m)(?<![\w./-]){re.escape(path)}(?![\w.-])"
 
 
 def _naming(pattern: str, texts: Mapping[str, str]) -> str:

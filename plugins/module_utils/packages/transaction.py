@@ -39,14 +39,16 @@ class Transactions:
     host: side_effects.Host = field(default_factory=side_effects.Host)
 
     def start(
-        self, owner: str, names: Sequence[str], mask: Sequence[str], sources: Sequence[str] = ()
+        self,
+        owner: str,
+        names: Sequence[str],
+        mask: Sequence[str],
+        sources: Sequence[str] = (),
+        again: Sequence[str] = (),
     ) -> None:
         """Start to install the packages `names` in the background, and record them in the ledger `owner`. The
         systemd units in `mask` cannot start meanwhile; `sources` are repository files. Installations run in
-        turn.
-
-        The units in `mask` are not started meanwhile. `sources` are files with repositories whose metadata is
-        fetched first.
+        turn. The installed packages `again` get their files anew.
         """
         ledger = Ledger(owner, self.ledger)
         for made in files.make_directories(self.state):
@@ -56,7 +58,7 @@ class Transactions:
         path = self.state / f"{time.time_ns():020d}-{owner}.json"
         lock = self._create_lock(path)
         arguments = {"owner": owner, "names": list(names), "mask": list(mask), "sources": list(sources)}
-        document = {**arguments, **self._take_over_killed(path)}
+        document = {**arguments, "again": list(again), **self._take_over_killed(path)}
         _write(path, document)
         child = os.fork()
         if child == 0:
@@ -97,8 +99,10 @@ class Transactions:
             held = hold_units.hold(document["mask"], self.runtime)
             document["held"] = sorted({*document["held"], *held})
             _write(path, document)
+            self.host.manager.log = path.with_suffix(".log")
+            if document["again"]:
+                self.host.manager.reinstall(document["again"])
             if missing := pins.missing(document["names"], self.host.installed()):
-                self.host.manager.log = path.with_suffix(".log")
                 self.host.manager.install(missing, [Path(source) for source in document["sources"]])
             # The packages' scripts flush nothing that they write.
             files.flush_filesystems(*(self.host.root / parent for parent in layout.HERE.parents))

@@ -18,6 +18,8 @@ from .arguments import absolute_path, mode_of
 
 MODES = ("directory_mode", "file_mode", "directory_least", "file_least")
 KEYS = ("user", "group", "also", *MODES)
+# The most files of a tree that a run looks at if it expects no changes.
+QUICK_LIMIT = 20_000
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -26,6 +28,7 @@ class Standard:
     have.
 
     `user` and `group` are names, "" for any; `also` are other pairs `user:group` that are accepted.
+    What other accounts cannot read has the group `readers`, if there is one.
     Permissions beyond `*_mode` are removed, missing ones of `*_least` are added. The least is None where it
     follows from the mode: the owner's own permissions.
     """
@@ -33,6 +36,7 @@ class Standard:
     user: str = ""
     group: str = ""
     also: tuple[str, ...] = ()
+    readers: str = ""
     directory_mode: int = 0o750
     file_mode: int = 0o640
     directory_least: int | None = None
@@ -59,6 +63,7 @@ class Tree:
     `rules` are (pattern of a path within the tree, standard for it and everything below it); the first match
     counts. `guarded` means that a service can write here, so that a link to outside of the tree, or an SSH
     key, is a sign of an intrusion. `depth` is the number of levels below the directory, None for all.
+    A quick check ends after `quick` paths.
     """
 
     path: Path
@@ -66,6 +71,7 @@ class Tree:
     rules: tuple[tuple[str, Standard], ...] = ()
     guarded: bool = True
     depth: int | None = None
+    quick: int = QUICK_LIMIT
 
     @classmethod
     def from_options(cls, options: TreeOptions) -> Tree:
@@ -91,6 +97,18 @@ class Tree:
         if not self.rules:
             return above
         return next((standard for name, standard in self.rules if fnmatch.fnmatchcase(relative, name)), above)
+
+    def order(self, names: Sequence[str]) -> list[str]:
+        """Those of the `names` in the tree's own directory that are checked, in the order of the check."""
+        return list(names)
+
+    def checksum(self, relative: str) -> str:
+        """The SHA-256 of the file that Rabbitry has written at this path in the tree; "" if unknown."""
+        return ""
+
+    def is_right_elsewhere(self, status: os.stat_result, owners: Owners) -> bool:
+        """Whether a file with several names may need its present owner and mode under another of them."""
+        return False
 
     def facts(self, options: TreeOptions) -> dict[str, Any]:
         """The tree's options that are not empty, as they are recorded in the ledger."""
@@ -147,7 +165,8 @@ class Owners:
         if (status.st_uid, status.st_gid) in [(self.uid(user), self.gid(group)) for user, group in pairs]:
             return status.st_uid, status.st_gid, mode
         uid = self.uid(standard.user) if standard.user else None
-        gid = self.gid(standard.group) if standard.group else None
+        group = standard.readers if standard.readers and not mode & stat.S_IROTH else standard.group
+        gid = self.gid(group) if group else None
         return status.st_uid if uid is None else uid, status.st_gid if gid is None else gid, mode
 
 

@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import errno
+import hashlib
 import os
 import shlex
 import stat
 from collections import Counter
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cache, cached_property
 from pathlib import Path
 
 from ..accounts import name_of_id
-from ..files import mode_of
+from ..files import mode_of, unshare
 from .permission_rules import Owners, Standard, Tree
 
 DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC
@@ -42,8 +43,14 @@ def correct(directory: int, name: str, seen: os.stat_result, uid: int, gid: int,
     """Set owner and mode of the file `name` in an open directory. Returns False, and changes nothing, when
     the file was replaced since its status `seen` was read.
     """
+    if stat.S_ISLNK(seen.st_mode):
+        os.chown(name, uid, gid, dir_fd=directory, follow_symlinks=False)
+        return True
     kind = os.O_DIRECTORY if stat.S_ISDIR(seen.st_mode) else os.O_NONBLOCK
     try:
+        # Only root can open a file that is closed to its owner.
+        if os.geteuid() and not seen.st_mode & stat.S_IRUSR:
+            os.chmod(name, mode | stat.S_IRUSR, dir_fd=directory)
         descriptor = os.open(name, os.O_RDONLY | os.O_NOFOLLOW | os.O_CLOEXEC | kind, dir_fd=directory)
     except OSError as error:
         if error.errno in REPLACED:
@@ -65,8 +72,16 @@ def correct(directory: int, name: str, seen: os.stat_result, uid: int, gid: int,
     return True
 
 
-# The most files that are looked at: by a run that expects no changes, and by any other.
-QUICK_LIMIT = 20_000
+def correct_path(path: Path, seen: os.stat_result, uid: int, gid: int, mode: int) -> None:
+    """Set owner and mode of a path, unless it was replaced since its status `seen` was read."""
+    directory = open_directory(path.parent)
+    try:
+        correct(directory, path.name, seen, uid, gid, mode)
+    finally:
+        os.close(directory)
+
+
+# The most files of a tree that are looked at.
 FULL_LIMIT = 2_000_000
 DEEPEST = 100
 ADVICE = "disconnect the host from the network first and change nothing there: its files are evidence"
@@ -80,6 +95,15 @@ class Deviation:
     path: str
     before: str
     after: str
+
+    @property
+    def sentence(self) -> str:
+        return f"`{self.path}` is {self.before}, not {self.after}"
+
+    @property
+    def was_exposed(self) -> bool:
+        """Whether other accounts had access to the file, and must have none."""
+        return not self.before.endswith("0") and self.after.endswith("0")
 
 
 @dataclass(frozen=True)
@@ -124,6 +148,9 @@ class Walk:
     device: int = field(default=0, init=False)
     checked: set[tuple[int, int, int, int]] = field(default_factory=set, init=False)
 
+    def __post_init__(self) -> None:
+        self._describe = cache(describe)
+
     def __iter__(self) -> Iterator[Deviation | Sign]:
         """Yield each deviation and sign of an intrusion, parent directories first. Raises OSError for what
         cannot be read.
@@ -135,28 +162,28 @@ class Walk:
                 yield Sign.of(f"`{path}` is a link to `{path.readlink()}` and not a directory", str(path))
                 return
             above = open_directory(path.parent)
-        except FileNotFoundError:
+        except (FileNotFoundError, PermissionError):
             return
         except NotADirectoryError:
             yield Sign.of(f"the path `{path}` has a link in it that root did not create", str(path))
             return
         try:
-            yield from self._from(above)
+            self.device, standard = status.st_dev, self.tree.standard
+            if stat.S_ISDIR(status.st_mode) and str(path) not in self.single:
+                yield from self._compare(above, path.name, str(path), status, self.tree.of(".", standard))
+            yield from self._enter(above, path.name, "", standard, 0)
         finally:
             os.close(above)
 
-    def _from(self, above: int) -> Iterator[Deviation | Sign]:
-        path = self.tree.path
+    def _enter(
+        self, above: int, name: str, prefix: str, standard: Standard, level: int
+    ) -> Iterator[Deviation | Sign]:
         try:
-            directory = os.open(path.name, DIRECTORY | os.O_NOFOLLOW, dir_fd=above)
-        except (FileNotFoundError, NotADirectoryError):
+            directory = os.open(name, DIRECTORY | os.O_NOFOLLOW, dir_fd=above)
+        except (FileNotFoundError, NotADirectoryError, PermissionError):  # without root; its mode is reported
             return
         try:
-            self.device = os.fstat(directory).st_dev
-            standard = self.tree.of(".", self.tree.standard)
-            if str(path) not in self.single:
-                yield from self._compare(above, path.name, str(path), os.fstat(directory), standard)
-            yield from self._below(directory, "", self.tree.standard, 0)
+            yield from self._below(directory, prefix, standard, level)
         finally:
             os.close(directory)
 
@@ -165,7 +192,8 @@ class Walk:
             return
         subdirectories: list[tuple[str, str, Standard]] = []
         top = f"{self.tree.path}/"
-        for name in sorted(os.listdir(directory)):
+        names = sorted(os.listdir(directory))
+        for name in names if level else self.tree.order(names):
             self.seen += 1
             if self.seen > self.limit:
                 return
@@ -173,6 +201,9 @@ class Walk:
             path = top + relative
             try:
                 status = os.lstat(name, dir_fd=directory)
+            except (FileNotFoundError, PermissionError):
+                continue
+            try:
                 if status.st_dev != self.device or path in self.trees:
                     continue
                 standard = self.tree.of(relative, above)
@@ -181,21 +212,21 @@ class Walk:
                 if combination not in self.checked or name in SSH_KEYS:
                     if sign := self._sign(directory, name, path, status):
                         yield sign
-                    elif path not in self.single and _is_file_or_directory(status):
+                    elif path not in self.single and self._has_owner(status):
                         yield from self._compare(directory, name, path, status, standard)
             except FileNotFoundError:
                 continue
             if stat.S_ISDIR(status.st_mode):
                 subdirectories.append((name, f"{relative}/", standard))
         for name, deeper, standard in subdirectories:
-            try:
-                descriptor = os.open(name, DIRECTORY | os.O_NOFOLLOW, dir_fd=directory)
-            except (FileNotFoundError, NotADirectoryError):
-                continue
-            try:
-                yield from self._below(descriptor, deeper, standard, level + 1)
-            finally:
-                os.close(descriptor)
+            if self.seen <= self.limit:
+                yield from self._enter(directory, name, deeper, standard, level + 1)
+
+    def _has_owner(self, status: os.stat_result) -> bool:
+        """Whether a path's owner counts: that of a link only among root's files, that of a socket never."""
+        if stat.S_ISLNK(status.st_mode):
+            return self.tree.standard.user == "root" and status.st_uid != 0
+        return stat.S_ISREG(status.st_mode) or stat.S_ISDIR(status.st_mode)
 
     @cached_property
     def _names(self) -> Counter[int]:
@@ -223,20 +254,39 @@ class Walk:
     ) -> Iterator[Deviation | Sign]:
         uid, gid, mode = self.owners.wanted(standard, status)
         present_mode = stat.S_IMODE(status.st_mode)
+        if stat.S_ISLNK(status.st_mode):
+            uid, gid, mode = 0, 0, present_mode
         if (uid, gid, mode) == (status.st_uid, status.st_gid, present_mode):
             self.checked.add((status.st_mode, status.st_uid, status.st_gid, id(standard)))
             return
-        before = describe(status.st_uid, status.st_gid, present_mode)
+        before = self._describe(status.st_uid, status.st_gid, present_mode)
         is_hard_link = stat.S_ISREG(status.st_mode) and status.st_nlink > 1
         # The file may be another account's, hard-linked here: do nothing that the present owner could not do.
         needs_root = is_hard_link and ((uid, gid) != (status.st_uid, status.st_gid) or mode & ~present_mode)
-        # Releases share root's files, and have all of their names.
-        if needs_root and (uid != 0 or self.tree.guarded or self._names[status.st_ino] != status.st_nlink):
+        if needs_root and not self._is_ours(directory, name, path, status, uid):
             yield Sign.of(f"`{path}` ({before}) is a hard link to a file that has another name too", path)
             return
+        is_same_kind = not (mode ^ present_mode) & stat.S_IXUSR
+        if self.act and is_hard_link and is_same_kind and self.tree.is_right_elsewhere(status, self.owners):
+            self._names[status.st_ino] -= 1
+            unshare(Path(path))
+            status = os.lstat(name, dir_fd=directory)
         if not self.act or correct(directory, name, status, uid, gid, mode):
-            yield Deviation(path, before, describe(uid, gid, mode))
+            yield Deviation(path, before, self._describe(uid, gid, mode))
 
-
-def _is_file_or_directory(status: os.stat_result) -> bool:
-    return stat.S_ISREG(status.st_mode) or stat.S_ISDIR(status.st_mode)
+    def _is_ours(self, directory: int, name: str, path: str, status: os.stat_result, uid: int) -> bool:
+        """Whether a file with several names is Rabbitry's: releases share root's files and have all of their
+        names, and an environment shares files of known content with uv's cache.
+        """
+        if uid != os.geteuid() or self.tree.guarded:
+            return False
+        if self._names[status.st_ino] == status.st_nlink:
+            return True
+        if not (recorded := self.tree.checksum(path.removeprefix(f"{self.tree.path}/"))):
+            return False
+        if os.geteuid() == status.st_uid != 0:
+            return True
+        descriptor = os.open(name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=directory)
+        with os.fdopen(descriptor, "rb") as stream:
+            is_same = os.path.samestat(os.fstat(descriptor), status)
+            return is_same and hashlib.file_digest(stream, "sha256").hexdigest() == recorded

@@ -10,6 +10,9 @@ from ..changes import Changes
 from ..files import Refused
 from ..ledger import Entry, Ledger, load_all
 from ..ledger_entry import StandardOptions, TreeOptions
+from ..phrases import some_names
+from ..releases.permissions import trees_of
+from ..releases.side_by_side import ORIGINS, REPAIR
 from .permission_rules import Owners, Tree, paths_with_own_entry
 from .permission_walk import Deviation, Sign, Walk
 
@@ -25,13 +28,14 @@ class Trees:
         self.ledger = known
         self.owners = Owners()
         self.changes = changes
+        # The paths of releases that other accounts could read, and should not.
+        self.exposed: list[str] = []
 
     def refuse(self, asked: Iterable[TreeOptions]) -> None:
         """Raise Refused when a file in the directory trees `asked` looks like an intrusion; changes
         nothing.
         """
-        for item in asked:
-            tree = Tree.from_options(with_accounts_here(item))
+        for tree in (one for item in asked for one in trees_of(with_accounts_here(item), self.ledger)):
             for found in self._walk(tree):
                 if isinstance(found, Sign):
                     raise Refused(found.message, found.hint)
@@ -47,8 +51,19 @@ class Trees:
             if missing and not self.changes.check:
                 raise Refused(f"`{tree.path}` must belong to the {missing[0]}, which does not exist")
             self.ledger.record("tree", str(tree.path), **tree.facts(item))
-            for sign in record_deviations(self._walk(tree, act=not self.changes.check), tree, self.changes):
-                raise Refused(sign.message, sign.hint)
+            for part in trees_of(item, self.ledger):
+                found = list(self._walk(part, act=not self.changes.check))
+                if part.path.name == "releases":
+                    self.exposed += [
+                        one.path for one in found if isinstance(one, Deviation) and one.was_exposed
+                    ]
+                for sign in record_deviations(found, str(part.path), self.changes):
+                    raise Refused(sign.message, sign.hint)
+
+    def notes(self) -> list[dict[str, str]]:
+        """The {message, hint} that tells which paths of releases other accounts can no longer read."""
+        message = f"closed to other accounts, which could read them until now: {some_names(self.exposed)}"
+        return [{"message": message, "hint": ""}] if self.exposed and not self.changes.check else []
 
     def forget_others(self, asked: Iterable[TreeOptions]) -> None:
         """Remove trees from the ledger that are no longer asked for."""
@@ -64,11 +79,13 @@ class Trees:
 
     def _walk(self, tree: Tree, act: bool = False) -> Walk:
         single, trees = paths_with_own_entry([*self._others, *self.ledger.entries])
+        # No role places these two, which come with the first release.
+        single -= {str(tree.path)} if tree.path.name in (ORIGINS, REPAIR) else set()
         return Walk(tree, self.owners, single, trees - {str(tree.path)}, act=act)
 
 
-def record_deviations(found: Iterable[Deviation | Sign], tree: Tree, changes: Changes) -> list[Sign]:
-    """Add the wrong owners and modes that were `found` in a directory tree to `changes`, the first ten
+def record_deviations(found: Iterable[Deviation | Sign], where: str, changes: Changes) -> list[Sign]:
+    """Add the wrong owners and modes that were `found` in `where` to `changes`, the first ten
     (SHOWN) singly and the rest as a count. Returns the signs of an intrusion among `found`.
     """
     signs: list[Sign] = []
@@ -81,7 +98,7 @@ def record_deviations(found: Iterable[Deviation | Sign], tree: Tree, changes: Ch
         if number <= SHOWN:
             changes.make(deviation.path, f"{deviation.before}\n", f"{deviation.after}\n", lambda: None)
     if number > SHOWN:
-        rest = f"{number - SHOWN} more below {tree.path}"
+        rest = f"{number - SHOWN} more in {where}"
         changes.make(rest, "other owners or modes\n", "owners and modes as declared\n", lambda: None)
     return signs
 

@@ -31,6 +31,7 @@ class Placement:
     def __init__(self, ledger: Ledger, check: bool = False) -> None:
         self.ledger = ledger
         self.changes = Changes(check=check)
+        self.notes: list[dict[str, str]] = []
 
     def all(self, arguments: Arguments) -> None:
         """Carry out all arguments of the module `place`. Raises Refused, AccountError, OSError.
@@ -60,6 +61,7 @@ class Placement:
         if arguments.get("trees"):
             trees.forget_others(arguments["trees"])
             trees.place(arguments["trees"])
+            self.notes += trees.notes()
 
     def group(self, item: Group) -> None:
         """Create the system group if it does not exist. Raises AccountError."""

@@ -38,12 +38,12 @@ def _permits_deprecated() -> bool:
     return False
 
 
-def collect(params: ProbeRequest, check: bool = False) -> HostFacts:
+def collect(params: ProbeRequest, check: bool = False, *, is_quick: bool = True) -> HostFacts:
     """Return the facts of this host; `params` are ARGUMENTS of the module `probe`. Sizes are in bytes.
 
     With `upgrades` the host's package lists are fetched first; check=True puts them into a temporary
     directory. With `username` and `password` the broker's definitions are checked too. Raises PackageError,
-    and OSError when /proc cannot be read.
+    and OSError when /proc cannot be read. `is_quick` is that of `verify`.
     """
     started = time.monotonic()
     arguments = cast(ProbeRequest, {**defaults(ARGUMENTS), **params})
@@ -103,7 +103,7 @@ def collect(params: ProbeRequest, check: bool = False) -> HostFacts:
         "seconds": 0,
     }
     if sys.version_info >= PYTHON:
-        add_ledger_facts(facts, Path(arguments["ledgers"]), arguments)
+        add_ledger_facts(facts, Path(arguments["ledgers"]), arguments, is_quick=is_quick)
         facts["applications"] = applications(arguments["applications"], arguments["mirrors"])
         facts["databases"] = databases(arguments["databases"])
         facts["managed"] = managed_faults(arguments["managed"])
@@ -132,7 +132,7 @@ def collect(params: ProbeRequest, check: bool = False) -> HostFacts:
     return facts
 
 
-def add_ledger_facts(facts: LedgerFacts, root: Path, given: ProbeRequest) -> None:
+def add_ledger_facts(facts: LedgerFacts, root: Path, given: ProbeRequest, *, is_quick: bool = True) -> None:
     """Compare the host with its ledgers in `root`, and add the result to `facts`; `given` has the logins for
     RabbitMQ and Redis. Does nothing without a ledger that this account may read.
     """
@@ -144,7 +144,9 @@ def add_ledger_facts(facts: LedgerFacts, root: Path, given: ProbeRequest) -> Non
     from ..drift.verify import verify
 
     login = {"username": given["username"], "password": given["password"]}
-    found = verify(root, login if all(login.values()) else None, given["redis_password"] or "")
+    found = verify(
+        root, login if all(login.values()) else None, given["redis_password"] or "", is_quick=is_quick
+    )
     facts.update(cast(LedgerFacts, found))
 
 

@@ -25,9 +25,9 @@ UPGRADE = "--script-name=rabbitmq-upgrade"
 
 def is_drained(ctl: Ctl) -> bool:
     """Whether this host's RabbitMQ node is drained (in maintenance mode); False if it does not answer. `ctl`
-    runs `rabbitmqctl`.
+    runs `rabbitmqctl`, which a damaged package may lack.
     """
-    with suppress(BrokerError, ValueError):
+    with suppress(BrokerError, ValueError, OSError):
         return json.loads(ctl("--quiet", "--formatter=json", "status")).get("is_under_maintenance") is True
     return False
 

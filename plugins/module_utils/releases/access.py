@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import os
-import shutil
 import stat
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from ..files import is_shared, unshare
 from .manifest import mode_of
 from .shapes import Account
 from .side_by_side import NOTE
@@ -29,7 +29,7 @@ def writable(release: Path, account: Account) -> Iterator[None]:
         # From the inside out, so that the account cannot swap a folder for a link that root still passes.
         for folder, _, names in os.walk(release, topdown=False):
             for path in [*(f"{folder}/{name}" for name in names if name != NOTE), folder]:
-                if _is_shared(status := os.lstat(path)):
+                if is_shared(status := os.lstat(path)):
                     shared.add(status.st_ino)
                 else:
                     os.chown(path, account["user"], -1, follow_symlinks=False)
@@ -38,29 +38,10 @@ def writable(release: Path, account: Account) -> Iterator[None]:
         _seal(release, account["group"], shared)
 
 
-def unshare(path: Path) -> bool:
-    """Replace a file that has further names by a copy, so that it may be changed; returns whether it had."""
-    if not _is_shared(status := path.lstat()):
-        return False
-    copy = path.with_name(f".{os.getpid()}.rabbitry")
-    copy.unlink(missing_ok=True)
-    copy.touch(0o600)
-    shutil.copyfile(path, copy)
-    os.chown(copy, -1, status.st_gid)
-    copy.chmod(status.st_mode & 0o755)
-    os.utime(copy, ns=(status.st_atime_ns, status.st_mtime_ns))
-    copy.replace(path)
-    return True
-
-
 def unshare_all(release: Path) -> int:
     """Give a release its own copy of each shared file; returns their number."""
     paths = (Path(folder, name) for folder, _, names in os.walk(release) for name in names)
     return sum(map(unshare, paths))
-
-
-def _is_shared(status: os.stat_result) -> bool:
-    return status.st_nlink > 1 and stat.S_ISREG(status.st_mode)
 
 
 def _seal(path: Path, group: int, shared: set[int]) -> None:

@@ -19,6 +19,8 @@ from .side_by_side import NOTE
 NAME = "files.json"
 # An empty file beside it. Up to its time, only Rabbitry's own hard links have changed the files' ctime.
 RELINKED = "relinked"
+# Up to Rabbitry 1.3.0 each release had its contents in this file, beside its manifest.
+ARCHIVE = "source.tar.gz"
 SCHEMA = 1
 FILE, PROGRAM, LINK, DIRECTORY, SPECIAL = "file", "program", "link", "directory", "special"
 CHANGED, GONE, ADDED = "has other content", "is gone", "was added"

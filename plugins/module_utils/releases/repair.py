@@ -90,12 +90,12 @@ def _copy(source: Path, target: Path) -> None:
 
 
 def outdate_services(versions: VersionedDirectory, digest: str, ledger: Ledger) -> None:
-    """Mark the services of a release or an environment as due for a restart, if it is the one in use: they
-    may have loaded changed code.
+    """Mark the services of a release or an environment as due for a restart, if it is the one in use or
+    their link is gone: they may have loaded changed code, or run in a directory that was replaced.
 
     A process without a record of its start is outdated by a watched directory that changed after that start.
     """
-    if in_use(versions) != digest:
+    if in_use(versions) != digest and versions.linked(LINKS[versions.kind]):
         return
     link = str(versions.home / LINKS[versions.kind])
     os.utime(versions.path(digest))

@@ -13,13 +13,10 @@ from .. import files
 from ..host import trees
 from ..ledger import Ledger
 from . import archive, manifest, repair, transfer
-from .manifest import Difference, Item, Manifest
+from .manifest import ARCHIVE, Difference, Item, Manifest
 from .sharing import BaseRelease
 from .side_by_side import VersionedDirectory
 from .store import Store
-
-# Up to Rabbitry 1.3.0 each release had its contents in this file, beside its manifest.
-ARCHIVE = "source.tar.gz"
 
 
 def recorded_whole(releases: VersionedDirectory, digest: str) -> Manifest | None:
@@ -73,7 +70,7 @@ def record_built(releases: VersionedDirectory, digest: str, before: Manifest, le
         if item.is_file and item.content not in stored:
             store.add((path / name).read_bytes())
         status = os.lstat(f"{path}/{name}")
-        # A shared file may be closed only because privacy.py has closed it in another release.
+        # A shared file may be closed only because it is private in another release.
         is_shared = item.is_file and status.st_nlink > 1 and not has_archive
         if name in before.closed if is_shared else not status.st_mode & stat.S_IRWXO:
             built.closed.add(name)

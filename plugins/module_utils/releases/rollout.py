@@ -13,7 +13,7 @@ from ..ledger import ROOT, Ledger, unseal
 from ..services import resting, supervisor
 from ..services.description import Service
 from ..services.readiness import ServiceFault
-from . import history, manifest, privacy, restore
+from . import history, manifest, permissions, restore
 from .error import DeploymentError
 from .handover import temporary_of
 from .history import History, Release
@@ -101,7 +101,7 @@ class Rollout:
         sealed = seal.current(self.ledgers)
         if before != pair:
             if self.by == "rollback":
-                self.rolling.notes += self._undo_changes(pair.release)
+                self.rolling.notes += self._undo_changes(pair)
                 self._try(pair)
             with seal.resealed_afterwards(self.ledgers):
                 self._switch_to(pair, History(self.home))
@@ -116,17 +116,18 @@ class Rollout:
         self._seal(sealed)
         return before != pair or bool(self.replaced)
 
-    def _undo_changes(self, digest: str) -> list[dict[str, str]]:
+    def _undo_changes(self, pair: Release) -> list[dict[str, str]]:
         """Undo edits by hand in the release of a rollback, whose files later ones share; returns notes."""
         releases, ids = VersionedDirectory(self.home, "release"), account(self.application.user)
+        digest, ledger = pair.release, Ledger(self.owner, self.ledgers)
         where = f"release {digest[:SHORT]} on {socket.gethostname()}"
         try:
-            differences, notes = restore.restore(
-                releases, digest, ids.get("group", -1), Ledger(self.owner, self.ledgers)
-            )
+            permissions.correct(VersionedDirectory(self.home, "venv"), pair.venv, ids, ledger)
+            permissions.correct(releases, digest, ids, ledger)
+            differences, notes = restore.restore(releases, digest, ids.get("group", -1), ledger)
             if not differences:
                 return []
-            privacy.close(releases, ids)
+            permissions.correct(releases, digest, ids, ledger)
         except OSError as error:  # a full disk stops no rollback
             return [{"message": f"{where} may have changes made by hand: {error}", "hint": "./inv up"}]
         changes = manifest.sentence(releases.path(digest), differences)

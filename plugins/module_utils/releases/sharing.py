@@ -1,6 +1,6 @@
 """Lets a new release share its unchanged files with the release in use, by hard links.
 
-A shared file is never changed: `access.unshare` comes before each change of its content, owner, mode or time.
+`files.unshare` comes before each change of a shared file, except for a repair that all its names need.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ class BaseRelease:
             return False
         try:
             status = os.lstat(path)
-            # privacy.py may have closed it, and would do so again.
+            # It may be closed as a private file, which it is in the new release too.
             is_closed = (stat.S_IMODE(status.st_mode), status.st_gid) == (mode & 0o750, self.group)
             is_open = stat.S_IMODE(status.st_mode) == mode and name not in wanted.closed
             if (

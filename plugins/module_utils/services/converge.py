@@ -2,28 +2,31 @@
 
 from __future__ import annotations
 
+import socket
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypedDict
 
-from .. import files, ledger
+from .. import files, ledger, seal
 from ..host import processes
 from ..layout import HERE
 from ..ledger import Ledger
-from ..ledger_entry import TreeOptions
+from ..ledger_entry import RuleOptions, StandardOptions, TreeOptions
+from ..packages import managers
+from ..packages.contents import Contents, Loss
 from ..packages.request import Request
 from ..placement import selinux
-from ..placement.arguments import Arguments
+from ..placement.arguments import Arguments, File
 from ..placement.permissions import Trees
 from ..placement.place import Placement
-from . import data_dir, epmd, order, readiness, resting, started_with, supervisor
+from . import data_dir, epmd, locked_out, lost_data, order, readiness, resting, started_with, supervisor
 from .control import Control, State
 from .description import LAUNCH, LOGS, RUN, Service
 from .readiness import ServiceFault
 from .started_with import STARTED
 
-PROGRAMS: TreeOptions = {
+PROGRAMS: StandardOptions = {
     "directory_mode": "0755",
     "file_mode": "0755",
     "directory_least": "0755",
@@ -38,7 +41,18 @@ def shared_directories(
     log directory is included only if it is among the supervisor's `directories`.
     """
     owned: TreeOptions = {"user": ROOT["user"], "group": ROOT["group"], "guarded": False}
+    public: RuleOptions = {**PROGRAMS, "file_mode": "0644", **ROOT}
+    names = (".", seal.name_file(ledgers).name, seal.roster_file(ledgers).name)
     items: list[TreeOptions] = [
+        # The other paths there have rules of their own.
+        {
+            "path": str(ledgers.parent),
+            "directory_mode": "0775",
+            "file_mode": "0775",
+            "rules": [{**public, "name": name} for name in names],
+            "guarded": False,
+            "depth": 1,
+        },
         # Ledgers have backups of the host's earlier files, which may be secret.
         {"path": str(ledgers), "directory_mode": "0700", "file_mode": "0600", **owned},
         {"path": str(ledgers.parent / "packages"), "directory_mode": "0700", "file_mode": "0644", **owned},
@@ -146,12 +160,44 @@ class Converge:
 
     def install(self, packages: Mapping[str, Any]) -> None:
         """Install packages, or wait for them; `packages` are arguments of the module `packages`."""
-        result = Request.read({**packages, "owner": self.ledger.owner}).converge(self.check)
-        self.outcome.installed += result["missing"]
+        lost = [one for one in self._restore_packages() if not one.is_directory]
+        again = sorted({one.package for one in lost})
+        result = Request.read({**packages, "owner": self.ledger.owner, "again": again}).converge(self.check)
+        if again or result["missing"]:
+            self._restore_packages()
+        self.outcome.installed += [*result["missing"], *again]
         self.outcome.paths += result["paths"]
         self.files.changes.diff += result["diff"]
         # The transaction is another process, and has recorded the accounts and directories of its packages.
         self.ledger.reload()
+
+    def _restore_packages(self) -> list[Loss]:
+        """Give the paths of the server's packages their owners and modes; returns those that are lost."""
+        contents = Contents.read(self.ledger)
+        contents.restore(self.files.changes, creates=True)
+        return [one for one in contents.differences() if isinstance(one, Loss)]
+
+    def record_packages(self) -> None:
+        """Record the paths of the server's packages as they are now, once the role has placed its own."""
+        contents, manager = Contents(self.ledger), managers.manager_or_none()
+        if manager and (text := contents.text(manager)):
+            file: File = {"path": str(contents.file), "content": text, "mode": "0600", **ROOT}
+            # A diff would have thousands of paths, and the record is no change of the host.
+            Placement(self.ledger, self.check).file(file)
+            self._save()
+
+    def notice_loss(self, data: DataOptions, services: Sequence[Service]) -> None:
+        """If the service that `data` describes has lost its data, say so, and let it start anew."""
+        entry = self.ledger.find(lost_data.KIND, data["service"])
+        service = next((one for one in services if one.name == data["service"]), None)
+        if entry and service and entry["path"] == data["path"] and (lost := lost_data.sentence(entry)):
+            self.outcome.notes.append(
+                f"on {socket.gethostname()}, {lost}, so it starts empty; see `./inv restore`"
+            )
+            self.outcome.paths.append(data["path"])
+            if not self.check:
+                lost_data.begin_anew(self.ledger, self.control, service)
+                self._save()
 
     def check_data(self, data: DataOptions) -> None:
         """Raise DataElsewhere if the service that `data` describes would start empty while its data is in
@@ -167,6 +213,7 @@ class Converge:
         )
         data_dir.check(Path(data["path"]), [*data_dir.recorded(self.ledger), Path(data["usual"])], wanted)
         data_dir.record(self.ledger, [Path(path) for path in data["brought"]])
+        lost_data.expect(self.ledger, data["service"], data["path"], data["content"])
 
     def place(self, needed: Arguments | None, labels: selinux.WantedLabels | None = None) -> None:
         """Create the accounts, directories, files and links in `needed`, and set the SELinux `labels`."""
@@ -270,6 +317,9 @@ class Converge:
             if service.name in states:
                 started_with.record(service, self.control.files(service), states[service.name], self.records)
                 self.outcome.notes += filter(None, [readiness.redirect_warning(service)])
+                if self.ledger.find(lost_data.KIND, service.name):
+                    lost_data.remember(self.ledger, service.name)
+                    self._save()
                 if directory := self.first_start(service.name):
                     files.flush_filesystems(Path(directory))
                     self.first_starts.pop(service.name, None)
@@ -312,6 +362,7 @@ class Converge:
             supervisor.remove(entries[0], *entries[1:])
         for entry in entries:
             self.ledger.forget("service", entry["name"])
+            self.ledger.forget(lost_data.KIND, entry["name"])
             for name in supervisor.service_of_entry(entry).runtime_dirs:
                 self.shared.forget("tree", f"{RUN}/{name}")
             for path in entry["unit_path"]:
@@ -347,9 +398,18 @@ class Converge:
             return True
         if state.restarts >= readiness.CRASHES and not state.has_run(CRASHING_SECONDS):
             return True
-        return any(path in self.outcome.paths for path in texts) or started_with.outdated(
-            service, texts, state, self.records
+        if any(path in self.outcome.paths for path in texts):
+            return True
+        if started_with.outdated(service, texts, state, self.records):
+            return True
+        # It writes its ready file only once, so it would never count as ready again.
+        was_ready = started_with.is_recorded(service, state, self.records) or state.has_run(
+            service.ready.timeout
         )
+        if service.ready.file and was_ready and not Path(service.ready.file).exists():
+            return True
+        # In check mode the repair has not been made, so the answer would say nothing.
+        return self.outcome.changed and not self.check and locked_out.needs_restart(service)
 
     def _prune(self, wanted: set[str]) -> None:
         entries = [e for e in self.ledger.entries if e["kind"] == "service"]
@@ -380,6 +440,13 @@ class Converge:
             self.ledger.amend("service", service.name, first_start=first_start)
 
     def _write(self, placed: Placement, path: str, text: str, mode: str = "0644") -> bool:
+        folder = str(Path(path).parent)
+        entry = placed.ledger.find("directory", folder)
+        # Whoever can write to the folder of a unit's drop-ins can have root run anything.
+        if folder.endswith(".service.d") and (entry["created"] if entry else not Path(folder).exists()):
+            earlier = len(placed.changes.names)
+            placed.directory({"path": folder, "mode": "0755", **ROOT})
+            self.outcome.paths += placed.changes.names[earlier:]
         before = len(placed.changes.names)
         placed.file({"path": path, "content": text, "mode": mode, **ROOT})
         differs = len(placed.changes.names) > before

@@ -85,11 +85,15 @@ def _apply_description(arguments: Mapping[str, Any], control: Control, check: bo
             for service in services
         ]
     run = Converge(control, arguments["owner"], check)
+    if arguments["data"] and arguments["state"] in ("started", "restarted"):
+        run.notice_loss(arguments["data"], services)
     if arguments["packages"]:
         run.install(arguments["packages"])
     if arguments["data"]:
         run.check_data(arguments["data"])
     run.place(arguments["place"], arguments["selinux"])
+    if arguments["packages"]:
+        run.record_packages()
     state = arguments["state"]
     if state in ("started", "restarted"):
         if not check:

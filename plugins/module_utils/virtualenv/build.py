@@ -125,6 +125,7 @@ def build(
         environments.discard(recipe.digest)
         raise
     environments.complete(recipe.digest, python=recipe.version, celery_set=kept.series(recipe.lock))
+    repair.outdate_services(environments, recipe.digest, ledger)
     if old:
         uv_cache.prune(environments.path(old), path, program)
     return kept.changed_version_notes(before, requirements.installed(path))

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from ...module_utils.health.changes import opening
+from ...module_utils.ledger_entry import CLOSED
 from ...module_utils.probe.answer import HostFacts
 from ..fault import Fault
 from ..guard import judge_environment
@@ -47,6 +49,11 @@ def judge(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault], list[str]]:
         # On an unsupported system missing packages would only add noise.
         faults += system.judge_sources(seen, wanted.host, wanted.groups, bool(wanted.vendor_version))
     notes += system.unknown_servers(seen, wanted.host, wanted.groups, wanted.vendor_version)
+    faults += [
+        Fault(f"host {wanted.host}: {drift['why']}", f"{opening(drift['name'])}   # on {wanted.host}")
+        for drift in seen["drift"]
+        if drift["kind"] == CLOSED
+    ]
     faults += judge_python(seen, wanted.host)
     faults += judge_privileges(seen, wanted)
     faults += judge_host_name(seen, wanted)

@@ -222,10 +222,12 @@ def fix(
 
 def permissions(environment: Environment, check: bool, yes: bool) -> None:
     """Correct owners and modes of all files that Rabbitry or its services have written on the hosts."""
+    shown: Mapping[str, Any] = {}
     if check or not yes:
         with report.progress() as progress:
             run = playbooks.run("permissions", environment, check=True, listen=progress.hear)
-        is_needed = _show_restored(run.answers, "would be put right")
+        shown = run.answers
+        is_needed = _show_restored(shown, "would be put right")
         if check:
             return
         if is_needed and not report.confirm("Put all this right?"):
@@ -238,12 +240,13 @@ def permissions(environment: Environment, check: bool, yes: bool) -> None:
             playbooks.run("permissions", environment, listen=progress.hear)
         finally:
             if path.exists():
-                _show_restored(json.loads(path.read_text(encoding="utf-8")), "put right")
+                _show_restored(json.loads(path.read_text(encoding="utf-8")), "put right", shown)
         prove(environment, Stack.load(environment.stack), progress)
 
 
-def _show_restored(document: Mapping[str, Any], what: str) -> bool:
-    """Print the result of the playbook `permissions`, and return whether it has corrected anything.
+def _show_restored(document: Mapping[str, Any], what: str, shown: Mapping[str, Any] = {}) -> bool:
+    """Print the result of the playbook `permissions`, and return whether it has corrected anything. The paths
+    of a host that was `shown` with the same ones are not listed again.
 
     That is {"schema": 1, "hosts": [{"name", "restored": [{"name", "before", "after"}]}]}.
     """
@@ -251,6 +254,6 @@ def _show_restored(document: Mapping[str, Any], what: str) -> bool:
         things = host["restored"]
         report.line(f"{host['name']}: {len(things) or 'nothing'} {what}")
         changes = (f"{thing['name']}: {thing['before']} -> {thing['after']}" for thing in things)
-        for text in shortened(changes, MOST_LINES):
+        for text in () if host in shown.get("hosts", ()) else shortened(changes, MOST_LINES):
             report.line(f"  {text}")
     return any(host["restored"] for host in document["hosts"])

@@ -7,10 +7,10 @@ import time
 from collections.abc import Iterator, Mapping
 
 from ...host.ports import Listener
-from ...ledger_entry import Difference
+from ...ledger_entry import CLOSED, Difference
 from ...model import Stack
 from ...phrases import NOT_RUNNING, shortened
-from ..changes import by_subject
+from ..changes import by_subject, of_service, opening, remedy
 from ..evidence import Evidence
 from ..facts_section import NO_RUN
 from ..finding import Finding
@@ -79,7 +79,37 @@ def command_not_found(stack: Stack, evidence: Evidence) -> Finding | None:
 def changed_by_hand(stack: Stack, evidence: Evidence) -> list[Finding]:
     """A file, service or setting was changed since `up`, whether that does harm or not."""
     groups = {} if _is_unfinished(evidence) else by_subject(_changes(evidence))
-    return [Finding(lines[0], _first_lines(lines[1:]), subject=name) for name, lines in groups.items()]
+    return [
+        Finding(lines[0], _first_lines(lines[1:]), subject=name, command=remedy(lines))
+        for name, lines in groups.items()
+    ]
+
+
+def files_damaged(stack: Stack, evidence: Evidence) -> list[Finding]:
+    """A service fails, and a file or package that it needs is missing, or has a wrong owner or mode."""
+    changes = [] if _is_unfinished(evidence) else _changes(evidence)
+    damage = {name: of_service(changes, name) for name in evidence.services if evidence.fails(name)}
+    return [
+        Finding(
+            f"{name} fails, and {lines[0]}",
+            _first_lines(lines[1:]),
+            service=name,
+            command=remedy(lines) or "./inv up",
+        )
+        for name, lines in damage.items()
+        if lines
+    ]
+
+
+def folder_closed(stack: Stack, evidence: Evidence) -> list[Finding]:
+    """A folder that is not Rabbitry's keeps a service from the files below it."""
+    closed = [drift for drift in evidence.facts["drift"] if drift["kind"] == CLOSED]
+    return [
+        Finding(
+            drift["why"], subject=drift["name"], command=f"{opening(drift['name'])}   # on {evidence.host}"
+        )
+        for drift in closed
+    ]
 
 
 def added_by_hand(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -121,7 +151,7 @@ def _changes(evidence: Evidence) -> list[Difference]:
     return [
         drift
         for drift in evidence.facts["drift"]
-        if not (_is_stopped(drift) or _is_starting(drift, evidence))
+        if not (_is_stopped(drift) or _is_starting(drift, evidence) or drift["kind"] == CLOSED)
     ]
 
 

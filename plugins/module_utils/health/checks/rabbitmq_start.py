@@ -37,7 +37,7 @@ DAMAGED_FILES = {
 }
 COOKIE = r"\.erlang\.cookie"
 # Matches sentences on changes such as: `/x` is root:adm 0640, not rabbitmq:adm 0640.
-OWNED_BY_ROOT = re.compile(r" (is|has user) `?root\b")
+OWNED_BY_ROOT = re.compile(r" (is|has user) `?root\b(?!.*, not `?root\b)")
 
 
 def start_error(evidence: Evidence, pattern: str) -> str:

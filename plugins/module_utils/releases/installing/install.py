@@ -18,7 +18,7 @@ from ...ledger import Ledger
 from ...masking import masked
 from ...model_settings import is_own_backend, replaced_backend
 from ...services.environment_file import secrets_in
-from .. import history, manifest, privacy, repair, restore, sharing, transfer
+from .. import history, manifest, permissions, privacy, repair, restore, sharing, transfer
 from ..commands import Place, command_hashes, name_of, run_all, run_due, words_of
 from ..error import ServersNeededError
 from ..import_check import Imported, account, import_check, trial_words, unconsumed_queue_warnings
@@ -143,7 +143,9 @@ def trial_run(
         public=public,
         named_by_manifest=facts.get("named_by_manifest", False),
     )
-    privacy.close(releases, ids)
+    permissions.correct(releases, digest, ids, ledger)
+    if note is None:
+        repair.outdate_services(releases, digest, ledger)
     if ids and note is None and _is_first_own(params["module"], releases.note(old) if old else None):
         # No import shows what a task will write, and a task may hide its PermissionError.
         message = (
@@ -197,18 +199,12 @@ def converge(params: ReleaseArguments, check: bool) -> dict[str, Any]:
     is_lacking = not restore.recorded_whole(releases, digest) if is_there else bool(earlier) or not check
     if digest and is_lacking and not params["archive"]:
         return {"changed": False, "needed": True, "offer": transfer.offer(releases.home), "earlier": earlier}
-    exposed = privacy.exposed_paths(releases)
-    found, notes = release_files.undo_changes(
-        releases, params, Ledger(params["owner"]), lacks_records=is_lacking, check=check
-    )
+    ledger = Ledger(params["owner"])
+    found, notes = release_files.undo_changes(releases, params, ledger, lacks_records=is_lacking, check=check)
     changes = [manifest.sentence(releases.path(name), differences) for name, differences in found.items()]
-    changes += [f"`{path}` can be read by other accounts" for path in exposed]
-    if not check:
-        for name in found:
-            compile_bytecode(releases.path(name), params)
-        # Also what was put back just now.
-        privacy.close(releases, account(params["user"]))
-        notes += [privacy.note_on(exposed)] if exposed else []
+    for name in () if check else found:
+        compile_bytecode(releases.path(name), params)
+        permissions.correct(releases, name, account(params["user"]), ledger)
     result = _install(
         params, check, [name for name in (repair.in_use(releases), digest) if name not in found]
     )

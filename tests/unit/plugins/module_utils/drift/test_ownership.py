@@ -88,7 +88,7 @@ def test_many_differences_are_shown_in_short(place: Place, data: Path) -> None:
         (data / f"{number:03}.rdb").chmod(0o666)
     changed = place(trees=[tree(data)]).changes.names
     assert len(changed) == 11
-    assert changed[-1] == f"140 more below {data}"
+    assert changed[-1] == f"140 more in {data}"
 
 
 def test_place_changes_nothing_at_all_under_suspicion(place: Place, data: Path) -> None:

@@ -42,3 +42,33 @@ def test_the_other_changes_are_still_named(slug, cause, hidden):
     found = judge.findings([evidence(facts={"drift": drift})])
     named = [one.wrong.strip("`") for one in found if one.slug != slug]
     assert sorted(named) == sorted({path for _, _, path in CHANGES} - hidden)
+
+
+def judged(failing, *changes):
+    drift = [dict(zip(("owner", "kind", "name", "why"), change, strict=True)) for change in changes]
+    services = {
+        "rabbitmq-server": {"running": not failing, "state": "crashing" if failing else "running", "since": 1}
+    }
+    checks = {
+        f"host/{name}": getattr(host, name) for name in ("changed_by_hand", "files_damaged", "folder_closed")
+    }
+    checks["rabbitmq/node_down"] = lambda *_: Finding("down", service="rabbitmq-server") if failing else None
+    judge = Judge(stack(), checks, {problem.slug: problem for problem in KNOWN})
+    return [(one.slug, one.command) for one in judge.findings([evidence(services, facts={"drift": drift})])]
+
+
+GONE = ("rabbitmq", "package", "rabbitmq-server", "the package `rabbitmq-server` is not installed")
+MODE = ("rabbitmq", "tree", "/usr/lib/erlang", "`/usr/lib/erlang` is root:root 0700, not root:root 0755")
+OF_REDIS = ("redis", "file", "/etc/redis/redis.conf", "`/etc/redis/redis.conf` is gone")
+CLOSED = ("", "closed", "/var/my lib", "the folder `/var/my lib` is closed")
+
+
+def test_damage_is_the_cause_of_its_own_service_s_failure():
+    assert judged(True, GONE, MODE) == [("host/files_damaged", "./inv up")]
+    assert judged(True, MODE) == [("host/files_damaged", "./inv fix permissions")]
+    assert judged(False, MODE) == [("host/changed_by_hand", "./inv fix permissions")]
+    assert [slug for slug, _ in judged(True, OF_REDIS)] == ["rabbitmq/node_down", "host/changed_by_hand"]
+
+
+def test_a_closed_folder_has_the_command_that_opens_it():
+    assert judged(True, CLOSED) == [("host/folder_closed", "sudo chmod a+x '/var/my lib'   # on localhost")]

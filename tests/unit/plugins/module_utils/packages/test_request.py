@@ -38,7 +38,9 @@ class FakeTransactions:
     started: list[tuple[list[str], list[str]]]
     manager: FakeManager
 
-    def start(self, owner: str, names: Sequence[str], mask: Sequence[str], sources: Sequence[str]) -> None:
+    def start(
+        self, owner: str, names: Sequence[str], mask: Sequence[str], sources: Sequence[str], again=()
+    ) -> None:
         self.started.append((list(names), list(sources)))
         self.manager.here |= {
             name: version or "1" for name, _, version in (one.partition("=") for one in names)

@@ -183,6 +183,21 @@ def test_a_running_unit_is_not_held(fake: FakeApt, transactions: Transactions) -
     assert list(transactions.runtime.iterdir()) == []
 
 
+def test_a_unit_that_keeps_restarting_is_stopped(fake: FakeApt, transactions: Transactions) -> None:
+    hold_units.hold(["running", "looping", "x"], transactions.runtime)
+    assert fake.calls[1:] == ["systemctl daemon-reload", "systemctl stop looping.service"]
+
+
+def test_packages_that_lack_files_are_installed_again_in_their_version(fake, transactions) -> None:
+    transactions.start("rabbitmq", ["rabbit"], [])
+    transactions.join(SECONDS)
+    version = fake.host.installed()["rabbit"]
+    fake.apt.versions = lambda name: ["99", version]
+    transactions.start("rabbitmq", ["rabbit"], [], again=["rabbit"])
+    transactions.join(SECONDS)
+    assert fake.calls[-1].endswith(f"--reinstall rabbit={version}")
+
+
 def test_nothing_is_held_without_systemd(fake: FakeApt) -> None:
     assert hold_units.hold(["x"], fake.root / "none") == []
     assert fake.calls == []

@@ -213,7 +213,7 @@ def outdated(monkeypatch: pytest.MonkeyPatch) -> set[str]:
         (lambda shop: (shop / "latest").unlink() or (shop / "latest").mkdir(), "latest` has other", "latest"),
         (
             lambda shop: shutil.rmtree(shop / "billing") or (shop / "billing").touch(),
-            "billing` has",
+            "billing` is empty",
             "billing",
         ),
     ],

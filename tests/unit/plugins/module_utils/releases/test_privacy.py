@@ -75,10 +75,10 @@ def test_static_files_and_what_the_inventory_names_stay_open_without_their_secre
 def test_an_earlier_application_stays_open_without_its_secrets(shop: Host) -> None:
     shop.up()
     first = as_before(shop)
-    assert shop.up(is_check=True)["changed"] and ".env" in readable(shop)
-    (note,) = shop.up()["notes"]
+    assert shop.place(is_check=True).changes.names and ".env" in readable(shop)
+    (note,) = shop.place().notes
     assert f"`{shop.home}/releases/{first}/.env`" in note["message"]
-    assert not shop.up()["changed"] and shop.drifts() == []
+    assert not shop.up()["changed"] and shop.drifts() == [] and not shop.place().changes.names
     shop.ships({"shop.py": "# the next one"})
     shop.up()
     for folder in ("current", f"releases/{first}"):

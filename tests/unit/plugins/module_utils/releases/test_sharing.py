@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, manifest, transfer
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import Release
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing.install import (
     compile_bytecode,
@@ -145,7 +146,8 @@ def test_what_a_build_makes_again_is_shared_and_what_it_closes_stays_closed(host
 
 def undo_for_rollback(host, release):
     application = type("Application", (), {"user": host.user})
-    return Rollout(host.home, application, None, 2, ledgers=host.root / "ledger")._undo_changes(release.name)
+    rollout = Rollout(host.home, application, None, 2, ledgers=host.root / "ledger")
+    return rollout._undo_changes(Release(release.name, "one"))
 
 
 @as_root

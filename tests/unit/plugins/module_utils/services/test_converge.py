@@ -63,6 +63,7 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
         "ansible_collections.rabbitry.stack.plugins.module_utils.services.readiness.UNCHECKED_SECONDS", 0
     )
     monkeypatch.setitem(supervisor.KINDS, "fake", FakeSupervisor)
+    tmp_path.chmod(0o755)
     return Machine(tmp_path)
 
 

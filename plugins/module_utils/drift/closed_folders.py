@@ -1,0 +1,68 @@
+"""Finds folders that are not Rabbitry's, and that keep a service from the paths below them."""
+
+from __future__ import annotations
+
+import os
+import pwd
+import stat
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from .. import accounts, layout
+from ..ledger import Ledger
+from ..ledger_entry import CLOSED, Difference
+from ..packages.contents import Contents
+from ..placement.permission_walk import describe
+from ..services.description import LAUNCH, RUN
+
+
+def differences(
+    ledgers: Sequence[Ledger], contents: Sequence[Contents], is_ours: Callable[[str], bool]
+) -> list[Difference]:
+    """One difference for each folder that a service's account must pass and cannot, unless it `is_ours`."""
+    needed = {pair for ledger, own in zip(ledgers, contents, strict=True) for pair in _needed(ledger, own)}
+    above = {(str(folder), user) for user, path in needed for folder in _with_parents(path)}
+    found: dict[str, Difference] = {}
+    for folder, user in sorted(above):
+        if folder not in found and (status := _closed(folder, user)) and not is_ours(folder):
+            now = describe(status.st_uid, status.st_gid, stat.S_IMODE(status.st_mode))
+            why = f"the folder `{folder}` is {now}, so `{user}` cannot reach the stack's files in it"
+            found[folder] = Difference(owner="", kind=CLOSED, name=folder, why=why)
+    return list(found.values())
+
+
+def _needed(ledger: Ledger, contents: Contents) -> Iterator[tuple[str, str]]:
+    """(account, folder) for the folders that the services of a role use."""
+    definitions = [entry.get("definition") or {} for entry in ledger.entries if entry["kind"] == "service"]
+    # systemd shows such a service its folders, whatever is above them.
+    if any("BindPaths" in str(one) or "BindReadOnlyPaths" in str(one) for one in definitions):
+        return
+    for entry in ledger.entries:
+        if entry["kind"] in ("directory", "tree") and (user := entry.get("user")) and user != "root":
+            yield user, str(Path(entry["name"]).parent)
+    for definition in definitions:
+        files = [LAUNCH, f"{RUN}/", *(definition.get("command") or ())[:1], *(definition.get("watch") or ())]
+        folders = {definition.get("working_dir") or "/", *contents.folders}
+        folders |= {str(Path(real).parent) for file in files for real in (file, os.path.realpath(file))}
+        user = definition.get("user") or layout.HERE.owner["user"]
+        yield from ((user, folder) for folder in folders if folder.startswith("/"))
+
+
+def _with_parents(folder: str) -> set[Path]:
+    paths = {Path(folder), Path(os.path.realpath(folder))}
+    return paths | {above for path in paths for above in path.parents}
+
+
+def _closed(folder: str, user: str) -> os.stat_result | None:
+    """The status of a folder that the `user` reaches and cannot enter; else None. The system itself is asked,
+    since an ACL may allow what the mode does not.
+    """
+    with suppress(OSError, KeyError):
+        status = Path(folder).stat()
+        if stat.S_ISDIR(status.st_mode) and status.st_mode & 0o111 != 0o111:
+            account = pwd.getpwnam(user)
+            with accounts.acting_as(account.pw_uid, account.pw_gid, os.getgrouplist(user, account.pw_gid)):
+                Path(folder).stat()
+                return None if os.access(folder, os.X_OK, effective_ids=True) else status
+    return None

@@ -1,0 +1,54 @@
+"""Notices that a server's data is gone, and lets the server begin anew without it."""
+
+from __future__ import annotations
+
+import os
+import signal
+import time
+from contextlib import suppress
+from pathlib import Path
+
+from ..ledger import Entry, Ledger
+from .control import Control
+from .data_dir import content
+from .description import Service
+
+KIND = "data"
+
+
+def expect(ledger: Ledger, service: str, path: str, patterns: list[str]) -> None:
+    """Record where a service keeps its data, and the `patterns` of the data's names."""
+    entry = ledger.find(KIND, service)
+    if not entry or (entry["path"], entry["patterns"]) != (path, patterns):
+        ledger.record(KIND, service, path=path, patterns=patterns)
+
+
+def remember(ledger: Ledger, service: str) -> None:
+    """Record what data a service has that is ready. Files do not count beside folders: they come and go."""
+    if entry := ledger.find(KIND, service):
+        names = content(Path(entry["path"]), entry["patterns"])
+        names = [name for name in names if Path(entry["path"], name).is_dir()] or names
+        if names != entry.get("holds", []):
+            ledger.amend(KIND, service, holds=names, since=time.time())
+
+
+def sentence(entry: Entry) -> str | None:
+    """What the service of this ledger entry has lost; None if its data is there, or `rebuild` moved it."""
+    path, names = Path(entry["path"]), entry.get("holds", [])
+    try:
+        if not names or {*names} & {*content(path, entry["patterns"])}:
+            return None
+        if any(aside.stat().st_ctime > entry["since"] for aside in path.parent.glob(f"{path.name}.[0-9]*")):
+            return None
+    except PermissionError:  # without root; the folder's mode is reported
+        return None
+    return f"the data of `{entry['name']}` is lost: `{path / names[0]}` is gone or empty"
+
+
+def begin_anew(ledger: Ledger, control: Control, service: Service) -> None:
+    """Stop a service whose data is lost. It is killed, since it would try to save to files that are gone."""
+    if pid := control.states([service])[service.name].pid:
+        with suppress(ProcessLookupError):
+            os.kill(pid, signal.SIGKILL)
+        control.stop([service])
+    ledger.amend(KIND, service.name, holds=[])

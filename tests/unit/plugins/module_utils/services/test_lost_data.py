@@ -1,0 +1,54 @@
+"""A server's data counts as lost when it was there and is gone, unless Rabbitry has moved it."""
+
+from __future__ import annotations
+
+import shutil
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.drift.differences import drift
+from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import lost_data
+
+PATTERNS = ["dump.rdb", "appendonlydir"]
+
+
+@pytest.fixture
+def data(tmp_path):
+    (tmp_path / "data/appendonlydir").mkdir(parents=True)
+    for name in ("dump.rdb", "appendonlydir/1.aof"):
+        (tmp_path / "data" / name).touch()
+    return tmp_path / "data"
+
+
+@pytest.fixture
+def ledger(data):
+    ledger = Ledger("redis", data.parent / "ledger")
+    lost_data.expect(ledger, "redis-server", str(data), PATTERNS)
+    lost_data.remember(ledger, "redis-server")
+    return ledger
+
+
+@pytest.mark.parametrize("name", [".", "appendonlydir", "appendonlydir/1.aof"])
+def test_data_that_is_gone_is_lost(ledger, data, name):
+    assert drift(ledger.entries[0]) is None
+    (data / name).unlink() if (data / name).is_file() else shutil.rmtree(data / name)
+    assert (
+        drift(ledger.entries[0])
+        == f"the data of `redis-server` is lost: `{data}/appendonlydir` is gone or empty"
+    )
+
+
+def test_a_snapshot_beside_the_log_is_not_needed(ledger, data):
+    (data / "dump.rdb").unlink()
+    assert drift(ledger.entries[0]) is None
+
+
+def test_data_that_was_moved_by_a_command_is_not_lost(ledger, data):
+    ledger.amend(lost_data.KIND, "redis-server", since=0)
+    data.rename(data.with_name("data.20270103-120000"))
+    assert drift(ledger.entries[0]) is None
+
+
+def test_a_new_directory_has_lost_nothing(ledger, data):
+    lost_data.expect(ledger, "redis-server", f"{data}-new", PATTERNS)
+    assert drift(ledger.entries[0]) is None

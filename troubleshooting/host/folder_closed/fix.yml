@@ -1,0 +1,10 @@
+# Does what the finding's hint says.
+- name: Open /opt
+  hosts: workers
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Let every account pass
+      ansible.builtin.file:
+        path: /opt
+        mode: a+x
