@@ -88,16 +88,28 @@ class OnCall:
         return first
 
     def follow(self, slug: str) -> None:
-        """Paste the first hint of `status` and at most one further hint; then tasks must flow."""
+        """Paste the first hint of `status` and at most one further hint; then tasks must flow.
+
+        A hint must lead somewhere: afterwards its finding is gone, or the next screen says something new.
+        """
         if not (first := self.advice(slug)):
             return
         further = self._paste(first.hint)
+        if further == first.hint or not (further or self._has_moved_on(first)):
+            self.misses.append(f"after its hint was pasted, the screen still says {first}")
         if not further and self.flows():
             return
         if hint := further or (self._status() or Advice("", "")).hint:
             self._paste(hint)
         if not self.flows():
             self.misses.append(f"no task flows after {self.pasted}")
+
+    def _has_moved_on(self, advice: Advice) -> bool:
+        """Whether the finding goes soon, or `status` says something new."""
+        try:
+            return wait_until(lambda: self._status() != advice, SETTLE, every=2.0)
+        except AssertionError:
+            return False
 
     def _paste(self, hint: str) -> str:
         """Run a hint and consent to its question; if it fails, return the first hint that it prints."""
