@@ -1,0 +1,65 @@
+"""Damage that nobody has listed is named and repaired, and the host is then as a fresh one."""
+
+from __future__ import annotations
+
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from tests.support.checkout import CLONE, Checkout
+from tests.support.damage.rounds import SLOW, Rounds
+from tests.support.wait import wait_until
+
+TOPS = ("/opt", "/etc", "/var", "/usr", "/run")
+APT = "DEBIAN_FRONTEND=noninteractive apt-get -y -qq"
+
+
+@pytest.fixture(scope="class")
+def rounds(request):
+    # Bare, because the damage would reach the neighbours' files in the servers' directories.
+    with Checkout.fresh("damage", *request.cls.kind, bare=True) as checkout:
+        checkout.host.expect("(files|users|groups|accounts|packages): ")
+        rounds = Rounds(checkout.host, checkout.inv, CLONE, TOPS)
+        rounds.set_up()
+        yield rounds
+
+
+@pytest.mark.hosts
+@pytest.mark.steps
+@pytest.mark.long
+class TestDebian12WithoutInit:
+    kind = ("bookworm", "noinit")
+
+    def test_random_damage(self, rounds):
+        rounds.run(25)
+
+
+@pytest.mark.hosts
+@pytest.mark.steps
+@pytest.mark.long
+class TestDebian13:
+    kind = ("trixie", "systemd")
+
+    def test_random_damage(self, rounds):
+        rounds.run(50)
+
+    def test_servers_that_were_purged_and_installed_again(self, rounds):
+        fresh = rounds.survey()
+        rounds.host.run(f"{APT} purge rabbitmq-server redis-server redis-tools", seconds=SLOW)
+        # RabbitMQ's own script fails, since it cannot start the server without the stack's configuration.
+        rounds.host.run(f"{APT} install rabbitmq-server redis-server", seconds=SLOW, check=False)
+        assert "/etc/rabbitmq/rabbitmq.conf` is gone" in str(rounds.findings())
+        said = rounds.inv("up", seconds=SLOW).text
+        assert "the data of `rabbitmq-server` is lost" in said
+        rounds.assert_as_new(fresh)
+
+    def test_another_account(self, rounds):
+        with ThreadPoolExecutor() as pool:
+            # The task goes on until its worker is told to stop, and only then reads its files.
+            running = pool.submit(rounds.inv, "call", "last_letter", seconds=SLOW)
+            wait_until(lambda: rounds.host.exists("/var/lib/rabbitry/data/begun"), 120, "the task has begun")
+            rounds.configure("stack_app_run_as: someone\n")
+            rounds.inv("up", seconds=SLOW)
+            assert "Dear customer" in running.result().out
+        assert rounds.host.run("find /opt/rabbitry /var/lib/rabbitry -user celery -o -group celery").out == ""
+        rounds.assert_as_new(None)
