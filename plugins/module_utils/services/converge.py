@@ -12,7 +12,7 @@ from .. import files, ledger, seal
 from ..host import processes
 from ..layout import HERE
 from ..ledger import Ledger
-from ..ledger_entry import RuleOptions, StandardOptions, TreeOptions
+from ..ledger_entry import StandardOptions, TreeOptions
 from ..packages import managers
 from ..packages.contents import Contents, Loss
 from ..packages.request import Request
@@ -41,7 +41,7 @@ def shared_directories(
     log directory is included only if it is among the supervisor's `directories`.
     """
     owned: TreeOptions = {"user": ROOT["user"], "group": ROOT["group"], "guarded": False}
-    public: RuleOptions = {**PROGRAMS, "file_mode": "0644", **ROOT}
+    public: StandardOptions = {**PROGRAMS, "file_mode": "0644", "user": ROOT["user"], "group": ROOT["group"]}
     names = (".", seal.name_file(ledgers).name, seal.roster_file(ledgers).name)
     items: list[TreeOptions] = [
         # The other paths there have rules of their own.
@@ -445,7 +445,7 @@ class Converge:
         # Whoever can write to the folder of a unit's drop-ins can have root run anything.
         if folder.endswith(".service.d") and (entry["created"] if entry else not Path(folder).exists()):
             earlier = len(placed.changes.names)
-            placed.directory({"path": folder, "mode": "0755", **ROOT})
+            placed.directory({"path": folder, "mode": "0755", "user": ROOT["user"], "group": ROOT["group"]})
             self.outcome.paths += placed.changes.names[earlier:]
         before = len(placed.changes.names)
         placed.file({"path": path, "content": text, "mode": mode, **ROOT})
