@@ -242,12 +242,12 @@ def unshare(path: Path) -> bool:
     """Replace a file that has further names by a copy, so that it may be changed; returns whether it had."""
     if not is_shared(status := path.lstat()):
         return False
-    copy = path.with_name(f".{os.getpid()}.rabbitry")
-    copy.unlink(missing_ok=True)
-    copy.touch(0o600)
-    shutil.copyfile(path, copy)
-    os.chown(copy, -1, status.st_gid)
-    copy.chmod(status.st_mode & 0o755)
-    os.utime(copy, ns=(status.st_atime_ns, status.st_mtime_ns))
-    copy.replace(path)
+    own = path.with_name(f".{os.getpid()}.rabbitry")
+    own.unlink(missing_ok=True)
+    own.touch(0o600)
+    shutil.copyfile(path, own)
+    os.chown(own, -1, status.st_gid)
+    own.chmod(status.st_mode & 0o755)
+    os.utime(own, ns=(status.st_atime_ns, status.st_mtime_ns))
+    own.replace(path)
     return True

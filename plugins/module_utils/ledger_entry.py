@@ -6,6 +6,7 @@ from typing import Any, TypedDict
 
 # The kind of a Difference about a folder that is not Rabbitry's, and that a service cannot enter.
 CLOSED = "closed"
+MISSING, PERMISSIONS = "missing", "permissions"
 
 
 class Original(TypedDict, total=False):
@@ -106,10 +107,31 @@ class Entry(Facts):
     name: str
 
 
-class Difference(TypedDict):
+class Missing(str):
+    """The sentence of a Difference about a path, a package or data that is gone or empty."""
+
+
+class WrongPermissions(str):
+    """The sentence of a Difference about an owner or a mode."""
+
+
+class _Damage(TypedDict, total=False):
+    # MISSING or PERMISSIONS, for a difference of these two sorts.
+    damage: str
+
+
+class Difference(_Damage):
     """A thing on the host that differs from its entry in the ledger of the role `owner`; `why` says how."""
 
     owner: str
     kind: str
     name: str
     why: str
+
+
+def difference(owner: str, kind: str, name: str, why: str) -> Difference:
+    """A Difference, whose `damage` follows from the class of its sentence."""
+    found = Difference(owner=owner, kind=kind, name=name, why="".join(why))
+    if isinstance(why, (Missing, WrongPermissions)):
+        found["damage"] = MISSING if isinstance(why, Missing) else PERMISSIONS
+    return found

@@ -65,24 +65,20 @@ from ..module_utils.errors import HintedError
 from ..module_utils.ledger import load_all
 from ..module_utils.module import ansible_module
 from ..module_utils.phrases import some
-from ..module_utils.services import locked_out, request, supervisor
+from ..module_utils.services import readiness, request, supervisor
 
 
 def _restart_locked_out(ownership: Ownership) -> None:
-    """Restart a broker that has stopped working. Raises HintedError if a service is down and files are
-    missing, since the wait for its start would be in vain.
+    """Restart a broker that has stopped working. Raises HintedError if files are missing, since no service
+    must be restarted without them.
     """
-    entries = supervisor.recorded()
-    stuck = [
-        name for name, one in entries.items() if locked_out.needs_restart(supervisor.service_of_entry(one))
-    ]
-    is_down = stuck or not all(state["running"] for state in supervisor.states(list(entries)).values())
-    if is_down and (losses := ownership.losses()):
+    if losses := ownership.losses():
         message = f"host {socket.gethostname()} has the right owners and modes, but {some(losses)}"
         raise HintedError(message, "./inv up")
-    for name in stuck:
-        restart = partial(request.by_name, [name], "restarted")
-        ownership.changes.make(name, "has stopped working\n", "restarted\n", restart)
+    for name, entry in supervisor.recorded().items():
+        if readiness.has_stopped_working(supervisor.service_of_entry(entry)):
+            restart = partial(request.by_name, [name], "restarted")
+            ownership.changes.make(name, "has stopped working\n", "restarted\n", restart)
 
 
 def main() -> None:

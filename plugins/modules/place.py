@@ -194,17 +194,18 @@ hint:
 
 from ..module_utils.arguments.place import ARGUMENTS
 from ..module_utils.ledger import Ledger
+from ..module_utils.maintenance import new_account
 from ..module_utils.module import ansible_module
 from ..module_utils.placement import provisional
 from ..module_utils.placement.place import Placement
-from ..module_utils.services import new_account
+from ..module_utils.releases.permissions import trees_of
 
 
 def main() -> None:
     so_far: dict[str, list[str]] = {"paths": []}
     with ansible_module(ARGUMENTS, so_far) as module:
         ledger = Ledger(module.params["owner"])
-        placement = Placement(ledger, module.check_mode)
+        placement = Placement(ledger, module.check_mode, trees_of)
         changed = so_far["paths"] = placement.changes.names
         if module.params["provisional"] and not module.check_mode:
             provisional.remember(module.params["provisional"], module.params["secret_files"][0])

@@ -145,6 +145,7 @@ EXCEPTIONS = {
         rabbitry/call/application.py _ask_worker
         rabbitry/messages/called.py forget
         rabbitry/smoke/many_tasks.py _drain_batch
+        rabbitry/smoke/probe_tasks.py forget
         roles/celery_app/files/lib/rabbitry_call.py _answer_once
         roles/celery_app/files/lib/rabbitry_record.py _begun _trim settle write
     """,

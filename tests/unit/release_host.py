@@ -18,6 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledge
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.place import Placement
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, import_check, transfer
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import in_use, install
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.permissions import trees_of
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import checksums
 
 IS_ROOT = os.geteuid() == 0
@@ -75,7 +76,7 @@ class Host:
         group = grp.getgrgid(pwd.getpwnam(self.user).pw_gid).gr_name
         closed = {"also": [f"root:{group}"], "directory_least": "0750", "file_least": "0640"}
         trees = [{**tree, **closed, "path": f"{self.home}/releases"}, {**tree, "path": f"{self.home}/venvs"}]
-        placement = Placement(Ledger("celery_app", self.root / "ledger"), is_check)
+        placement = Placement(Ledger("celery_app", self.root / "ledger"), is_check, trees_of)
         lists = ("groups", "users", "directories", "files", "secret_files", "links", "absent")
         placement.all({**dict.fromkeys(lists, ()), "trees": trees})
         placement.ledger.save()

@@ -9,6 +9,7 @@ from pathlib import Path
 from .. import accounts, files
 from ..accounts import name_of_id
 from ..ledger import Entry
+from ..ledger_entry import Missing, WrongPermissions
 from ..packages import managers
 from ..releases import manifest, repair
 from ..releases.side_by_side import NOTE, VersionedDirectory
@@ -27,7 +28,7 @@ def _attributes(entry: Entry) -> str | None:
     }
     for key, value in actual.items():
         if entry.get(key) not in (None, "", value):
-            return f"`{entry['name']}` has {key} `{value}`, not `{entry.get(key)}`"
+            return WrongPermissions(f"`{entry['name']}` has {key} `{value}`, not `{entry.get(key)}`")
     return None
 
 
@@ -37,9 +38,9 @@ def _file(entry: Entry) -> str | None:
     except files.Refused as refused:
         return refused.message
     if content is None:
-        return f"`{entry['name']}` is gone"
+        return Missing(f"`{entry['name']}` is gone")
     if files.digest(content) != entry.get("sha256"):
-        return f"`{entry['name']}` {manifest.CHANGED if content else EMPTY}"
+        return f"`{entry['name']}` has other content" if content else Missing(f"`{entry['name']}` {EMPTY}")
     return _attributes(entry)
 
 
@@ -49,14 +50,14 @@ def _directory(entry: Entry) -> str | None:
         return None
     status = files.status(Path(entry["name"]))
     if status is None or not stat.S_ISDIR(status.st_mode):
-        return f"the directory `{entry['name']}` is gone"
+        return Missing(f"the directory `{entry['name']}` is gone")
     return _attributes(entry)
 
 
 def _link(entry: Entry) -> str | None:
     path = Path(entry["name"])
     if not path.is_symlink():
-        return f"the link `{path}` is gone"
+        return Missing(f"the link `{path}` is gone")
     target = str(path.readlink())
     return (
         None
@@ -81,7 +82,7 @@ def _package(entry: Entry) -> str | None:
     manager = managers.manager_or_none()
     version = manager.installed().get(entry["name"]) if manager else None
     if version is None:
-        return f"the package `{entry['name']}` is not installed"
+        return Missing(f"the package `{entry['name']}` is not installed")
     if entry["version"] != version:
         return f"the package `{entry['name']}` is version {version}, not {entry['version']}"
     return None
@@ -91,7 +92,7 @@ def _service(entry: Entry) -> str | None:
     units = entry.get("unit_path") or []
     for path in [units] if isinstance(units, str) else units:
         if files.status(Path(path)) is None:
-            return f"`{path}` of the service `{entry['name']}` is gone"
+            return Missing(f"`{path}` of the service `{entry['name']}` is gone")
     return None
 
 
@@ -102,14 +103,15 @@ def _version(entry: Entry) -> str | None:
     if not entry.get("digest") or versions.linked(repair.LINKS[versions.kind]) != path.name:
         return None
     if not path.exists():
-        return f"the {entry['kind']} `{path}` is gone"
+        return Missing(f"the {entry['kind']} `{path}` is gone")
     if not versions.note(path.name):
-        return f"`{path / NOTE}` is gone or empty"
+        return Missing(f"`{path / NOTE}` is gone or empty")
     damage = [
         one._replace(how=EMPTY) if one.how == manifest.CHANGED and _is_empty(path / one.name) else one
         for one in repair.damage(versions, path.name)
     ]
-    return manifest.sentence(versions.home / repair.LINKS[versions.kind], damage) or None
+    why = manifest.sentence(versions.home / repair.LINKS[versions.kind], damage)
+    return Missing(why) if any(one.how in (EMPTY, manifest.GONE) for one in damage) else why or None
 
 
 def _is_empty(path: Path) -> bool:
@@ -142,4 +144,4 @@ def drift(entry: Entry) -> str | None:
     try:
         return check(entry) if check else None
     except PermissionError:  # without root, as on a Mac
-        return f"`{entry['name']}` cannot be read"
+        return WrongPermissions(f"`{entry['name']}` cannot be read")

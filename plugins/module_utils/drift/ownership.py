@@ -11,10 +11,9 @@ from typing import TypeVar
 
 from .. import accounts, files
 from ..changes import Changes
-from ..health.changes import MISSING
 from ..layout import HERE
 from ..ledger import Entry, Ledger
-from ..ledger_entry import Difference
+from ..ledger_entry import Difference, Missing, difference
 from ..packages.contents import Contents, Loss
 from ..placement.permission_rules import Owners, Tree, paths_with_own_entry
 from ..placement.permission_walk import FULL_LIMIT, Deviation, Sign, Walk, correct_path, describe
@@ -59,14 +58,10 @@ class Ownership:
             found = list(self._walk(tree, act=False, limit=tree.quick if self.is_quick else FULL_LIMIT))
             faults += [finding_of(one) for one in found if isinstance(one, Sign)]
             for one in _outermost(one for one in found if not isinstance(one, Sign)):
-                differences[one.path] = Difference(
-                    owner=ledger.owner, kind="tree", name=str(tree.path), why=one.sentence
-                )
+                differences[one.path] = difference(ledger.owner, "tree", one.path, one.sentence)
         for other in _outermost(self.contents[ledger.owner].differences()):
-            kind, name = ("package", other.package) if isinstance(other, Loss) else ("tree", other.path)
-            differences.setdefault(
-                other.path, Difference(owner=ledger.owner, kind=kind, name=name, why=other.sentence)
-            )
+            kind = "package" if isinstance(other, Loss) else "tree"
+            differences.setdefault(other.path, difference(ledger.owner, kind, other.path, other.sentence))
         return list(differences.values()), faults
 
     def closed_folders(self) -> list[Difference]:
@@ -113,10 +108,12 @@ class Ownership:
         return faults
 
     def losses(self) -> list[str]:
-        """Sentences on the files and packages that are missing, which only `up` brings back."""
-        of_entries = (drift(entry) or "" for ledger in self.ledgers for entry in ledger.entries)
+        """Sentences on the services' files and packages that are missing, which only `up` brings back."""
+        of_entries = (
+            drift(entry) for one in self.ledgers if one.owner != "shell_path" for entry in one.entries
+        )
         of_packages = (one.sentence for contents in self.contents.values() for one in contents.differences())
-        return [sentence for sentence in (*of_entries, *of_packages) if MISSING.search(sentence)]
+        return [sentence for sentence in (*of_entries, *of_packages) if isinstance(sentence, Missing)]
 
     def _trees(self, ledger: Ledger) -> list[Tree]:
         return [

@@ -8,7 +8,7 @@ from typing import Any
 
 from .. import current_run, passwords, seal
 from ..ledger import Entry, Ledger, LedgerError, load_all
-from ..ledger_entry import Difference
+from ..ledger_entry import Difference, difference
 from ..phrases import NOT_RUNNING
 from ..rabbitmq import declared
 from ..redis import persistence
@@ -60,7 +60,7 @@ def verify(
     pairs = [(ledger.owner, entry) for ledger in ledgers for entry in ledger.entries]
     undeclared: list[str] = []
     differences: list[Difference] = [
-        {"owner": owner, "kind": entry["kind"], "name": entry["name"], "why": why}
+        difference(owner, entry["kind"], entry["name"], why)
         for owner, entry in pairs
         if (why := drift(entry))
     ]
@@ -69,7 +69,7 @@ def verify(
     new_differences, suspicions = ownership_drift(ledgers, redis_password, is_quick)
     differences += new_differences
     entries = [entry for _, entry in pairs]
-    damaged = {difference["name"] for difference in differences}
+    damaged = {one["name"] for one in differences}
     added = [*additions.of_units(entries), *additions.of_environments(entries, damaged)]
     if redis_password:
         new_differences, accounts_of_redis = settings_drift(pairs, redis_password)

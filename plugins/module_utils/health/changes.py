@@ -7,7 +7,7 @@ import shlex
 from collections import Counter
 from collections.abc import Collection, Iterable
 
-from ..ledger_entry import Difference
+from ..ledger_entry import PERMISSIONS, Difference
 from .finding import Finding
 
 CHANGED = "host/changed_by_hand"
@@ -30,17 +30,14 @@ ROLES = {
     "host/disk_full": ("rabbitmq", "redis"),
 }
 PATH = re.compile(r"`(/[^`]+/[^`]+)`")
-# In the sentence of a change of an owner or a mode, and in that of something that is missing.
-PERMISSION = re.compile(r"` is \S+:\S+ \d{4}, not |` has (mode|user|group) `")
-MISSING = re.compile(r" is (gone|empty|lost|not installed)\b")
 # So many damaged paths in one directory have a finding each.
 MANY = 8
-ON_DISK = ("file", "directory", "tree", "link", "package", "service", "release", "venv", "data")
 
 
-def remedy(sentences: Collection[str]) -> str:
-    """`fix permissions` if the changes in these sentences are all of owners and modes, else ""."""
-    return "./inv fix permissions" if all(map(PERMISSION.search, sentences)) else ""
+def remedy(changes: Iterable[Difference], sentences: Collection[str]) -> str:
+    """`fix permissions` if the changes with these `sentences` are all of owners and modes, else ""."""
+    sorts = {one.get("damage") for one in changes if one["why"] in sentences}
+    return "./inv fix permissions" if sorts == {PERMISSIONS} else ""
 
 
 def opening(folder: str) -> str:
@@ -50,9 +47,7 @@ def opening(folder: str) -> str:
 
 def is_damage(change: Difference) -> bool:
     """Whether a path or package is missing, or a path has a wrong owner or mode."""
-    return change["kind"] in ON_DISK and bool(
-        MISSING.search(change["why"]) or PERMISSION.search(change["why"])
-    )
+    return "damage" in change
 
 
 def of_service(changes: Iterable[Difference], service: str) -> list[str]:
@@ -71,25 +66,23 @@ def by_subject(changes: Iterable[Difference]) -> dict[str, list[str]]:
     for change in changes:
         named.setdefault(change["why"], change)
     damaged = [one for one in named.values() if one["kind"] in ("directory", "tree") or is_damage(one)]
-    folders = Counter(_path(one).rpartition("/")[0] for one in damaged)
-    tops = [*map(_path, damaged), *(folder for folder, number in folders.items() if folder and number > MANY)]
+    folders = Counter(one["name"].rpartition("/")[0] for one in damaged)
+    tops = [
+        *(one["name"] for one in damaged),
+        *(folder for folder, number in folders.items() if folder and number > MANY),
+    ]
     grouped: dict[str, list[str]] = {}
     for sentence, change in sorted(named.items(), key=lambda pair: _depth(pair[1])):
         subject = change["owner"]
         if change in damaged:
-            above = (top for top in tops if f"{_path(change)}/".startswith(f"{top}/"))
+            above = (top for top in tops if f"{change['name']}/".startswith(f"{top}/"))
             subject = DIRECTORY + min(above, key=len)
         grouped.setdefault(subject, []).append(sentence)
     return grouped
 
 
-def _path(change: Difference) -> str:
-    """The first path that a change's sentence names, or else the name of the changed thing."""
-    return next(iter(PATH.findall(change["why"])), change["name"])
-
-
 def _depth(change: Difference) -> int:
-    return _path(change).count("/") if is_damage(change) else 0
+    return change["name"].count("/") if is_damage(change) else 0
 
 
 def explains(cause: Finding, change: Finding) -> bool:

@@ -1,1 +1,1 @@
-"""Planned work on a host: takes its services out and brings them back, for `maintenance` and `reboot`."""
+"""Planned work on a host: takes its services out and brings them back, as for `maintenance` and `reboot`."""

@@ -18,8 +18,11 @@ from typing import NamedTuple
 from .. import accounts, files, layout
 from ..changes import Changes
 from ..ledger import Ledger, load_all
+from ..ledger_entry import Missing
+from ..placement.arguments import File
 from ..placement.permission_walk import Deviation, correct_path
 from ..placement.permissions import record_deviations
+from ..placement.place import Placement
 from . import managers, side_effects
 from .base_manager import Manager
 
@@ -58,7 +61,7 @@ class Loss(NamedTuple):
 
     @property
     def sentence(self) -> str:
-        return f"`{self.path}` of the package `{self.package}` is {self.how}"
+        return Missing(f"`{self.path}` of the package `{self.package}` is {self.how}")
 
 
 @cache
@@ -107,6 +110,25 @@ class Contents:
         """The folders that have the recorded paths, and are not recorded themselves."""
         recorded = {path for paths in self.paths.values() for path in paths}
         return {path.rpartition("/")[0] for path in recorded} - recorded
+
+    def lacking(self) -> list[str]:
+        """The packages that have lost files, which only a new installation brings back."""
+        return sorted(
+            {one.package for one in self.differences() if isinstance(one, Loss) and not one.is_directory}
+        )
+
+    def record(self, manager: Manager, *, check: bool) -> None:
+        """Record the paths as they are now. That is no change of the host, so it has no diff."""
+        if text := self.text(manager):
+            user, group = layout.HERE.owner["user"], layout.HERE.owner["group"]
+            file: File = {
+                "path": str(self.file),
+                "content": text,
+                "mode": "0600",
+                "user": user,
+                "group": group,
+            }
+            Placement(self.ledger, check).file(file)
 
     def differences(self) -> Iterator[Loss | Deviation]:
         """Yield what is gone, empty, or has another owner or mode, parents first."""

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from ..accounts import name_of_id
 from ..files import mode_of, unshare
+from ..ledger_entry import WrongPermissions
 from .permission_rules import Owners, Standard, Tree
 
 DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC
@@ -98,7 +99,7 @@ class Deviation:
 
     @property
     def sentence(self) -> str:
-        return f"`{self.path}` is {self.before}, not {self.after}"
+        return WrongPermissions(f"`{self.path}` is {self.before}, not {self.after}")
 
     @property
     def was_exposed(self) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from functools import cached_property
 
 from .. import layout
@@ -11,12 +11,16 @@ from ..files import Refused
 from ..ledger import Entry, Ledger, load_all
 from ..ledger_entry import StandardOptions, TreeOptions
 from ..phrases import some_names
-from ..releases.permissions import trees_of
-from ..releases.side_by_side import ORIGINS, REPAIR
 from .permission_rules import Owners, Tree, paths_with_own_entry
 from .permission_walk import Deviation, Sign, Walk
 
 SHOWN = 10  # differences of a tree that are shown one by one; the rest is counted
+# Returns the directory trees that the options of one in a ledger stand for.
+TreesOf = Callable[[TreeOptions, Ledger], list[Tree]]
+
+
+def as_given(options: TreeOptions, _ledger: Ledger) -> list[Tree]:
+    return [Tree.from_options(options)]
 
 
 class Trees:
@@ -24,8 +28,8 @@ class Trees:
     their own are left out.
     """
 
-    def __init__(self, known: Ledger, changes: Changes) -> None:
-        self.ledger = known
+    def __init__(self, known: Ledger, changes: Changes, trees_of: TreesOf = as_given) -> None:
+        self.ledger, self.trees_of = known, trees_of
         self.owners = Owners()
         self.changes = changes
         # The paths of releases that other accounts could read, and should not.
@@ -35,7 +39,7 @@ class Trees:
         """Raise Refused when a file in the directory trees `asked` looks like an intrusion; changes
         nothing.
         """
-        for tree in (one for item in asked for one in trees_of(with_accounts_here(item), self.ledger)):
+        for tree in (one for item in asked for one in self.trees_of(with_accounts_here(item), self.ledger)):
             for found in self._walk(tree):
                 if isinstance(found, Sign):
                     raise Refused(found.message, found.hint)
@@ -51,7 +55,7 @@ class Trees:
             if missing and not self.changes.check:
                 raise Refused(f"`{tree.path}` must belong to the {missing[0]}, which does not exist")
             self.ledger.record("tree", str(tree.path), **tree.facts(item))
-            for part in trees_of(item, self.ledger):
+            for part in self.trees_of(item, self.ledger):
                 found = list(self._walk(part, act=not self.changes.check))
                 if part.path.name == "releases":
                     self.exposed += [
@@ -79,8 +83,10 @@ class Trees:
 
     def _walk(self, tree: Tree, act: bool = False) -> Walk:
         single, trees = paths_with_own_entry([*self._others, *self.ledger.entries])
-        # No role places these two, which come with the first release.
-        single -= {str(tree.path)} if tree.path.name in (ORIGINS, REPAIR) else set()
+        # The directory of a tree that another one implies is placed by no role.
+        single -= (
+            {str(tree.path)} if tree.depth is None and not self.ledger.find("tree", str(tree.path)) else set()
+        )
         return Walk(tree, self.owners, single, trees - {str(tree.path)}, act=act)
 
 

@@ -16,7 +16,7 @@ from ..ledger_entry import Facts, Original
 from . import selinux
 from .arguments import Arguments, Directory, File, Group, Link, OwnedPath, User, absolute_path, mode_of
 from .permission_walk import describe
-from .permissions import Trees
+from .permissions import Trees, TreesOf, as_given
 
 SECRET = "(secret content, not shown)\n"
 PYTHON_PROGRAM = re.compile(r"#!.*python")
@@ -28,8 +28,8 @@ class Placement:
     In `changes` an account is `user NAME` or `group NAME`, and anything else a path.
     """
 
-    def __init__(self, ledger: Ledger, check: bool = False) -> None:
-        self.ledger = ledger
+    def __init__(self, ledger: Ledger, check: bool = False, trees_of: TreesOf = as_given) -> None:
+        self.ledger, self.trees_of = ledger, trees_of
         self.changes = Changes(check=check)
         self.notes: list[dict[str, str]] = []
 
@@ -38,7 +38,7 @@ class Placement:
 
         Nothing is changed when something in one of the trees looks like an intrusion.
         """
-        trees = Trees(self.ledger, self.changes)
+        trees = Trees(self.ledger, self.changes, self.trees_of)
         trees.refuse(arguments.get("trees") or ())
         for group in arguments["groups"]:
             self.group(group)

@@ -3,79 +3,27 @@
 from __future__ import annotations
 
 import socket
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypedDict
 
-from .. import files, ledger, seal
+from .. import files, ledger
 from ..host import processes
 from ..layout import HERE
 from ..ledger import Ledger
-from ..ledger_entry import StandardOptions, TreeOptions
 from ..packages import managers
-from ..packages.contents import Contents, Loss
+from ..packages.contents import Contents
 from ..packages.request import Request
 from ..placement import selinux
-from ..placement.arguments import Arguments, File
+from ..placement.arguments import Arguments
 from ..placement.permissions import Trees
 from ..placement.place import Placement
-from . import data_dir, epmd, locked_out, lost_data, order, readiness, resting, started_with, supervisor
+from . import data_dir, epmd, lost_data, order, readiness, resting, started_with, supervisor
 from .control import Control, State
-from .description import LAUNCH, LOGS, RUN, Service
+from .description import RUN, Service
 from .readiness import ServiceFault
-from .started_with import STARTED
-
-PROGRAMS: StandardOptions = {
-    "directory_mode": "0755",
-    "file_mode": "0755",
-    "directory_least": "0755",
-    "file_least": "0644",
-}
-
-
-def shared_directories(
-    services: Iterable[Service], ledgers: Path, directories: Collection[str]
-) -> list[TreeOptions]:
-    """The owners and modes of the directories that all services share, as `trees` for the module `place`. The
-    log directory is included only if it is among the supervisor's `directories`.
-    """
-    owned: TreeOptions = {"user": ROOT["user"], "group": ROOT["group"], "guarded": False}
-    public: StandardOptions = {**PROGRAMS, "file_mode": "0644", "user": ROOT["user"], "group": ROOT["group"]}
-    names = (".", seal.name_file(ledgers).name, seal.roster_file(ledgers).name)
-    items: list[TreeOptions] = [
-        # The other paths there have rules of their own.
-        {
-            "path": str(ledgers.parent),
-            "directory_mode": "0775",
-            "file_mode": "0775",
-            "rules": [{**public, "name": name} for name in names],
-            "guarded": False,
-            "depth": 1,
-        },
-        # Ledgers have backups of the host's earlier files, which may be secret.
-        {"path": str(ledgers), "directory_mode": "0700", "file_mode": "0600", **owned},
-        {"path": str(ledgers.parent / "packages"), "directory_mode": "0700", "file_mode": "0644", **owned},
-        {"path": str(Path(LAUNCH).parent), **PROGRAMS, **owned},
-        # supervisord, which runs as root, starts what the files here say; each file's group can read secrets
-        # in it.
-        {"path": HERE.configuration, "directory_mode": "0755", "file_mode": "0644", **owned, "group": ""},
-        {"path": RUN, "directory_mode": "0755", "directory_least": "0755", "depth": 0, **owned},
-        {"path": str(STARTED), "directory_mode": "0755", "file_mode": "0600", **owned},
-    ]
-    if LOGS in directories:
-        items.append({"path": LOGS, "directory_mode": "0750", "file_mode": "0644", **owned})
-    return items + [
-        {
-            "path": f"{RUN}/{name}",
-            "user": service.user,
-            "group": service.group,
-            "directory_mode": "0755",
-            "file_mode": "0644",
-        }
-        for service in services
-        for name in service.runtime_dirs
-    ]
+from .shared_directories import shared_directories
 
 
 def install_supervisor(control: Control) -> None:
@@ -160,30 +108,22 @@ class Converge:
 
     def install(self, packages: Mapping[str, Any]) -> None:
         """Install packages, or wait for them; `packages` are arguments of the module `packages`."""
-        lost = [one for one in self._restore_packages() if not one.is_directory]
-        again = sorted({one.package for one in lost})
+        contents = Contents.read(self.ledger)
+        contents.restore(self.files.changes, creates=True)
+        again = contents.lacking()
         result = Request.read({**packages, "owner": self.ledger.owner, "again": again}).converge(self.check)
         if again or result["missing"]:
-            self._restore_packages()
+            Contents.read(self.ledger).restore(self.files.changes, creates=True)
         self.outcome.installed += [*result["missing"], *again]
         self.outcome.paths += result["paths"]
         self.files.changes.diff += result["diff"]
         # The transaction is another process, and has recorded the accounts and directories of its packages.
         self.ledger.reload()
 
-    def _restore_packages(self) -> list[Loss]:
-        """Give the paths of the server's packages their owners and modes; returns those that are lost."""
-        contents = Contents.read(self.ledger)
-        contents.restore(self.files.changes, creates=True)
-        return [one for one in contents.differences() if isinstance(one, Loss)]
-
     def record_packages(self) -> None:
-        """Record the paths of the server's packages as they are now, once the role has placed its own."""
-        contents, manager = Contents(self.ledger), managers.manager_or_none()
-        if manager and (text := contents.text(manager)):
-            file: File = {"path": str(contents.file), "content": text, "mode": "0600", **ROOT}
-            # A diff would have thousands of paths, and the record is no change of the host.
-            Placement(self.ledger, self.check).file(file)
+        """Record the paths of the server's packages, once the role has placed its own."""
+        if manager := managers.manager_or_none():
+            Contents(self.ledger).record(manager, check=self.check)
             self._save()
 
     def notice_loss(self, data: DataOptions, services: Sequence[Service]) -> None:
@@ -387,7 +327,7 @@ class Converge:
 
     def _place_shared_directories(self, services: Sequence[Service]) -> None:
         trees = Trees(self.shared, self.shared_files.changes)
-        items = shared_directories(services, self.shared.root, self.control.directories)
+        items = shared_directories(services, self.shared.root, self.control.directories, ROOT)
         trees.refuse(items)
         before = len(self.shared_files.changes.names)
         trees.place(items)
@@ -409,7 +349,7 @@ class Converge:
         if service.ready.file and was_ready and not Path(service.ready.file).exists():
             return True
         # In check mode the repair has not been made, so the answer would say nothing.
-        return self.outcome.changed and not self.check and locked_out.needs_restart(service)
+        return self.outcome.changed and not self.check and readiness.has_stopped_working(service)
 
     def _prune(self, wanted: set[str]) -> None:
         entries = [e for e in self.ledger.entries if e["kind"] == "service"]

@@ -9,6 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ..ledger import Entry, Ledger
+from ..ledger_entry import Missing
 from .control import Control
 from .data_dir import content
 from .description import Service
@@ -42,7 +43,7 @@ def sentence(entry: Entry) -> str | None:
             return None
     except PermissionError:  # without root; the folder's mode is reported
         return None
-    return f"the data of `{entry['name']}` is lost: `{path / names[0]}` is gone or empty"
+    return Missing(f"the data of `{entry['name']}` is lost: `{path / names[0]}` is gone or empty")
 
 
 def begin_anew(ledger: Ledger, control: Control, service: Service) -> None:

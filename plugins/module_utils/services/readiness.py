@@ -8,6 +8,7 @@ import json
 import re
 import socket
 import ssl
+import subprocess
 import time
 import urllib.error
 import urllib.request
@@ -15,11 +16,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from .. import tls
+from .. import programs, tls
 from ..errors import Fault
+from ..layout import HERE
 from ..tracebacks import with_first_cause
 from ..waiting import wait_while
-from . import deadlines, denied_write, site
+from . import deadlines, denied_write, order, site
 from .control import Control, State, size_of
 from .description import Ready, Service
 from .lazy_https import LazyHTTPSHandler
@@ -60,6 +62,20 @@ def hanging(service: Service) -> str:
     age = time.time() - touched
     reason = f"`{path}` was not touched for {age:.0f} s"
     return reason if touched > written + 1 and age > service.fresh else ""
+
+
+def has_stopped_working(service: Service) -> bool:
+    """Whether the service is a RabbitMQ that listens and fails its own check; that takes about a second.
+
+    Its database does not recover from a time without access to its files. Other services recover or end.
+    """
+    if service.name != order.RABBITMQ or why_not_ready(service.ready):
+        return False
+    command = [f"{HERE.prefix or '/usr'}/sbin/rabbitmq-diagnostics", "--quiet", "check_virtual_hosts"]
+    try:
+        return bool(programs.run(command, 60, cwd="/").returncode)
+    except (OSError, subprocess.TimeoutExpired):  # a slow broker is not a broken one
+        return False
 
 
 def _tcp(address: str) -> str:

@@ -26,7 +26,7 @@ PROJECT = {
     "shop/local_settings.py": "SIGNATURE = ', yours'\n",
     "shop/static/site.css": "",
     "bin/export": "#!/bin/sh\nprintf ' truly'\n",
-    "shop/celery.py": """import os, pathlib, subprocess, time
+    "shop/celery.py": """import os, pathlib, subprocess, threading
 from celery import Celery
 app = Celery("shop")
 HERE = pathlib.Path(__file__).resolve().parent
@@ -41,7 +41,7 @@ def letter():
 def last_letter():
     pathlib.Path(os.environ["RABBITRY_DATA"], "begun").touch()
     while os.path.exists(os.environ["RABBITRY_READY_FILE"]):
-        time.sleep(0.1)
+        threading.Event().wait(0.1)
     return letter()
 """,
 }

@@ -80,7 +80,7 @@ def changed_by_hand(stack: Stack, evidence: Evidence) -> list[Finding]:
     """A file, service or setting was changed since `up`, whether that does harm or not."""
     groups = {} if _is_unfinished(evidence) else by_subject(_changes(evidence))
     return [
-        Finding(lines[0], _first_lines(lines[1:]), subject=name, command=remedy(lines))
+        Finding(lines[0], _first_lines(lines[1:]), subject=name, command=remedy(_changes(evidence), lines))
         for name, lines in groups.items()
     ]
 
@@ -94,7 +94,7 @@ def files_damaged(stack: Stack, evidence: Evidence) -> list[Finding]:
             f"{name} fails, and {lines[0]}",
             _first_lines(lines[1:]),
             service=name,
-            command=remedy(lines) or "./inv up",
+            command=remedy(changes, lines) or "./inv up",
         )
         for name, lines in damage.items()
         if lines

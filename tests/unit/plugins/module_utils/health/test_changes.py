@@ -5,6 +5,11 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks impor
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import Judge
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.known import KNOWN
+from ansible_collections.rabbitry.stack.plugins.module_utils.ledger_entry import (
+    Missing,
+    WrongPermissions,
+    difference,
+)
 
 from tests.unit.plugins.module_utils.health.checks.test_host import evidence
 from tests.unit.stack_document import stack
@@ -45,7 +50,7 @@ def test_the_other_changes_are_still_named(slug, cause, hidden):
 
 
 def judged(failing, *changes):
-    drift = [dict(zip(("owner", "kind", "name", "why"), change, strict=True)) for change in changes]
+    drift = [difference(*change) for change in changes]
     services = {
         "rabbitmq-server": {"running": not failing, "state": "crashing" if failing else "running", "since": 1}
     }
@@ -57,9 +62,14 @@ def judged(failing, *changes):
     return [(one.slug, one.command) for one in judge.findings([evidence(services, facts={"drift": drift})])]
 
 
-GONE = ("rabbitmq", "package", "rabbitmq-server", "the package `rabbitmq-server` is not installed")
-MODE = ("rabbitmq", "tree", "/usr/lib/erlang", "`/usr/lib/erlang` is root:root 0700, not root:root 0755")
-OF_REDIS = ("redis", "file", "/etc/redis/redis.conf", "`/etc/redis/redis.conf` is gone")
+GONE = ("rabbitmq", "package", "rabbitmq-server", Missing("the package `rabbitmq-server` is not installed"))
+MODE = (
+    "rabbitmq",
+    "tree",
+    "/usr/lib/erlang",
+    WrongPermissions("`/usr/lib/erlang` is root:root 0700, not root:root 0755"),
+)
+OF_REDIS = ("redis", "file", "/etc/redis/redis.conf", Missing("`/etc/redis/redis.conf` is gone"))
 CLOSED = ("", "closed", "/var/my lib", "the folder `/var/my lib` is closed")
 
 

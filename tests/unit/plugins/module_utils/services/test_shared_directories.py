@@ -9,7 +9,6 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permission_rules import Tree
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import (
-    converge,
     launchd,
     supervisord,
     systemd,
@@ -20,6 +19,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services.descriptio
     InvalidService,
     Service,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.shared_directories import (
+    shared_directories,
+)
 
 LEDGERS = Path("/var/lib/rabbitry/ledger")
 
@@ -29,7 +31,7 @@ def service(**change: object) -> Service:
 
 
 def test_every_tree_is_one_and_programs_can_be_run_by_all() -> None:
-    items = converge.shared_directories([service(runtime_dirs=["probe"])], LEDGERS, [LOGS])
+    items = shared_directories([service(runtime_dirs=["probe"])], LEDGERS, [LOGS])
     trees = {str(tree.path): tree for tree in map(Tree.from_options, items)}
     assert len(trees) == len(items)
     assert trees[str(LEDGERS)].standard.mode(0o755, directory=True) == 0o700
@@ -43,7 +45,7 @@ def test_every_tree_is_one_and_programs_can_be_run_by_all() -> None:
 
 
 def test_the_directory_of_logs_is_stated_where_there_is_one() -> None:
-    paths = [item["path"] for item in converge.shared_directories([], LEDGERS, [])]
+    paths = [item["path"] for item in shared_directories([], LEDGERS, [])]
     assert LOGS not in paths
     assert str(LEDGERS) in paths
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from ..ledger import Ledger
 from ..ledger_entry import TreeOptions
-from . import order, supervisor
+from ..services import order, supervisor
 
 
 def stop_services(ledger: Ledger, trees: Iterable[TreeOptions]) -> list[str]:

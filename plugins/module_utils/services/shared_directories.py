@@ -1,0 +1,68 @@
+"""The owners and modes of the directories that all services share."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from pathlib import Path
+
+from .. import seal
+from ..layout import HERE, Owner
+from ..ledger_entry import StandardOptions, TreeOptions
+from .description import LAUNCH, LOGS, RUN, Service
+from .started_with import STARTED
+
+PROGRAMS: StandardOptions = {
+    "directory_mode": "0755",
+    "file_mode": "0755",
+    "directory_least": "0755",
+    "file_least": "0644",
+}
+
+
+def shared_directories(
+    services: Iterable[Service], ledgers: Path, directories: Collection[str], owner: Owner = HERE.owner
+) -> list[TreeOptions]:
+    """The owners and modes of the directories that all services share, as `trees` for the module `place`. The
+    log directory is included only if it is among the supervisor's `directories`.
+    """
+    owned: TreeOptions = {"user": owner["user"], "group": owner["group"], "guarded": False}
+    public: StandardOptions = {
+        **PROGRAMS,
+        "file_mode": "0644",
+        "user": owner["user"],
+        "group": owner["group"],
+    }
+    names = (".", seal.name_file(ledgers).name, seal.roster_file(ledgers).name)
+    items: list[TreeOptions] = [
+        # The other paths there have rules of their own.
+        {
+            "path": str(ledgers.parent),
+            "directory_mode": "0775",
+            "file_mode": "0775",
+            "rules": [{**public, "name": name} for name in names],
+            "guarded": False,
+            "depth": 1,
+        },
+        # Ledgers have backups of the host's earlier files, which may be secret.
+        {"path": str(ledgers), "directory_mode": "0700", "file_mode": "0600", **owned},
+        {"path": str(ledgers.parent / "packages"), "directory_mode": "0700", "file_mode": "0644", **owned},
+        {"path": str(Path(LAUNCH).parent), **PROGRAMS, **owned},
+        # supervisord, which runs as root, starts what the files here say; each file's group can read secrets
+        # in it.
+        {"path": HERE.configuration, "directory_mode": "0755", "file_mode": "0644", **owned, "group": ""},
+        {"path": RUN, "directory_mode": "0755", "directory_least": "0755", "depth": 0, **owned},
+        {"path": str(STARTED), "directory_mode": "0755", "file_mode": "0600", **owned},
+    ]
+    if LOGS in directories:
+        items.append({"path": LOGS, "directory_mode": "0750", "file_mode": "0644", **owned})
+    return items + [
+        {
+            "path": f"{RUN}/{name}",
+            "user": service.user,
+            "group": service.group,
+            "directory_mode": "0755",
+            "file_mode": "0644",
+        }
+        for service in services
+        for name in service.runtime_dirs
+    ]
