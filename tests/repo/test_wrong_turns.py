@@ -173,7 +173,7 @@ def test_a_problems_page_has_the_commands_and_files_of_the_environment(
 def test_a_pages_links_are_commands_that_print_pages(home: Home, reader: str) -> None:
     page = home.run(reader, "rabbitry help --env prod celery/task_lost")
     links = re.findall(r"`(rabbitry help [^`]+)`", page)
-    assert "](" not in page and "rabbitry help --env prod celery/worker_lost" in links and len(links) == 3
+    assert "](" not in page and "rabbitry help --env prod celery/worker_lost" in links and len(links) == 4
     assert all(home.run(reader, link).startswith("# ") for link in links)
 
 
