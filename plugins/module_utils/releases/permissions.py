@@ -171,7 +171,7 @@ def correct(versions: VersionedDirectory, digest: str, account: Account, ledger:
     if entry := ledger.find("tree", str(versions.root)):
         tree = Tree.from_options(entry)
     else:
-        owner = HERE.owner if account else {"user": "", "group": ""}
+        owner = HERE.owner if not os.geteuid() else {"user": "", "group": ""}
         also = (f"root:{accounts.name_of_id('group', account['group'])}",) if account else ()
         standard = replace(ANY, **owner, also=also, directory_least=0o750 if account else 0o700)
         tree = Tree(path=versions.root, standard=standard)

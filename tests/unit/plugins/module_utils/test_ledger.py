@@ -171,17 +171,19 @@ def test_other_things_drift_too(tmp_path: Path) -> None:
         entry("service", "x", unit_path=[str(unit)]),
         entry("release", "1", path=str(place)),
         entry("definitions", "rabbitmq", digest="0"),
+        # These are recorded only for `destroy`, and no `up` would bring them back.
+        entry("directory", tmp_path / "none"),
+        entry("venv", tmp_path / "none"),
     ]
     assert [differences.drift(one) for one in known] == [None] * len(known)
     wrong = [
-        entry("directory", tmp_path / "none"),
+        entry("directory", tmp_path / "none", user=USER),
         entry("link", link, target="e"),
         entry("link", place, target="e"),
         entry("absent", place),
         entry("user", "no-such-user"),
         entry("group", "no-such-group"),
         entry("service", "x", unit_path=[str(tmp_path / "none")]),
-        entry("venv", tmp_path / "none"),
     ]
     assert all(differences.drift(one) for one in wrong)
 
@@ -194,4 +196,5 @@ def test_a_package_drifts_by_version_and_absence(tmp_path: Path, monkeypatch: py
     assert differences.drift(entry("package", "redis-server")) is None
     differs = differences.drift(entry("package", "redis-server", version="7.1"))
     assert differs == "the package `redis-server` is version 7.0, not 7.1"
-    assert differences.drift(entry("package", "socat")) == "the package `socat` is not installed"
+    assert differences.drift(entry("package", "socat", version="1")) == "the package `socat` is not installed"
+    assert differences.drift(entry("package", "a-former-dependency")) is None

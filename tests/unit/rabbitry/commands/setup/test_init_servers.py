@@ -237,7 +237,10 @@ def with_secrets(here):
 
 def test_who_fills_in_what_init_asks_for_commits_no_secret_and_gets_no_warning(here, capsys):
     shop, prod, secrets = with_secrets(here)
-    asked = re.findall(r"edit +\S+/(\w+)\.yml: values for (.*)", capsys.readouterr().out)
+    # Where a line wraps depends on the length of the temporary folder's name.
+    asked = re.findall(
+        r"edit \S+/(\w+)\.yml: values for ((?:\w+, )*\w+)", " ".join(capsys.readouterr().out.split())
+    )
     assert asked == [("settings", "REGION"), ("prod", "SHOP_ID, STRIPE_KEY")]
     for path, value in ((secrets, "a1b2c3d4e5f6a7b8c9"), (shop / SETTINGS, "south")):
         text = re.sub(r"# (\w+): \S+  #", rf"\1: {value}  #", path.read_text())
