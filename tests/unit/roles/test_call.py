@@ -323,12 +323,15 @@ def hint_for_a_write(path, name="app", project=None):
         ("/opt/rabbitry/releases/3f0c/media/a.png", "media"),
         ("/opt/rabbitry/apps/shop/current/media/a.png", "media"),
         ("/srv/uploads/a.png", ""),
-        ("a.txt", ""),
     ],
 )
 def test_a_write_to_the_release_gets_its_line(path, folder):
     hint = hint_for_a_write(path)
     assert f"`stack_app_writable: [{folder}]`" in hint if folder else not hint
+
+
+def test_a_file_at_the_top_of_the_release_must_move_into_a_folder():
+    assert hint_for_a_write("a.txt").startswith("move `a.txt` into a folder")
 
 
 @pytest.mark.parametrize(

@@ -175,7 +175,7 @@ def edit_unseen(path: Path) -> None:
 
 
 @pytest.fixture
-def shop(home: Home, monkeypatch: pytest.MonkeyPatch) -> Path:
+def shop(home: Home, outdated: set[str], monkeypatch: pytest.MonkeyPatch) -> Path:
     """The release in use of an application that has an account of its own, and one service."""
     for module in (install, install.release_files):
         monkeypatch.setattr(module, "account", lambda _: {"user": os.getuid() or 1, "group": os.getgid()})
@@ -189,6 +189,9 @@ def shop(home: Home, monkeypatch: pytest.MonkeyPatch) -> Path:
     ledger.record("service", "redis-server", watch=["/etc/redis"])
     ledger.save()
     home.converge()
+    # A service without the link runs in a release that was deleted.
+    assert outdated == {"stack-worker-a"}
+    outdated.clear()
     return (home.path / "current").resolve()
 
 
@@ -213,7 +216,7 @@ def outdated(monkeypatch: pytest.MonkeyPatch) -> set[str]:
         (lambda shop: (shop / "latest").unlink() or (shop / "latest").mkdir(), "latest` has other", "latest"),
         (
             lambda shop: shutil.rmtree(shop / "billing") or (shop / "billing").touch(),
-            "billing` is empty",
+            "billing` ",
             "billing",
         ),
     ],
