@@ -18,9 +18,9 @@ def full_name(unit: str) -> str:
     return unit if "." in unit else f"{unit}.service"
 
 
-def hold(units: Sequence[str], runtime: Path = RUNTIME) -> list[str]:
+def hold(units: Sequence[str], runtime: Path = RUNTIME, *, also_active: bool = False) -> list[str]:
     """Keep the inactive systemd units among `units` from starting, and return their names. Active units may
-    be restarted by their packages.
+    be restarted by their packages; with `also_active`, such a restart only stops them.
 
     Does nothing on a host without systemd.
     """
@@ -28,13 +28,13 @@ def hold(units: Sequence[str], runtime: Path = RUNTIME) -> list[str]:
         return []
     wanted = [full_name(unit) for unit in units]
     states = dict(zip(wanted, programs.run(["systemctl", "is-active", *wanted]).stdout.split(), strict=True))
-    held = [unit for unit in wanted if states[unit] != "active"]
+    held = [unit for unit in wanted if also_active or states[unit] != "active"]
     for unit in held:
         path = runtime / f"{unit}.d" / NAME
         path.parent.mkdir(exist_ok=True)
         path.write_text(TEXT, encoding="ascii")
     # A unit that keeps restarting is loaded, and its package would wait for a start that is under way.
-    if busy := [unit for unit in held if states[unit] != "inactive"]:
+    if busy := [unit for unit in held if states[unit] not in ("active", "inactive")]:
         programs.run(["systemctl", "daemon-reload"])
         programs.run(["systemctl", "stop", *busy])
     return held

@@ -96,7 +96,8 @@ class Transactions:
         self._wait_for_older(path)
         try:
             document["before"] = document["before"] or self.host.snapshot()
-            held = hold_units.hold(document["mask"], self.runtime)
+            # After damage, a server may need further files that only its role brings back.
+            held = hold_units.hold(document["mask"], self.runtime, also_active=bool(document["again"]))
             document["held"] = sorted({*document["held"], *held})
             _write(path, document)
             self.host.manager.log = path.with_suffix(".log")

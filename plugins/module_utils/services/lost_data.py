@@ -8,6 +8,7 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
+from .. import files
 from ..ledger import Entry, Ledger
 from ..ledger_entry import Missing
 from .control import Control
@@ -25,10 +26,15 @@ def expect(ledger: Ledger, service: str, path: str, patterns: list[str]) -> None
 
 
 def remember(ledger: Ledger, service: str) -> None:
-    """Record what data a service has that is ready. Files do not count beside folders: they come and go."""
+    """Record the files of a service that is ready; its data is lost when all of them are gone.
+
+    Where the data is a folder, the files in it count: a running server makes the folder itself again.
+    """
     if entry := ledger.find(KIND, service):
-        names = content(Path(entry["path"]), entry["patterns"])
-        names = [name for name in names if Path(entry["path"], name).is_dir()] or names
+        top = Path(entry["path"])
+        names = content(top, entry["patterns"])
+        inner = (path for name in names for path in (top / name).glob("*") if path.is_file())
+        names = sorted(str(path.relative_to(top)) for path in inner) or names
         if names != entry.get("holds", []):
             ledger.amend(KIND, service, holds=names, since=time.time())
 
@@ -37,13 +43,15 @@ def sentence(entry: Entry) -> str | None:
     """What the service of this ledger entry has lost; None if its data is there, or `rebuild` moved it."""
     path, names = Path(entry["path"]), entry.get("holds", [])
     try:
-        if not names or {*names} & {*content(path, entry["patterns"])}:
+        if not names or any(files.status(path / name) for name in names):
             return None
         if any(aside.stat().st_ctime > entry["since"] for aside in path.parent.glob(f"{path.name}.[0-9]*")):
             return None
     except PermissionError:  # without root; the folder's mode is reported
         return None
-    return Missing(f"the data of `{entry['name']}` is lost: `{path / names[0]}` is gone or empty")
+    return Missing(
+        f"the data of `{entry['name']}` is lost: `{path / Path(names[0]).parts[0]}` is gone or empty"
+    )
 
 
 def begin_anew(ledger: Ledger, control: Control, service: Service) -> None:

@@ -186,6 +186,8 @@ def test_a_running_unit_is_not_held(fake: FakeApt, transactions: Transactions) -
 def test_a_unit_that_keeps_restarting_is_stopped(fake: FakeApt, transactions: Transactions) -> None:
     hold_units.hold(["running", "looping", "x"], transactions.runtime)
     assert fake.calls[1:] == ["systemctl daemon-reload", "systemctl stop looping.service"]
+    assert hold_units.hold(["running"], transactions.runtime, also_active=True) == ["running.service"]
+    assert fake.calls[-1].startswith("systemctl is-active")
 
 
 def test_packages_that_lack_files_are_installed_again_in_their_version(fake, transactions) -> None:

@@ -38,6 +38,12 @@ def test_data_that_is_gone_is_lost(ledger, data, name):
     )
 
 
+def test_a_folder_that_the_running_server_has_made_again_is_no_data(ledger, data):
+    shutil.rmtree(data / "appendonlydir")
+    (data / "appendonlydir/stores").mkdir(parents=True)
+    assert "is lost" in drift(ledger.entries[0])
+
+
 def test_a_snapshot_beside_the_log_is_not_needed(ledger, data):
     (data / "dump.rdb").unlink()
     assert drift(ledger.entries[0]) is None
