@@ -60,6 +60,9 @@ def _closed(folder: str, user: str) -> os.stat_result | None:
     """
     with suppress(OSError, KeyError):
         status = Path(folder).stat()
+        # On a Mac the user's own account also lists these folders. Homebrew keeps some of them read-only.
+        if layout.HERE.user and status.st_uid == os.geteuid() and stat.S_ISDIR(status.st_mode):
+            return status if ~status.st_mode & (stat.S_IRUSR | stat.S_IXUSR) else None
         if stat.S_ISDIR(status.st_mode) and status.st_mode & 0o111 != 0o111:
             account = pwd.getpwnam(user)
             with accounts.acting_as(account.pw_uid, account.pw_gid, os.getgrouplist(user, account.pw_gid)):

@@ -41,8 +41,8 @@ def remedy(changes: Iterable[Difference], sentences: Collection[str]) -> str:
 
 
 def opening(folder: str) -> str:
-    """The command that lets every account pass through a folder, and read no more than before."""
-    return f"sudo chmod a+x {shlex.quote(folder)}"
+    """The command that opens a folder to its owner, and lets others pass without reading it."""
+    return f"sudo chmod u+rwx,a+x {shlex.quote(folder)}"
 
 
 def is_damage(change: Difference) -> bool:

@@ -7,4 +7,4 @@
     - name: Let every account pass
       ansible.builtin.file:
         path: /opt
-        mode: a+x
+        mode: u+rwx,a+x

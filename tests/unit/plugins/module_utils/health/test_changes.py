@@ -81,4 +81,6 @@ def test_damage_is_the_cause_of_its_own_service_s_failure():
 
 
 def test_a_closed_folder_has_the_command_that_opens_it():
-    assert judged(True, CLOSED) == [("host/folder_closed", "sudo chmod a+x '/var/my lib'   # on localhost")]
+    assert judged(True, CLOSED) == [
+        ("host/folder_closed", "sudo chmod u+rwx,a+x '/var/my lib'   # on localhost")
+    ]
