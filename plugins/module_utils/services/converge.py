@@ -257,9 +257,7 @@ class Converge:
             if service.name in states:
                 started_with.record(service, self.control.files(service), states[service.name], self.records)
                 self.outcome.notes += filter(None, [readiness.redirect_warning(service)])
-                if self.ledger.find(lost_data.KIND, service.name):
-                    lost_data.remember(self.ledger, service.name)
-                    self._save()
+                lost_data.remember(self.ledger, service.name)
                 if directory := self.first_start(service.name):
                     files.flush_filesystems(Path(directory))
                     self.first_starts.pop(service.name, None)

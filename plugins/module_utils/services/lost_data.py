@@ -8,7 +8,7 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-from .. import files
+from .. import files, seal
 from ..ledger import Entry, Ledger
 from ..ledger_entry import Missing
 from .control import Control
@@ -35,8 +35,17 @@ def remember(ledger: Ledger, service: str) -> None:
         names = content(top, entry["patterns"])
         inner = (path for name in names for path in (top / name).glob("*") if path.is_file())
         names = sorted(str(path.relative_to(top)) for path in inner) or names
-        if names != entry.get("holds", []):
-            ledger.amend(KIND, service, holds=names, since=time.time())
+        if names != entry.get("holds", []) or _was_moved(entry):
+            # A restart changes these files too, and `deploy` must not ask for an `up` after it.
+            with seal.resealed_afterwards(ledger.root):
+                ledger.amend(KIND, service, holds=names, since=time.time())
+                ledger.save()
+
+
+def _was_moved(entry: Entry) -> bool:
+    """Whether `rebuild` has moved the data aside since it was recorded."""
+    path = Path(entry["path"])
+    return any(one.stat().st_ctime > entry.get("since", 0) for one in path.parent.glob(f"{path.name}.[0-9]*"))
 
 
 def sentence(entry: Entry) -> str | None:
@@ -45,7 +54,7 @@ def sentence(entry: Entry) -> str | None:
     try:
         if not names or any(files.status(path / name) for name in names):
             return None
-        if any(aside.stat().st_ctime > entry["since"] for aside in path.parent.glob(f"{path.name}.[0-9]*")):
+        if _was_moved(entry):
             return None
     except PermissionError:  # without root; the folder's mode is reported
         return None

@@ -5,6 +5,7 @@ from __future__ import annotations
 import shutil
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils import seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.drift.differences import drift
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import lost_data
@@ -30,10 +31,10 @@ def ledger(data):
 
 @pytest.mark.parametrize("name", [".", "appendonlydir", "appendonlydir/1.aof"])
 def test_data_that_is_gone_is_lost(ledger, data, name):
-    assert drift(ledger.entries[0]) is None
+    assert drift(ledger.find(lost_data.KIND, "redis-server")) is None
     (data / name).unlink() if (data / name).is_file() else shutil.rmtree(data / name)
     assert (
-        drift(ledger.entries[0])
+        drift(ledger.find(lost_data.KIND, "redis-server"))
         == f"the data of `redis-server` is lost: `{data}/appendonlydir` is gone or empty"
     )
 
@@ -41,20 +42,27 @@ def test_data_that_is_gone_is_lost(ledger, data, name):
 def test_a_folder_that_the_running_server_has_made_again_is_no_data(ledger, data):
     shutil.rmtree(data / "appendonlydir")
     (data / "appendonlydir/stores").mkdir(parents=True)
-    assert "is lost" in drift(ledger.entries[0])
+    assert "is lost" in drift(ledger.find(lost_data.KIND, "redis-server"))
+
+
+def test_new_files_after_a_restart_leave_the_host_set_up(ledger, data):
+    seal.seal("local", "digest", ledger.root)
+    (data / "appendonlydir/1.aof").rename(data / "appendonlydir/2.aof")
+    lost_data.remember(ledger, "redis-server")
+    assert drift(ledger.find(lost_data.KIND, "redis-server")) is None and seal.current(ledger.root)
 
 
 def test_a_snapshot_beside_the_log_is_not_needed(ledger, data):
     (data / "dump.rdb").unlink()
-    assert drift(ledger.entries[0]) is None
+    assert drift(ledger.find(lost_data.KIND, "redis-server")) is None
 
 
 def test_data_that_was_moved_by_a_command_is_not_lost(ledger, data):
     ledger.amend(lost_data.KIND, "redis-server", since=0)
     data.rename(data.with_name("data.20270103-120000"))
-    assert drift(ledger.entries[0]) is None
+    assert drift(ledger.find(lost_data.KIND, "redis-server")) is None
 
 
 def test_a_new_directory_has_lost_nothing(ledger, data):
     lost_data.expect(ledger, "redis-server", f"{data}-new", PATTERNS)
-    assert drift(ledger.entries[0]) is None
+    assert drift(ledger.find(lost_data.KIND, "redis-server")) is None
