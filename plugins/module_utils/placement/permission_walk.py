@@ -220,7 +220,8 @@ class Walk:
             if stat.S_ISDIR(status.st_mode):
                 subdirectories.append((name, f"{relative}/", standard))
         for name, deeper, standard in subdirectories:
-            if self.seen <= self.limit:
+            # Half of an application's files are bytecode, without which it runs too.
+            if self.seen <= self.limit and (name != "__pycache__" or self.limit == FULL_LIMIT):
                 yield from self._enter(directory, name, deeper, standard, level + 1)
 
     def _has_owner(self, status: os.stat_result) -> bool:
