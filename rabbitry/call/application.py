@@ -22,12 +22,12 @@ from rabbitry.call import names
 from rabbitry.call.arguments import Task
 from rabbitry.connections import connect
 from rabbitry.controller import programs
+from rabbitry.dev_shared import dev_lock
+from rabbitry.dev_shared.dev_watch import DevWatch
 from rabbitry.errors import Fault, StackError
 from rabbitry.messages import called, workers
 from rabbitry.projects import membership
 from rabbitry.servers.clients import Clients
-from rabbitry.stack import dev_lock
-from rabbitry.stack.dev_watch import DevWatch
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 

@@ -14,13 +14,13 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services import den
 
 from rabbitry import report
 from rabbitry.call.application import Application, Sent
+from rabbitry.detect.edit_hint import edit_command
 from rabbitry.errors import Fault, StackError
 from rabbitry.messages import called, results, workers
 from rabbitry.messages.access import progress_line
 from rabbitry.messages.called import Outcome
 from rabbitry.servers import redis_queues
 from rabbitry.servers.clients import Clients
-from rabbitry.stack.user_files import edit_command
 
 # The exit code for a task that was sent and has not ended.
 NOT_ENDED = 3

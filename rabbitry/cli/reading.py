@@ -5,9 +5,7 @@ from __future__ import annotations
 import argparse
 import difflib
 from collections.abc import Container, Sequence
-from functools import partial
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import hints
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FOLDER
 
 from rabbitry import report
@@ -16,7 +14,7 @@ from rabbitry.doctor import pages
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import NoStack, StackError, listed
 from rabbitry.installation import IS_INSTALLED, MARK, ROOT, project_around
-from rabbitry.stack.environment import DEFAULT, find
+from rabbitry.stack.environment import DEFAULT, find, other_environments
 
 
 def print_page(typed: Sequence[str], commands: Container[str]) -> bool:
@@ -39,7 +37,7 @@ def print_page(typed: Sequence[str], commands: Container[str]) -> bool:
 
 def _print_problem(slug: str, env: str, inventory: str, on: str) -> None:
     is_outside = IS_INSTALLED and not (project_around() or (ROOT / MARK).exists())
-    is_open = not (env or inventory) and (is_outside or bool(wrong_turns.other_environments()))
+    is_open = not (env or inventory) and (is_outside or bool(other_environments()))
     if not is_open:
         _choose(env, inventory, on)
     if slug not in entries():
@@ -47,10 +45,10 @@ def _print_problem(slug: str, env: str, inventory: str, on: str) -> None:
         (nearest,) = difflib.get_close_matches(slug, same_name or entries(), 1, cutoff=0)
         raise StackError(f"there is no known problem `{slug}`", f"./inv help {nearest}")
     if is_open:
-        leave_environment_open()
+        pages.leave_environment_open()
     report.line(pages.text(entries()[slug], has_environment=not is_open))
     if is_open:
-        names = wrong_turns.other_environments()
+        names = other_environments()
         known = f"one of {listed([DEFAULT, *names])}" if names else "the environment with the problem"
         where = " in the project's folder" if is_outside else ""
         report.note(
@@ -66,8 +64,3 @@ def _choose(env: str, inventory: str, on: str) -> None:
     except NoStack:
         # The project runs on servers that `dev` has found, or nowhere yet: its commands have no option.
         report.complete_commands(lambda text: text.replace("your group_vars", ".rabbitry/settings.yml"))
-
-
-def leave_environment_open() -> None:
-    """Print commands with the pages' placeholder, so that a copy cannot act on the wrong stack."""
-    report.complete_commands(partial(hints.with_environment_option, option=pages.OPTION))

@@ -9,9 +9,9 @@ from contextlib import contextmanager
 
 from rabbitry.cli.words import as_invoke_reads
 from rabbitry.errors import INTERRUPTED, NoStack, StackError, UnknownEnvironment, listed
-from rabbitry.installation import IS_INSTALLED, ROOT, link_around, project_around
+from rabbitry.installation import ROOT, link_around, project_around
 from rabbitry.stack import machine
-from rabbitry.stack.environment import DEFAULT, known_names, plain, server_names
+from rabbitry.stack.environment import DEFAULT, other_environments
 
 # The commands whose hint may be the same command for servers: those that only look, and `deploy`, which is
 # for servers. Any other was meant for this machine, and must not reach production by a pasted hint.
@@ -61,22 +61,6 @@ def _with_other_stacks(error: NoStack, command: str) -> StackError:
     if command not in FOR_SERVERS_TOO:
         return StackError(f"{message} (with `--env`)", hint if elsewhere else error.hint)
     return StackError(message, f"{_repeated(command, others[0])}   # or, for this machine: {hint}")
-
-
-def other_environments() -> list[str]:
-    """The user's environments that a command without `--env` does not mean."""
-    link = link_around()
-    default = link.env if link else DEFAULT
-    return [name for name in known_names() if name != default and _may_have_stack(name)]
-
-
-def _may_have_stack(name: str) -> bool:
-    """Whether an environment is the user's own. A checkout has examples, and a project's stack may be in a
-    team's folder with other environments.
-    """
-    if project := project_around():
-        return name in server_names(project)
-    return IS_INSTALLED or plain(name, ROOT).stack.exists()
 
 
 def _repeated(command: str, env: str) -> str:

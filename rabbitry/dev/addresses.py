@@ -8,14 +8,16 @@ from dataclasses import dataclass, replace
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.dev_loader import ADDRESSES
 
 from rabbitry.dev import redis_only
+from rabbitry.dev_shared import dev_lock, own_broker
+from rabbitry.dev_shared.own_broker import AMQP, REDIS, Address, OwnBroker, Report, without_password
 from rabbitry.found import choice, probe
 from rabbitry.found.environment import FoundEnvironment
 from rabbitry.messages import queue_lengths
 from rabbitry.messages.access import open_clients
-from rabbitry.stack import default_logins, dev_lock, model, own_broker
+from rabbitry.projects import default_logins
+from rabbitry.stack import model
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import App, Stack
-from rabbitry.stack.own_broker import AMQP, REDIS, Address, OwnBroker, Report, without_password
 
 BROKER, BACKEND = ADDRESSES["broker"], ADDRESSES["backend"]
 SERVICES = {AMQP: model.BROKER, REDIS: model.BACKEND}

@@ -22,8 +22,8 @@ from rabbitry.dev import differences, dotenv_files
 from rabbitry.dev.addresses import BACKEND
 from rabbitry.dev.commands import Command, Workplace
 from rabbitry.dev.log import OWN
+from rabbitry.dev_shared.own_broker import OwnBroker, Report
 from rabbitry.env import variables
-from rabbitry.stack.own_broker import OwnBroker, Report
 from rabbitry.stack.project_folder import SETTINGS
 
 # The name under which the project's Python imports module_utils/in_application.

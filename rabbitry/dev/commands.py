@@ -30,7 +30,7 @@ from rabbitry.env.places import replace_places
 from rabbitry.installation import PRODUCT
 from rabbitry.stack.model import Stack
 
-INJECTED = Path(__file__).with_name("injected")
+INJECTED = Path(__file__).parents[1] / "injected"
 LAUNCH = PRODUCT / "roles/service/files/launch"
 STACKS = "as the stack's service"
 

@@ -7,8 +7,8 @@ import threading
 from contextlib import suppress
 from pathlib import Path
 
-from rabbitry.dev.injected.rabbitry_breakpoint import PROMPT
 from rabbitry.dev.log import Log
+from rabbitry.injected.rabbitry_breakpoint import PROMPT
 
 
 class Terminal:

@@ -16,7 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.dev_
 )
 
 from rabbitry.dev.as_it_is import AsItIs
-from rabbitry.stack.own_broker import Report
+from rabbitry.dev_shared.own_broker import Report
 
 # Seconds for the import of the application.
 DEADLINE = 60.0

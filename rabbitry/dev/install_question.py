@@ -14,13 +14,13 @@ from rabbitry.ansible import inventory
 from rabbitry.controller import programs
 from rabbitry.detect import own_settings
 from rabbitry.dev import redis_only
+from rabbitry.dev_shared.own_broker import AMQP, NAMES, REDIS, Address, without_password
 from rabbitry.errors import StackError
 from rabbitry.found import probe
 from rabbitry.found.choice import BROKER, DEFAULTS, Place
 from rabbitry.found.start_commands import start_command
 from rabbitry.stack import machine
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.own_broker import AMQP, NAMES, REDIS, Address, without_password
 
 # The variable that makes a server of this kind a managed one, and the end of its line.
 MANAGED, FOUND = {AMQP: "stack_broker_url", REDIS: "stack_backend_url"}, "  # found by `dev`\n"

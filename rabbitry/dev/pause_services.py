@@ -17,8 +17,8 @@ from rabbitry.ansible import inventory
 from rabbitry.connections.connection import Connection
 from rabbitry.containers import docker
 from rabbitry.dev.log import Log
+from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import Fault, StackError, listed
-from rabbitry.stack import dev_lock
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import COMPOSE, Stack
 

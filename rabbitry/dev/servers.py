@@ -11,11 +11,12 @@ from rabbitry.detect.dev_commands import Development
 from rabbitry.detect.parsing.source_files import text_of_file
 from rabbitry.dev import dotenv_files, redis_only
 from rabbitry.dev.folder import up_to
+from rabbitry.dev_shared import dev_lock
 from rabbitry.events import Event
-from rabbitry.projects import membership, shared_servers
+from rabbitry.projects import default_logins, membership, shared_servers
 from rabbitry.servers.clients import import_meanwhile
 from rabbitry.smoke.proof import prove
-from rabbitry.stack import default_logins, dev_lock, last_up
+from rabbitry.stack import last_up
 from rabbitry.stack.environment import Environment
 
 # The variable by which the playbook `site` builds no release, and leaves each one as it is.

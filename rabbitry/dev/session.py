@@ -19,12 +19,13 @@ from rabbitry.dev.log import Log
 from rabbitry.dev.processes import Process, Processes
 from rabbitry.dev.web_pages import WebPages
 from rabbitry.dev.workplaces import Stamp, Workplaces
+from rabbitry.dev_shared import own_broker
+from rabbitry.dev_shared.dev_state import DevState, Phase
+from rabbitry.dev_shared.own_broker import Report
 from rabbitry.errors import StackError
-from rabbitry.stack import default_logins, own_broker
-from rabbitry.stack.dev_state import DevState, Phase
+from rabbitry.projects import default_logins
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-from rabbitry.stack.own_broker import Report
 
 # Seconds for which the output of the processes waits for the first worker: all would show one failed import.
 PATIENCE = 10.0

@@ -15,8 +15,8 @@ from rabbitry.dev.addresses import Choice
 from rabbitry.dev.log import Log
 from rabbitry.dev.processes import Processes
 from rabbitry.dev.workplaces import Workplaces
+from rabbitry.dev_shared import own_broker
 from rabbitry.errors import StackError
-from rabbitry.stack import own_broker
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 

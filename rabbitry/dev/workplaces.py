@@ -18,13 +18,13 @@ from rabbitry.dev.commands import Workplace
 from rabbitry.dev.folder import own_venv, up_to, working_folder
 from rabbitry.dev.log import Log
 from rabbitry.dev.packages import Packages
+from rabbitry.dev_shared.own_broker import OwnBroker, Report
 from rabbitry.env import description as descriptions
 from rabbitry.errors import Fault
 from rabbitry.found.environment import FoundEnvironment, others_in_dev
 from rabbitry.projects import membership
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-from rabbitry.stack.own_broker import OwnBroker, Report
 from rabbitry.stack.project_folder import SETTINGS
 
 WEB_PORT = 8000

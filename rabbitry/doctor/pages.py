@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import posixpath
 import re
+from functools import partial
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import hints
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FOLDER, Entry
 
+from rabbitry import report
 from rabbitry.installation import PRODUCT
 
 # Each command on a page has this for its `--env`. No environment can have the name, so a copy is refused.
@@ -33,3 +36,8 @@ def text(entry: Entry, *, has_environment: bool = True) -> str:
 def slug_of(name: str) -> str:
     """The slug in a page's path; a slug stays as it is."""
     return name.rpartition(f"{FOLDER}/")[2].removesuffix("README.md").strip("/")
+
+
+def leave_environment_open() -> None:
+    """Print commands with the pages' placeholder, so that a copy cannot act on the wrong stack."""
+    report.complete_commands(partial(hints.with_environment_option, option=OPTION))

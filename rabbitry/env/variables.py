@@ -9,10 +9,10 @@ from collections.abc import Mapping
 from urllib.parse import quote
 
 from rabbitry.connections import connect
+from rabbitry.dev_shared.own_broker import OwnBroker
 from rabbitry.env.description import Description
 from rabbitry.env.places import in_json, replace_places
 from rabbitry.stack.model import BACKEND, Endpoint, Stack
-from rabbitry.stack.own_broker import OwnBroker
 
 # Has the names that `env` has set in a shell.
 EXPORTED = "RABBITRY_EXPORTED"

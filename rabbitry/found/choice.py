@@ -11,14 +11,14 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 
 from rabbitry import report
 from rabbitry.controller import programs
+from rabbitry.detect.edit_hint import edit_command
+from rabbitry.dev_shared import own_broker
+from rabbitry.dev_shared.own_broker import AMQP, NAMES, REDIS, Address, OwnBroker, Report, without_password
 from rabbitry.errors import Fault, StackError
 from rabbitry.found import model, probe
 from rabbitry.found.environment import FoundEnvironment, machine_stack, others_in_dev
 from rabbitry.found.start_commands import login_command, start_command
-from rabbitry.stack import own_broker
 from rabbitry.stack.model import Stack
-from rabbitry.stack.own_broker import AMQP, NAMES, REDIS, Address, OwnBroker, Report, without_password
-from rabbitry.stack.user_files import edit_command
 
 BROKER, BACKEND = ADDRESSES["broker"], ADDRESSES["backend"]
 ROLES = {BROKER: "broker", BACKEND: "result backend"}

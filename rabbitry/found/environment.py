@@ -15,10 +15,11 @@ from pathlib import Path
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import trees
 
+from rabbitry.dev_shared import dev_lock, dev_state
+from rabbitry.dev_shared.dev_watch import DevWatch
 from rabbitry.errors import Fault, StackError
 from rabbitry.installation import OWN, for_this_installation, project_around, read_link
-from rabbitry.stack import dev_lock, dev_state, machine, project_folder
-from rabbitry.stack.dev_watch import DevWatch
+from rabbitry.stack import machine, project_folder
 from rabbitry.stack.environment import DEFAULT, Environment
 from rabbitry.stack.model import Stack
 from rabbitry.stack.project_folder import SETTINGS, Project
@@ -64,7 +65,7 @@ class FoundEnvironment(Environment):
 
     @property
     def records(self) -> Path:
-        """The folder that dev/injected/rabbitry_records.py uses."""
+        """The folder that injected/rabbitry_records.py uses."""
         return self.state / "client" / self.app() / "records"
 
     def with_option(self, text: str) -> str:

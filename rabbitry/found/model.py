@@ -10,9 +10,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.model import BACKEN
 from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import PLAIN
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import brokers
 
+from rabbitry.dev_shared.own_broker import AMQP, REDIS, Address, OwnBroker
 from rabbitry.found import probe
 from rabbitry.found.environment import FoundEnvironment
-from rabbitry.stack.own_broker import AMQP, REDIS, Address, OwnBroker
 
 HOST = model.Host("localhost", "localhost", "local", "", "", (), ())
 # Stands for a server that the project does not use, or whose address is not known yet.

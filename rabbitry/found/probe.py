@@ -10,8 +10,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import amq
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import client as redis
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.keys import WRITTEN
 
+from rabbitry.dev_shared.own_broker import AMQP, Address
 from rabbitry.stack.model import Client
-from rabbitry.stack.own_broker import AMQP, Address
 
 
 @dataclass(frozen=True)

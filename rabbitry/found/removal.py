@@ -10,9 +10,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.host import trees
 from rabbitry import report
 from rabbitry.controller import programs
 from rabbitry.detect import own_settings
+from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError
 from rabbitry.found.environment import FoundEnvironment, forget
-from rabbitry.stack import dev_lock
 
 
 def destroy(found: FoundEnvironment, *, yes: bool = False, delete_data: bool = False) -> None:

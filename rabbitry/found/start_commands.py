@@ -11,7 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.host import process
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE, SUDO
 
 from rabbitry.controller import programs
-from rabbitry.stack.own_broker import AMQP, PORTS, REDIS, Address
+from rabbitry.dev_shared.own_broker import AMQP, PORTS, REDIS, Address
 
 # By the kind of server: its units and init scripts, its formulae, and its images.
 UNITS = {AMQP: ("rabbitmq-server",), REDIS: ("redis-server", "redis", "valkey-server", "valkey")}

@@ -15,8 +15,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services import dea
 from rabbitry import report
 from rabbitry.connections import connect
 from rabbitry.connections.connection import Connection
+from rabbitry.dev_shared import dev_state, own_broker
 from rabbitry.errors import Fault, StackError
-from rabbitry.stack import absent, dev_state, own_broker, secrets
+from rabbitry.stack import absent, secrets
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 

@@ -25,9 +25,9 @@ from rabbitry.ansible import playbooks
 from rabbitry.ansible.current_model import current
 from rabbitry.connections import connect
 from rabbitry.errors import Fault, StackError
+from rabbitry.hosts import proofs
 from rabbitry.hosts.ask import host_states
 from rabbitry.report import Progress
-from rabbitry.stack import proofs
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 

@@ -16,11 +16,12 @@ from rabbitry import report
 from rabbitry.ansible import run_log
 from rabbitry.connections import connect
 from rabbitry.connections.connection import Connection
+from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.report import Progress
 from rabbitry.roster import marks
 from rabbitry.smoke.proof import prove
-from rabbitry.stack import absent, dev_lock, secrets
+from rabbitry.stack import absent, secrets
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import BACKEND, BROKER, Host, Stack
 

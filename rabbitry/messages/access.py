@@ -9,12 +9,13 @@ from dataclasses import replace
 from ansible_collections.rabbitry.stack.plugins.module_utils.default_logins import GUEST
 
 from rabbitry import report
+from rabbitry.dev_shared import own_broker
 from rabbitry.errors import StackError
 from rabbitry.messages.search import Tell
 from rabbitry.servers import app_serializer, reach
 from rabbitry.servers.clients import Clients
 from rabbitry.servers.failure_cause import explain
-from rabbitry.stack import own_broker, secrets
+from rabbitry.stack import secrets
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 

@@ -25,11 +25,12 @@ from rabbitry.ansible import playbooks
 from rabbitry.backup.definitions import management
 from rabbitry.connections import connect
 from rabbitry.containers import docker
+from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError, listed
 from rabbitry.messages.access import open_servers
 from rabbitry.projects import leftovers, membership, uses
 from rabbitry.servers.clients import Clients
-from rabbitry.stack import dev_lock, last_up, owners, project_folder
+from rabbitry.stack import last_up, owners, project_folder
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import BROKER, COMPOSE, Stack
 from rabbitry.stack.owners import Owner

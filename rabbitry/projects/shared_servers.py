@@ -12,14 +12,15 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.default_logins impo
 from rabbitry.ansible import playbooks
 from rabbitry.connections import connect
 from rabbitry.controller import programs
+from rabbitry.dev_shared import dev_lock
+from rabbitry.dev_shared.own_broker import REDIS, Address
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.projects import databases, membership, uses
+from rabbitry.projects.default_logins import VARIABLE
 from rabbitry.report import Progress
-from rabbitry.stack import dev_lock, unfinished
-from rabbitry.stack.default_logins import VARIABLE
+from rabbitry.stack import unfinished
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-from rabbitry.stack.own_broker import REDIS, Address
 
 STEP = "logins"
 # Seconds for the import of an application, as for its trial import.

@@ -21,11 +21,12 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.fact
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.databases import LAST_DATABASE
 
 from rabbitry.detect.parsing.source_files import SourceFiles
+from rabbitry.dev_shared import own_broker
+from rabbitry.dev_shared.own_broker import AMQP, REDIS, Address
 from rabbitry.errors import StackError
-from rabbitry.stack import own_broker, owners, project_folder
+from rabbitry.stack import owners, project_folder
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import BACKEND, BROKER, Stack
-from rabbitry.stack.own_broker import AMQP, REDIS, Address
 from rabbitry.stack.owners import Owner
 
 # The number of a database in a project's files: in the URL of a Redis on this machine or at a host from a

@@ -13,8 +13,8 @@ from threading import Thread
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import quote
 
-from rabbitry.dev.injected.rabbitry_records import Records
 from rabbitry.errors import StackError
+from rabbitry.injected.rabbitry_records import Records
 from rabbitry.servers import app_serializer, sentinels
 from rabbitry.servers.check_result import Alarm
 from rabbitry.servers.http import ANSWER_TIMEOUT, Refused, Response, get

@@ -17,8 +17,8 @@ from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import ask
 from rabbitry.report import Phase
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
+from rabbitry.status.health import Overview
 
 DOWN, PAGE = "celery/program_down", "celery/page_failing"
 # Seconds that a program without a port must run, beyond the time of the application's import.

@@ -1,1 +1,1 @@
-"""The data that all commands use: environments, the stack's model, passwords, health and releases."""
+"""The data that all commands use: environments, the stack's model, passwords and the user's files."""

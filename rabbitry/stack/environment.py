@@ -319,6 +319,22 @@ def known_names(root: Path = ROOT) -> list[str]:
     return sorted({*names(root), *server_names(project_around())})
 
 
+def other_environments() -> list[str]:
+    """The user's environments that a command without `--env` does not mean."""
+    link = link_around()
+    default = link.env if link else DEFAULT
+    return [name for name in known_names() if name != default and _may_have_stack(name)]
+
+
+def _may_have_stack(name: str) -> bool:
+    """Whether an environment is the user's own. A checkout has examples, and a project's stack may be in a
+    team's folder with other environments.
+    """
+    if project := project_around():
+        return name in server_names(project)
+    return IS_INSTALLED or plain(name, ROOT).stack.exists()
+
+
 def names(root: Path = ROOT) -> list[str]:
     """The environments that have an inventory, sorted."""
     paths = (path for path in (root / "inventory").glob("*") if path.suffix in SUFFIXES)

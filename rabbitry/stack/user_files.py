@@ -14,7 +14,6 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.text import decoded
 
 from rabbitry.errors import StackError
-from rabbitry.stack.variable_files import from_here
 
 VAULT = b"$ANSIBLE_VAULT"
 
@@ -60,25 +59,6 @@ def text_of(path: Path) -> str:
     with suppress(OSError, ProjectError):
         return decoded(path.read_bytes(), str(path))
     return ""
-
-
-def edit_command(folder: Path, text: str) -> str:
-    """The command that opens the project's code or `.env` at the line with `text`. Unless exactly one line
-    has it, the command lists the lines.
-    """
-    from rabbitry.detect.parsing.source_files import SourceFiles
-
-    files = SourceFiles.below(folder)
-    commands = [
-        f"$EDITOR +{number} {from_here(folder / name)}"
-        for name in files.names
-        if name.name.endswith((".py", ".env"))
-        for number, line in enumerate(files.decoded(name).split("\n"), 1)
-        if text in line
-    ]
-    grep = "grep -rnF --include='*.py' --include='*.env' --exclude-dir=site-packages"
-    search = f"{grep} -e {shlex.quote(text)} {from_here(folder)}"
-    return commands[0] if len(commands) == 1 else search
 
 
 def _content(path: Path) -> bytes:

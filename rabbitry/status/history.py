@@ -11,9 +11,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch.documents imp
 from rabbitry.hosts import ask
 from rabbitry.hosts.releases import SHORT, ReleaseHistory
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
 from rabbitry.status.charts import Mark, clock
+from rabbitry.status.health import Overview
 
 # (seconds since 1970, messages, consumers)
 Samples = Sequence[tuple[int, int, int]]

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from rabbitry.stack import default_logins, dev_lock, dev_state
+from rabbitry.dev_shared import dev_lock, dev_state
+from rabbitry.projects import default_logins
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 

@@ -18,10 +18,10 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import coun
 from rabbitry import report
 from rabbitry.connections import connect
 from rabbitry.errors import Fault
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import App
 from rabbitry.status import services
 from rabbitry.status.app_section import AppSection
+from rabbitry.status.health import Overview
 from rabbitry.status.history import History
 from rabbitry.status.markup import Html, card, joined, table, tag, with_code
 from rabbitry.status.work import AppWork

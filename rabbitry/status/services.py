@@ -20,8 +20,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin imp
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
 
 from rabbitry.hosts.releases import SHORT, ReleaseHistory
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import BACKEND, BROKER
+from rabbitry.status.health import Overview
 from rabbitry.table import Row, Table
 
 

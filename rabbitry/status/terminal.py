@@ -14,8 +14,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shor
 
 from rabbitry import report, terminal_text
 from rabbitry.errors import Fault, listed
-from rabbitry.stack.health import Overview
 from rabbitry.status import services
+from rabbitry.status.health import Overview
 from rabbitry.status.work import AppWork
 from rabbitry.table import Table
 

@@ -28,8 +28,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.summary import TaskSummary
 
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import App
+from rabbitry.status.health import Overview
 from rabbitry.table import Row, Table
 
 # The queues by which Celery controls workers, and those of the readers of its events.

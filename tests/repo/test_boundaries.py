@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ast
 import sys
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 
@@ -74,7 +74,7 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     # It builds an environment from the locks that `up` uses.
     "rabbitry/dev/packages.py": ("rabbitry", *PURE),
     # The application's Python imports them.
-    "rabbitry/dev/injected/": ("celery", "rabbitry_call"),
+    "rabbitry/injected/": ("celery", "rabbitry_call"),
     # The settings' files and the manual's tables of ports and of variables are made from the schema.
     "rabbitry/contributing/settings.py": ("rabbitry", *PURE, "yaml"),
     "rabbitry/contributing/inventory_variables.py": ("rabbitry", *PURE, "yaml"),
@@ -88,7 +88,7 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/stack/variable_files.py": ("rabbitry", *PURE, "yaml"),
     # It asks the schema for the variable that its hint names.
     "rabbitry/call/ending.py": ("rabbitry", *SHARED, f"{COLLECTION}.plugins.plugin_utils.schema.app_keys"),
-    "rabbitry/stack/pins.py": ("rabbitry", *PURE),
+    "rabbitry/doctor/pins.py": ("rabbitry", *PURE),
     # It decodes a user's file as `up` decodes those of a project.
     "rabbitry/stack/user_files.py": ("rabbitry", *PURE),
     # They judge a login and an unchanged host, and deploy code, as the playbooks do.
@@ -224,14 +224,20 @@ def test_no_files_import_each_other() -> None:
     assert not circle(graph), "\n".join([advice, *circle(graph)])
 
 
-def test_no_folders_import_each_other() -> None:
+def folder(path: Path) -> Path:
+    return path if path.parent in PARTS else path.parent
+
+
+def subject(path: Path) -> Path:
+    """A folder directly in rabbitry/ with all that is below it."""
+    return Path(*path.parts[:2]) if path.parts[0] == "rabbitry" else folder(path)
+
+
+@pytest.mark.parametrize("part", [folder, subject])
+def test_no_folders_import_each_other(part: Callable[[Path], Path]) -> None:
     graph: dict[Path, set[Path]] = {}
     for path in python_files("rabbitry/", "plugins/"):
-        graph.setdefault(folder(path), set()).update(map(folder, loads(path)))
+        graph.setdefault(part(path), set()).update(map(part, loads(path)))
     graph = {one: others - {one} for one, others in graph.items()}
     advice = "each is imported by the next: move the definition that closes the circle"
     assert not circle(graph), "\n".join([advice, *circle(graph)])
-
-
-def folder(path: Path) -> Path:
-    return path if path.parent in PARTS else path.parent

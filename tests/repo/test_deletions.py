@@ -123,7 +123,7 @@ EXCEPTIONS = {
         rabbitry/dev/file_watcher.py forget_bytecode
         rabbitry/dev/first_worker.py forget take_report
         rabbitry/dev/processes.py __init__
-        rabbitry/dev/injected/rabbitry_records.py blpop delete set
+        rabbitry/injected/rabbitry_records.py blpop delete set
         rabbitry/found/removal.py destroy
         rabbitry/hosts/code_deploy.py deploy
         rabbitry/projects/leftovers.py delete
@@ -132,8 +132,8 @@ EXCEPTIONS = {
         rabbitry/roster/around.py around
         rabbitry/roster/departed.py in_inventory
         rabbitry/stack/at_work.py marked
-        rabbitry/stack/default_logins.py write_variable
-        rabbitry/stack/dev_lock.py held
+        rabbitry/projects/default_logins.py write_variable
+        rabbitry/dev_shared/dev_lock.py held
         rabbitry/stack/last_up.py forget
         rabbitry/stack/secrets.py forget
         rabbitry/stack/unfinished.py forget

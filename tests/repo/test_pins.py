@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import PI
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
-from rabbitry.stack import pins
+from rabbitry.doctor import pins
 from rabbitry.stack.environment import ROOT, find
 from tests.repo.imports import imports
 from tests.support.repository import files, load, python_files, text

@@ -69,7 +69,7 @@ def loaded_by_dev() -> list[Path]:
     """The files that `dev` imports in the developer's own Python."""
     package = Path("plugins/module_utils/in_application")
     paths = [package / name for name in ("__init__.py", "dev_loader.py", "dev_include.py")]
-    paths += [path.relative_to(ROOT) for path in (ROOT / "rabbitry/dev/injected").rglob("*.py")]
+    paths += [path.relative_to(ROOT) for path in (ROOT / "rabbitry/injected").rglob("*.py")]
     for path in paths:
         paths += [one for one in dict.fromkeys(imported_by(path)) if one not in paths]
     assert {

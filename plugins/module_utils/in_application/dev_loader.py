@@ -150,7 +150,7 @@ def backend_url(app: Any) -> str:
 
 def report(app: Any, queues: list[str]) -> dict[str, object]:
     """Describe the application's broker, backend, queues and schedule for `dev`, which reads the result as
-    `Report` in rabbitry/stack/own_broker.py.
+    `Report` in rabbitry/dev_shared/own_broker.py.
     """
     conf = app.conf
     options = conf.broker_transport_options or {}

@@ -14,7 +14,7 @@ from rabbitry.call.application import Application, Request, WrongArguments, lear
 from rabbitry.call.arguments import Task
 from rabbitry.errors import StackError, listed
 from rabbitry.messages.access import open_clients
-from rabbitry.stack import default_logins
+from rabbitry.projects import default_logins
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 

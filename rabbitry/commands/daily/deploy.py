@@ -16,17 +16,18 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial impo
 from rabbitry import report, terminal_text
 from rabbitry.ansible import playbooks
 from rabbitry.commands.daily.rollback import KILLED
+from rabbitry.dev_shared import dev_lock
 from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import unprinted
-from rabbitry.hosts import code_deploy, failed_deploy, releases, unchanged, way_back
+from rabbitry.hosts import code_deploy, failed_deploy, proofs, releases, unchanged, way_back
 from rabbitry.hosts.releases import new_run
 from rabbitry.messages import trial
 from rabbitry.report import Progress
 from rabbitry.servers.clients import import_meanwhile
 from rabbitry.smoke import programs
 from rabbitry.smoke.proof import Result, prove
-from rabbitry.stack import changes, dev_lock, proofs
+from rabbitry.stack import changes
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 

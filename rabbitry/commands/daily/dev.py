@@ -10,9 +10,9 @@ from pathlib import Path
 
 from rabbitry import report
 from rabbitry.connections import connect
+from rabbitry.dev_shared import dev_lock, dev_state
 from rabbitry.errors import StackError
 from rabbitry.projects import membership
-from rabbitry.stack import dev_lock, dev_state
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Endpoint, Stack
 

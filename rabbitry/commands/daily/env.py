@@ -10,10 +10,10 @@ from contextlib import suppress
 
 from rabbitry import report
 from rabbitry.connections import connect
+from rabbitry.dev_shared import own_broker
 from rabbitry.env import description, formats, variables
 from rabbitry.errors import StackError, listed
 from rabbitry.projects import membership
-from rabbitry.stack import own_broker
 from rabbitry.stack.environment import Environment
 
 FORMATS = ("sh", "fish", "dotenv", "json")

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from rabbitry import report
 from rabbitry.connections import connect
+from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import restart_order, services
 from rabbitry.hosts.planned_stops import alerts_silenced
 from rabbitry.projects import scope
 from rabbitry.smoke import programs
 from rabbitry.smoke.proof import prove
-from rabbitry.stack import absent, dev_lock
+from rabbitry.stack import absent
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Host, Stack
 

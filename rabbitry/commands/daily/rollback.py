@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from rabbitry import report, terminal_text
+from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError
 from rabbitry.hosts import releases
 from rabbitry.hosts.releases import new_run, targets
 from rabbitry.hosts.way_back import WayBack, releases_after
 from rabbitry.smoke import programs
 from rabbitry.smoke.proof import prove
-from rabbitry.stack import dev_lock
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 

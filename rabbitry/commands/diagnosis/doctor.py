@@ -24,14 +24,15 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import coun
 
 from rabbitry import report
 from rabbitry.controller import own_shell
-from rabbitry.doctor import collect
+from rabbitry.doctor import collect, pins
 from rabbitry.doctor.collect import StackEvidence
 from rabbitry.doctor.quoted_errors import with_known_error
 from rabbitry.errors import Fault, StackError, listed
-from rabbitry.stack import default_logins, pins, stopped
+from rabbitry.projects import default_logins
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import BROKER
-from rabbitry.stack.status_document import verdict_entry
+from rabbitry.status import stopped
+from rabbitry.status.status_document import verdict_entry
 
 FAULT, BLIND = 1, 2
 # The fields of a finding that `--json` prints.

@@ -12,11 +12,11 @@ from pathlib import Path
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
 
 from rabbitry import report
-from rabbitry.cli import reading, wrong_turns
-from rabbitry.doctor import log_text
+from rabbitry.doctor import log_text, pages
 from rabbitry.doctor.entries import entries
 from rabbitry.doctor.symptoms import rank
 from rabbitry.errors import StackError
+from rabbitry.stack.environment import other_environments
 
 MOST_MATCHES = 3
 NO_MATCH = 2
@@ -31,8 +31,8 @@ def explain(text: str = "", file: str = "") -> int:
     with report.progress() as shown:
         found = rank(_with_progress(_parts(text, file), shown.tell), entries())
     # The text does not say which stack has printed it.
-    if wrong_turns.other_environments():
-        reading.leave_environment_open()
+    if other_environments():
+        pages.leave_environment_open()
     if not found:
         report.line(f"none of the {len(entries())} known problems prints this")
         report.line(f"\n{report.paint('hint:', 'yellow')} ./inv doctor")

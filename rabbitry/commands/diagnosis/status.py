@@ -13,15 +13,16 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.known import
 from rabbitry import report
 from rabbitry.ansible.current_model import current
 from rabbitry.commands.diagnosis import doctor
+from rabbitry.dev_shared import dev_state
 from rabbitry.doctor import collect
 from rabbitry.doctor.quoted_errors import with_known_error
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.ask import host_states
 from rabbitry.projects import scope
-from rabbitry.stack import at_work, dev_state, stopped
+from rabbitry.stack import at_work
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.health import Overview
-from rabbitry.status import notes, terminal
+from rabbitry.status import notes, stopped, terminal
+from rabbitry.status.health import Overview
 from rabbitry.status.history import History
 from rabbitry.status.page import Page
 

@@ -16,10 +16,11 @@ from rabbitry.ansible.current_model import current
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.ask import host_states
 from rabbitry.smoke.proof import prove
-from rabbitry.stack import contents, last_up
+from rabbitry.stack import last_up
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
+from rabbitry.status import contents
+from rabbitry.status.health import Overview
 
 NOTE = "rebuild.json"
 # Seconds for the workers to empty the queues.

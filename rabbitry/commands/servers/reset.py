@@ -9,9 +9,9 @@ from rabbitry.errors import StackError, listed
 from rabbitry.hosts.ask import host_states
 from rabbitry.projects import scope
 from rabbitry.smoke.proof import prove
-from rabbitry.stack import contents
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.health import Overview
+from rabbitry.status import contents
+from rabbitry.status.health import Overview
 
 
 def reset(environment: Environment, *, yes: bool = False) -> None:

@@ -18,6 +18,7 @@ from rabbitry.backup.archive import Backup, open_backup, verify_files
 from rabbitry.backup.restoring import Restoring
 from rabbitry.backup.shares import Shares
 from rabbitry.connections import connect
+from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.hosts import guard
 from rabbitry.installation import OWN, project_around
@@ -25,9 +26,10 @@ from rabbitry.projects import from_hosts, scope, uses
 from rabbitry.servers import reach
 from rabbitry.servers.clients import Clients
 from rabbitry.smoke.proof import prove
-from rabbitry.stack import contents, dev_lock, secrets
+from rabbitry.stack import secrets
 from rabbitry.stack.environment import DEFAULT, ROOT, Environment, find, of_servers
 from rabbitry.stack.model import BROKER, Stack
+from rabbitry.status import contents
 
 ON_HOST = re.compile(r"(?P<host>[^/]+):(?P<place>/.*[^/])/*")
 

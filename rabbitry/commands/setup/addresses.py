@@ -12,7 +12,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
 
 from rabbitry import report
 from rabbitry.connections import connect
-from rabbitry.stack import changes, default_logins, size
+from rabbitry.projects import default_logins
+from rabbitry.stack import changes, size
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Account, App, Endpoint, Stack
 

@@ -15,16 +15,18 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import coun
 from rabbitry import report
 from rabbitry.ansible import playbooks
 from rabbitry.dev import servers
+from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError
 from rabbitry.found.environment import FoundEnvironment
 from rabbitry.found.removal import destroy as forget_project
 from rabbitry.hosts.ask import host_states
 from rabbitry.projects import leftovers, membership, removal, scope
 from rabbitry.roster import cleaning
-from rabbitry.stack import contents, dev_lock, project_folder
+from rabbitry.stack import project_folder
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import BACKEND, BROKER, Stack
+from rabbitry.status import contents
+from rabbitry.status.health import Overview
 
 # The kinds of things that are counted by name; all others are files and directories.
 KINDS = ("service", "package", "user", "group", "process", "container", "volume", "network", "image")

@@ -6,9 +6,9 @@ from rabbitry import report
 from rabbitry.ansible import playbooks
 from rabbitry.ansible.inventory import abilities
 from rabbitry.connections import connect
+from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError, listed
 from rabbitry.projects import membership, scope
-from rabbitry.stack import dev_lock
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 

@@ -8,15 +8,15 @@ from pathlib import Path
 
 from rabbitry.detect import own_settings
 from rabbitry.dev.install_question import Question
+from rabbitry.dev_shared import dev_state, own_broker
+from rabbitry.dev_shared.own_broker import Address
 from rabbitry.errors import StackError
 from rabbitry.found import choice, model, probe
 from rabbitry.found import environment as found_environment
 from rabbitry.found.choice import NotThere, Place
 from rabbitry.found.environment import FoundEnvironment
-from rabbitry.stack import dev_state, own_broker
 from rabbitry.stack.environment import RUNS_ON, Environment
 from rabbitry.stack.model import Stack
-from rabbitry.stack.own_broker import Address
 
 
 def environment_here(on: str, *, is_agreed: bool, may_find: bool = False) -> Environment | None:

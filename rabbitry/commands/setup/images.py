@@ -15,11 +15,11 @@ import yaml
 from rabbitry import report
 from rabbitry.containers import docker
 from rabbitry.controller import programs
+from rabbitry.doctor.pins import NEWEST_BROKER, broker_of
 from rabbitry.errors import StackError
 from rabbitry.installation import PRODUCT
 from rabbitry.report import Progress
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.pins import NEWEST_BROKER, broker_of
 
 if TYPE_CHECKING:
     from docker import DockerClient

@@ -29,8 +29,8 @@ from rabbitry.installation import (
     version,
 )
 from rabbitry.projects import membership
+from rabbitry.projects.clone import DECISIONS, changed_variables, check, copy
 from rabbitry.stack import machine, project_folder, user_files
-from rabbitry.stack.clone import DECISIONS, changed_variables, check, copy
 from rabbitry.stack.environment import DEFAULT, Environment, plain
 from rabbitry.stack.project_folder import SETTINGS
 from rabbitry.stack.variable_files import with_paths

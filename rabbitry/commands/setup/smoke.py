@@ -16,9 +16,10 @@ from rabbitry.ansible.current_model import current
 from rabbitry.errors import StackError
 from rabbitry.projects import scope
 from rabbitry.servers.check_result import NOT_TRIED, Broken, CheckResult
-from rabbitry.stack import secrets, stopped
+from rabbitry.stack import secrets
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
+from rabbitry.status import stopped
 
 if TYPE_CHECKING:
     from rabbitry.servers.reach import Reach

@@ -19,17 +19,18 @@ from rabbitry.connections import connect
 from rabbitry.controller import own_shell
 from rabbitry.dev import redis_only, servers
 from rabbitry.dev.pause_services import refuse_other_hosts
+from rabbitry.dev_shared import dev_lock
 from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Event, unprinted
 from rabbitry.hosts import unchanged
+from rabbitry.projects import default_logins as logins_setting
 from rabbitry.projects import membership, shared_servers
 from rabbitry.report import Progress
 from rabbitry.servers.clients import import_meanwhile
 from rabbitry.smoke import programs
 from rabbitry.smoke.proof import prove
-from rabbitry.stack import default_logins as logins_setting
-from rabbitry.stack import dev_lock, last_up, secrets
+from rabbitry.stack import last_up, secrets
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 

@@ -17,8 +17,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch.quick_check i
 
 from rabbitry.commands.diagnosis import doctor, status
 from rabbitry.doctor.collect import StackEvidence
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
+from rabbitry.status.health import Overview
 from rabbitry.status.page import Page
 from tests.unit.looks import BEAT, JUDGE, NOW, WORKER, broker, quick, settings, with_queue
 from tests.unit.stack_document import document

@@ -18,8 +18,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import flo
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import unfinished
 
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
+from rabbitry.status.health import Overview
 from tests.support.celery_faults.library import LIB
 from tests.unit.fake_record import FakeRedis
 from tests.unit.looks import EMPTY, NOW, PORT, quick, service

@@ -17,10 +17,10 @@ from kombu.transport import memory
 
 from rabbitry.call import application, ending
 from rabbitry.call.application import Application, Request, WrongArguments
+from rabbitry.dev_shared.dev_state import DevState
 from rabbitry.errors import StackError
 from rabbitry.messages import called, results
 from rabbitry.messages.search import Search
-from rabbitry.stack.dev_state import DevState
 from rabbitry.stack.environment import Environment
 from tests.support.celery_faults.library import LIB
 from tests.unit.stack_document import stack
@@ -175,7 +175,7 @@ class TestCall:
     def test_under_dev_its_ready_workers_tell_that_a_queue_has_none(self, shop, monkeypatch, queues, said):
         sent, state = shop.send(Request(task="shop.divide", args=[5])), DevState("started", "", queues)
         monkeypatch.setattr(application.dev_lock, "holder", lambda environment, name: 4711)
-        monkeypatch.setattr("rabbitry.stack.dev_state.read", lambda environment, name: state)
+        monkeypatch.setattr("rabbitry.dev_shared.dev_state.read", lambda environment, name: state)
         monkeypatch.setattr(ending, "CONSUMERS_OF_DEV", 0)
         monkeypatch.setattr(ending, "_is_unconsumed", lambda clients, queue: True)
         wish = ending.Wish(timeout=60 if queues == ["celery"] else 0.1)

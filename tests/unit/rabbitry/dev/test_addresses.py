@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from rabbitry.dev.addresses import BACKEND, BROKER, Addresses, Choice
-from rabbitry.stack import dev_lock
+from rabbitry.dev_shared import dev_lock
+from rabbitry.dev_shared.own_broker import OwnBroker, Report
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.own_broker import OwnBroker, Report
 from tests.unit.stack_document import stack
 
 OURS = {BROKER: "amqp://shop:pw@127.0.0.1:5672/shop", BACKEND: "redis://rabbitry:pw@127.0.0.1:6379/1"}

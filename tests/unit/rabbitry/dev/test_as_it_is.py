@@ -18,9 +18,9 @@ from rabbitry.detect.parsing import source_files
 from rabbitry.dev import dotenv_files
 from rabbitry.dev.as_it_is import AsItIs, in_shell
 from rabbitry.dev.commands import Workplace
+from rabbitry.dev_shared.own_broker import OwnBroker
 from rabbitry.env.description import Service
 from rabbitry.errors import StackError
-from rabbitry.stack.own_broker import OwnBroker
 from tests.unit.described import described
 from tests.unit.rabbitry.detect.projects import laid
 from tests.unit.rabbitry.dev.test_addresses import report

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from rabbitry.dev import causes
+from rabbitry.dev_shared import dev_lock, dev_state
 from rabbitry.doctor.entries import entries
-from rabbitry.stack import dev_lock, dev_state
 from rabbitry.stack.environment import Environment
 
 VENV = Path("/home/ann/my shop/.venv")

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from rabbitry.dev.injected.rabbitry_breakpoint import PROMPT
+from rabbitry.injected.rabbitry_breakpoint import PROMPT
 from tests.unit.rabbitry.dev.test_as_it_is import TASKS, project
 
 

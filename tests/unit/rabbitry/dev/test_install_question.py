@@ -8,12 +8,12 @@ import pytest
 
 from rabbitry.dev import install_question, redis_only
 from rabbitry.dev.install_question import Question
+from rabbitry.dev_shared.own_broker import Address
 from rabbitry.errors import StackError
 from rabbitry.found import probe
 from rabbitry.found.choice import BACKEND, BROKER, Place
 from rabbitry.stack import machine
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.own_broker import Address
 from rabbitry.stack.project_folder import Project
 from tests.unit.rabbitry.found.conftest import servers
 

@@ -12,8 +12,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence imp
 
 from rabbitry.commands.daily.dev import dev
 from rabbitry.commands.setup.up import up
+from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError
-from rabbitry.stack import dev_lock
 from rabbitry.stack.environment import Environment
 from tests.unit import stack_document
 from tests.unit.looks import BEAT, JUDGE, WORKER, broker, quick

@@ -6,7 +6,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import dev_loader
 from celery import Celery
 
-from rabbitry.stack.own_broker import Address
+from rabbitry.dev_shared.own_broker import Address
 
 
 def reported(**settings):

@@ -13,7 +13,7 @@ from rabbitry.commands.diagnosis import doctor, status
 from rabbitry.doctor.collect import StackEvidence
 from rabbitry.doctor.entries import entries
 from rabbitry.doctor.quoted_errors import with_known_error
-from rabbitry.stack.health import Overview
+from rabbitry.status.health import Overview
 from tests.unit.looks import JUDGE, quick
 
 FULL = "ERR max number of clients reached"

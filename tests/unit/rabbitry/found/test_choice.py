@@ -10,9 +10,10 @@ from dataclasses import replace
 import pytest
 
 from rabbitry.detect.own_settings import OF_DEV
+from rabbitry.dev_shared import dev_lock
 from rabbitry.found import choice, environment
 from rabbitry.found.choice import BACKEND, BROKER, NotThere, NotUsed
-from rabbitry.stack import dev_lock, machine, secrets
+from rabbitry.stack import machine, secrets
 from rabbitry.stack.model import Stack
 from tests.unit.rabbitry.dev.test_addresses import report
 from tests.unit.stack_document import document

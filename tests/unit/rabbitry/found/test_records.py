@@ -16,8 +16,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.redis import schedu
 
 from rabbitry.call import application
 from rabbitry.detect.own_settings import OF_DEV
-from rabbitry.dev.injected.rabbitry_records import Records
 from rabbitry.found import choice, environment
+from rabbitry.injected.rabbitry_records import Records
 from rabbitry.messages import redis_session
 from rabbitry.stack.model import Stack
 from tests.support.celery_faults.library import LIB

@@ -5,14 +5,14 @@ from __future__ import annotations
 import pytest
 
 from rabbitry.commands.diagnosis import doctor, status
+from rabbitry.dev_shared import dev_lock
+from rabbitry.dev_shared.dev_state import DevState
 from rabbitry.doctor import collect
 from rabbitry.errors import StackError
 from rabbitry.found import choice, environment, model
-from rabbitry.stack import dev_lock
-from rabbitry.stack.dev_state import DevState
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
 from rabbitry.status import terminal
+from rabbitry.status.health import Overview
 from tests.unit.rabbitry.dev.test_addresses import report
 
 REASON = "its worker ended with status 1: ModuleNotFoundError"

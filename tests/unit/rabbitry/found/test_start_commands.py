@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from rabbitry.controller import programs
+from rabbitry.dev_shared.own_broker import Address
 from rabbitry.found.start_commands import HERE, start_command
-from rabbitry.stack.own_broker import Address
 
 UNIT = "usr/lib/systemd/system/{}.service"
 COMPOSE = """\

@@ -13,10 +13,10 @@ from rabbitry import report
 from rabbitry.ansible import playbooks
 from rabbitry.commands.servers.reset import reset
 from rabbitry.commands.setup.destroy import destroy
+from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError
 from rabbitry.hosts import services
 from rabbitry.projects import leftovers, scope
-from rabbitry.stack import dev_lock
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 from rabbitry.stack.project_folder import Project

@@ -7,9 +7,9 @@ import json
 import pytest
 
 from rabbitry import report
+from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError
 from rabbitry.projects import shared_servers, uses
-from rabbitry.stack import dev_lock
 from rabbitry.stack.environment import Environment
 from tests.unit import stack_document
 from tests.unit.rabbitry.commands.setup.test_init import here

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from rabbitry.stack.health import Overview
+from rabbitry.status.health import Overview
 from tests.unit.looks import NOW, quick
 from tests.unit.stack_document import stack
 from tests.unit.work import RELEASE

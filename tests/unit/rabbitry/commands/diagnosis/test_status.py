@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
 
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
+from rabbitry.status.health import Overview
 from rabbitry.status.services import size, tables
 from rabbitry.status.work import AppWork
 from tests.unit.stack_document import application, document, stack

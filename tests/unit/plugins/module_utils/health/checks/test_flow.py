@@ -8,9 +8,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import TEMPORARY
 
 from rabbitry.commands.diagnosis import status
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
 from rabbitry.status import terminal
+from rabbitry.status.health import Overview
 from tests.unit.looks import NOW, PORT, WORKER, broker, quick, with_queue
 from tests.unit.stack_document import document
 from tests.unit.work import entry, work

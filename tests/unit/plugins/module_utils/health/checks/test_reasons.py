@@ -12,9 +12,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch.findings impo
 
 from rabbitry.commands.diagnosis import doctor, status
 from rabbitry.doctor.collect import StackEvidence
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import Stack
 from rabbitry.status import terminal
+from rabbitry.status.health import Overview
 from tests.unit import broker_evidence
 from tests.unit.looks import BEAT, JUDGE, NOW, WORKER, broker, look, quick, service, with_queue
 from tests.unit.stack_document import document, stack

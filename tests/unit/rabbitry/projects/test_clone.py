@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from rabbitry.stack import clone
+from rabbitry.projects import clone
 
 
 @pytest.mark.root("only root gives files another group")

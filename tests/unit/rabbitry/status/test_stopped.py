@@ -8,8 +8,8 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 
-from rabbitry.stack import stopped
 from rabbitry.stack.model import COMPOSE, Stack
+from rabbitry.status import stopped
 from tests.unit.looks import JUDGE, WORKER, quick
 from tests.unit.stack_document import document
 

@@ -11,8 +11,8 @@ from typing import Literal
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
 
+from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import Fault
-from rabbitry.stack import dev_lock
 from rabbitry.stack.environment import Environment
 
 Phase = Literal["preparing", "started", "outdated", "failed"]

@@ -10,7 +10,7 @@ import yaml
 
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import StackError
-from rabbitry.stack import default_logins
+from rabbitry.projects import default_logins
 from rabbitry.stack.environment import Environment
 from tests.unit.stack_document import stack
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import time
 
 from rabbitry import report
+from rabbitry.dev_shared import dev_state
+from rabbitry.dev_shared.dev_state import DevState
 from rabbitry.errors import StackError
-from rabbitry.stack import dev_state
-from rabbitry.stack.dev_state import DevState
 from rabbitry.stack.environment import Environment
 
 PAUSE = 0.02

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
+from rabbitry.dev_shared import dev_lock, dev_state
+from rabbitry.dev_shared.dev_state import DevState
+from rabbitry.dev_shared.dev_watch import DevWatch
 from rabbitry.errors import StackError
-from rabbitry.stack import dev_lock, dev_state
-from rabbitry.stack.dev_state import DevState
-from rabbitry.stack.dev_watch import DevWatch
 from rabbitry.stack.environment import Environment
 
 

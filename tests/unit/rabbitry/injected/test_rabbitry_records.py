@@ -5,7 +5,7 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from rabbitry.dev.injected.rabbitry_records import Records
+from rabbitry.injected.rabbitry_records import Records
 
 
 def test_one_of_many_workers_gets_the_ticket_and_its_answer_is_read_once(tmp_path: Path) -> None:

@@ -34,7 +34,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.work import 
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import HistoryAnswer
 
 from rabbitry.stack.model import BACKEND, BROKER, EPMD, App, Host, Stack, Worker
-from rabbitry.stack.status_document import StatusDocument, TaskEntry, verdict_entry
+from rabbitry.status.status_document import StatusDocument, TaskEntry, verdict_entry
 
 
 @dataclass(frozen=True)

@@ -7,8 +7,8 @@ from collections.abc import Collection, Sequence
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.server_sections import has_queues
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 
-from rabbitry.stack.health import Overview
 from rabbitry.stack.model import COMPOSE, Stack
+from rabbitry.status.health import Overview
 
 
 def whose(env: str, hosts: Sequence[str], runs_on: str) -> str:
