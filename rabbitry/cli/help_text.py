@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import difflib
-import re
 import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
@@ -12,10 +11,9 @@ from invoke.parser.argument import Argument
 from rabbitry.cli.completion import NAME
 from rabbitry.errors import StackError, listed
 from rabbitry.installation import PRODUCT
+from rabbitry.moved_pages import MOVED_PAGES
 
 WIDTH = 80
-# The whole text of a page that has moved. Its file stays, because the hints of released versions name it.
-MOVED = re.compile(r"This page is now \[.*\]\((?P<successor>.+)\)\.")
 # {the package of some commands: their purpose}, in the order of the help.
 PURPOSES = {
     "daily": "Work on your application",
@@ -57,10 +55,9 @@ def page(name: str) -> str:
         for path in sorted(folder.rglob("*.md"))
     }
     name = name.removeprefix("docs/")
-    if text := texts.get(name) or texts.get(f"reference/{name}"):
-        moved = MOVED.fullmatch(text)
-        return texts[moved["successor"]] if moved else text
-    pages = [path for path, text in texts.items() if not MOVED.fullmatch(text)]
+    if text := texts.get(MOVED_PAGES.get(name, name)) or texts.get(f"reference/{name}"):
+        return text
+    pages = list(texts)
     (nearest,) = difflib.get_close_matches(name, pages, 1, cutoff=0)
     raise StackError(f"the manual has no page `{name}`; known: {listed(pages)}", f"./inv help {nearest}")
 

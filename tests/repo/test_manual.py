@@ -8,28 +8,40 @@ from pathlib import Path
 import pytest
 
 from rabbitry.cli import help_text
+from rabbitry.contributing.repository import git
 from rabbitry.errors import StackError
-from tests.support.repository import ROOT, files, text
+from rabbitry.moved_pages import MOVED_PAGES
+from tests.support.repository import ROOT, files, for_each, needs_history, text
 
 MOST_WORDS_OF_MANUAL = 57_150
 MOST_WORDS_OF_README = 1_000
-# Pages that the source of a released version names.
-RELEASED = """
-    alerts application backup broker-objects celery-patches commands containers daily-work database
-    how-it-works install maintenance managed-servers ports problems programs redis-as-broker releases services
-    stored-data supported-releases task-outcomes tls upgrading variables verbs watching
-"""
+RELEASES = [path.parent.name for path in files() if path.match("tests/released/*/interface.json")]
 # Files that name pages of other projects' manuals.
 FOREIGN = {"plugins/plugin_utils/source/patterns.py", "plugins/plugin_utils/supported.py"}
-ALL = [path for path in files() if path.parts[0] == "docs" and path.suffix == ".md"]
-PAGES = [path for path in ALL if not help_text.MOVED.match(text(path))]
+PAGES = [path for path in files() if path.parts[0] == "docs" and path.suffix == ".md"]
 GUIDES = [path for path in PAGES if len(path.parts) == 2 and path.stem not in ("figures", "stored-data")]
 
 
-@pytest.mark.parametrize("name", RELEASED.split())
-def test_a_page_of_a_released_hint_leads_to_a_page(name: str) -> None:
-    assert (ROOT / "docs" / f"{name}.md").is_file()
-    assert help_text.page(f"{name}.md").startswith("# ")
+@pytest.mark.parametrize("release", RELEASES)
+def test_each_page_of_a_release_still_opens(release: str) -> None:
+    """A release's hints name only pages that it has. The first one has none."""
+    needs_history(release)
+    paths = git(ROOT, "ls-tree", "-r", "--name-only", release, "docs").split()
+    had = {path.removeprefix("docs/") for path in paths if path.endswith(".md")}
+    kept = {str(page.relative_to("docs")) for page in PAGES} | set(MOVED_PAGES)
+    assert sorted(had - kept) == [], "give each a line in rabbitry/moved_pages.py"
+
+
+@for_each(MOVED_PAGES)
+def test_a_moved_page_has_no_file_and_opens_its_successor(name: str) -> None:
+    assert Path("docs", name) not in PAGES
+    successor = text(f"docs/{MOVED_PAGES[name]}").rstrip()
+    assert help_text.page(name) == help_text.page(f"docs/{name}") == successor
+
+
+def test_each_page_begins_with_a_title() -> None:
+    """A file that only leads to another page has none."""
+    assert [str(page) for page in PAGES if not re.match(r"(<!--.*-->\s*)?# ", text(page))] == []
 
 
 def test_help_finds_a_page_of_the_reference_by_its_name_and_prefers_a_guide() -> None:
@@ -83,7 +95,7 @@ def test_the_commands_page_lists_each_check_of_smoke() -> None:
 
 
 def test_the_manual_is_short() -> None:
-    for_users = [Path("README.md"), *(page for page in ALL if page.parts[1] != "contributing")]
+    for_users = [Path("README.md"), *(page for page in PAGES if page.parts[1] != "contributing")]
     words = sum(len(text(page).split()) for page in for_users)
     assert words < MOST_WORDS_OF_MANUAL, "cut topics, not words; internals belong in docs/contributing/"
 

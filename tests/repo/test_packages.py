@@ -231,6 +231,11 @@ def test_hints_name_the_command_and_the_folder_is_found_from_below(site: Path, t
     assert elsewhere.stderr.endswith("hint: rabbitry init\n")
 
 
+def test_help_opens_a_page_by_its_earlier_name(site: Path, tmp_path: Path) -> None:
+    shown = rabbitry("help", "docs/watching.md", site=site, folder=tmp_path).stdout
+    assert shown.strip() == (ROOT / "docs/alerts.md").read_text().strip()
+
+
 def test_a_folder_refuses_another_version(site: Path, team: Path) -> None:
     version = load("galaxy.yml")["version"]
     assert rabbitry("--version", site=site, folder=team).stdout == f"rabbitry {version}\n"
