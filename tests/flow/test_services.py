@@ -12,7 +12,7 @@ import pytest
 from tests.support.hosts import Host
 from tests.support.repository import ROOT
 from tests.support.wait import wait_until
-from tests.unit.nasty import CONTROL, ONE_LINE
+from tests.unit.shared.odd_words import CONTROL, ONE_LINE
 
 pytestmark = [pytest.mark.hosts, pytest.mark.ci]
 SIGN = "/run/rabbitry/probe/ready"

@@ -7,7 +7,7 @@ from typing import Any
 
 from rabbitry.commands.setup import images
 from tests.support.repository import files, load, text
-from tests.unit.plans import planned
+from tests.unit.shared.stack.plans import planned
 
 COMPOSE, PROGRAM, EXAMPLE = "compose/compose.yaml", "compose/program.yaml", "compose/.env.example"
 VARIABLE = re.compile(r"\$\{(\w+)")

@@ -14,7 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import
 
 from rabbitry.contributing.settings import COPIED, ROLE_HEAD
 from tests.support.repository import files, load, options, python_files, roles, text
-from tests.unit.plans import planned
+from tests.unit.shared.stack.plans import planned
 
 TABLE = "plugins/plugin_utils/plan/table.yml"
 MODEL = "inventory/group_vars/all/stack.yml"

@@ -24,7 +24,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.loader_variab
 
 from tests.support.celery_faults.library import LIB
 from tests.support.repository import ROOT
-from tests.unit.plans import ALONE, CLUSTER, planned
+from tests.unit.shared.stack.plans import ALONE, CLUSTER, planned
 
 pytestmark = pytest.mark.long
 

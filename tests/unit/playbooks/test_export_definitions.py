@@ -7,8 +7,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import pytest
 
 from tests.support.repository import ROOT
-from tests.unit.plans import CLUSTER, SERVERS, planned
-from tests.unit.stand_in_modules import play
+from tests.unit.shared.playbooks.stand_in_modules import play
+from tests.unit.shared.stack.plans import CLUSTER, SERVERS, planned
 
 pytestmark = pytest.mark.ci
 

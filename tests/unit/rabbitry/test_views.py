@@ -20,10 +20,10 @@ from rabbitry.doctor.collect import StackEvidence
 from rabbitry.stack.model import Stack
 from rabbitry.status.health import Overview
 from rabbitry.status.page import Page
-from tests.unit.looks import BEAT, JUDGE, NOW, WORKER, broker, quick, settings, with_queue
-from tests.unit.stack_document import document
-from tests.unit.typed_evidence import host_evidence
-from tests.unit.work import BROKEN, TASK, USUAL, entry, failed, work
+from tests.unit.shared.evidence.quick import BEAT, JUDGE, NOW, WORKER, broker, quick, settings, with_queue
+from tests.unit.shared.evidence.task_record import BROKEN, TASK, USUAL, entry, failed, work
+from tests.unit.shared.evidence.typed import host_evidence
+from tests.unit.shared.stack.stack_document import document
 
 # The last one is of no release: it is judged because the plan has it.
 MORE = ("redis-sentinel", "rabbitry-epmd", "stack-program-web", "stack-backup", "stack-watch", "stack-mailer")

@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_settin
 
 from rabbitry.smoke.own_tasks import OwnTasks
 from tests.flow.outcomes.deployments import SETTINGS, TABLE, TRAFFIC
-from tests.unit.replay.simulated import HANGS, Run, Site
+from tests.unit.shared.simulations.workers import HANGS, Run, Site
 
 SECONDS = {"shop.check": 0.01, "shop.short": 0.5, "shop.long": 30}
 LIMIT = SETTINGS["stack_longest_task"]

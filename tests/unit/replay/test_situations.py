@@ -10,7 +10,7 @@ import pytest
 
 from tests.flow.watch.ledger import situations
 from tests.flow.watch.ledger.situations import SITUATIONS
-from tests.unit.replay.simulated import HANGS, Run, Site
+from tests.unit.shared.simulations.workers import HANGS, Run, Site
 
 # The thresholds of the long test.
 WAIT, LONGEST_TASK = 10, 16

@@ -11,7 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import rev
 
 from rabbitry.commands.diagnosis import failed_tasks, tasks
 from rabbitry.errors import StackError
-from tests.unit.replay.simulated import HANGS, Run, Site
+from tests.unit.shared.simulations.workers import HANGS, Run, Site
 
 FAILS, ERROR = Run(state="FAILURE", exception="OSError"), "ConnectionError"
 TOTAL = "rabbitry:outcomes:total"

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
 from rabbitry.backup.keys import Key
-from tests.unit.noted_role import noted, packed
+from tests.unit.shared.playbooks.role_arguments import noted, packed
 
 
 @pytest.mark.ci

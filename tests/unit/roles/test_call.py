@@ -23,7 +23,7 @@ from rabbitry.messages import called, results
 from rabbitry.messages.search import Search
 from rabbitry.stack.environment import Environment
 from tests.support.celery_faults.library import LIB
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 
 class Redis:

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.repository import ROOT
-from tests.unit.stand_in_modules import play
+from tests.unit.shared.playbooks.stand_in_modules import play
 
 pytestmark = pytest.mark.ci
 

@@ -22,7 +22,7 @@ from celery.worker.state import active_requests
 
 from rabbitry.messages import failed
 from tests.support.celery_faults.library import LIB
-from tests.unit.fake_record import FakeRedis
+from tests.unit.shared.servers.fake_record import FakeRedis
 
 
 @pytest.fixture

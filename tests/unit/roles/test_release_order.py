@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from rabbitry.stack.environment import ROOT
-from tests.unit import stand_in_modules
+from tests.unit.shared.playbooks import stand_in_modules
 
 pytestmark = pytest.mark.ci
 

@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import environment_file
 
 from rabbitry.stack.environment import ROOT
-from tests.unit.nasty import CONTROL, ONE_LINE
+from tests.unit.shared.odd_words import CONTROL, ONE_LINE
 
 LAUNCH = ROOT / "roles/service/files/launch"
 PRINT = "import json, os, sys; print(json.dumps([sys.argv[1:], dict(os.environ)]))"

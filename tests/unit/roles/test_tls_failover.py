@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_settings import celery_settings
 
 from tests.support.celery_faults.library import LIB
-from tests.unit.tls_server import OTHER_ADDRESS, OTHER_NAME, serving
+from tests.unit.shared.servers.tls_server import OTHER_ADDRESS, OTHER_NAME, serving
 
 CA = authority.new_ca()
 FIRST, SECOND = OTHER_ADDRESS, OTHER_NAME

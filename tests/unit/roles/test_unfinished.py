@@ -23,8 +23,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import (
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.keys import OUTCOMES
 from celery.exceptions import Reject, Retry
 
-from tests.unit import fake_record
 from tests.unit.roles.test_outcomes import days, request, worker  # noqa: F401
+from tests.unit.shared.servers import fake_record
 
 RUNNING = OUTCOMES + "running"
 

@@ -11,8 +11,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import settings
 
-from tests.unit.noted_role import noted, packed
-from tests.unit.stack_document import SECRETS, document
+from tests.unit.shared.playbooks.role_arguments import noted, packed
+from tests.unit.shared.stack.stack_document import SECRETS, document
 
 SECRET = "https://example.org/secret?a=b&c=%20"
 GIVEN = {"watch_host": "localhost", "watch_secrets": SECRETS, "watch_notify": [SECRET], "watch_restart": True}

@@ -8,7 +8,7 @@ from itertools import product
 
 import pytest
 
-from tests.unit.verdict.deployment import Cell, Code, Site, any_outage
+from tests.unit.shared.simulations.deployment import Cell, Code, Site, any_outage
 
 # (tasks a second, whether with a backlog), and (the usual share of failures, whether these are slow)
 TRAFFIC = (0.1, False), (3, False), (50, False), (500, False), (500, True)

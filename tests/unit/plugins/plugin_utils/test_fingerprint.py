@@ -10,8 +10,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.apps impo
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import deploy, questions
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.facts import host_facts
 
-from tests.unit.healthy import EVERYWHERE, HEALTHY, SEEN, app_with, system_with
-from tests.unit.plans import planned
+from tests.unit.shared.stack.healthy_model import EVERYWHERE, HEALTHY, SEEN, app_with, system_with
+from tests.unit.shared.stack.plans import planned
 
 
 def test_what_a_host_is_judged_against_comes_from_the_model() -> None:

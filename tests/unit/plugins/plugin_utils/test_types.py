@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema import app_t
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import APP
 
 from tests.support.repository import python_files, text
-from tests.unit.healthy import HEALTHY
+from tests.unit.shared.stack.healthy_model import HEALTHY
 
 MANAGED = host_facts.ARGUMENTS["managed"]["options"]
 

@@ -13,7 +13,7 @@ from rabbitry.containers import docker
 from rabbitry.controller import programs
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment, find
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 STATE: dict[str, Any] = {
     "Running": True, "Restarting": False, "Paused": False, "OOMKilled": False, "Status": "running",

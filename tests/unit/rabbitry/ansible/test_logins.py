@@ -16,9 +16,9 @@ from rabbitry.ansible import inventory_digest, logins, playbooks, process, run_l
 from rabbitry.errors import StackError
 from rabbitry.events import Play
 from rabbitry.stack.environment import ROOT, Environment
-from tests.unit.looked_up import WAYS, Project, encrypted, inline_vault, write
 from tests.unit.rabbitry.test_events import PLAYBOOK, environment  # noqa: F401
-from tests.unit.stack_document import document
+from tests.unit.shared.playbooks.variable_sources import WAYS, Project, encrypted, inline_vault, write
+from tests.unit.shared.stack.stack_document import document
 
 pytestmark = pytest.mark.ci
 

@@ -16,7 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.backup_key import b
 from rabbitry.backup.archive import open_backup, verify_files
 from rabbitry.backup.keys import Key, key
 from rabbitry.errors import StackError
-from tests.unit.backups import written
+from tests.unit.shared.stack.backups import written
 
 ONE, LINES = "one.json", "lines"
 CONTENT = {"password": "open sesame"}

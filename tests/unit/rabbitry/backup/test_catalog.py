@@ -22,8 +22,8 @@ from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Host, Stack
 from tests.support.repository import text
-from tests.unit.backups import written
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.backups import written
+from tests.unit.shared.stack.stack_document import document
 
 
 def host(name: str, prefix: object = "") -> Host:

@@ -14,7 +14,7 @@ from rabbitry.backup import definitions
 from rabbitry.errors import StackError
 from rabbitry.servers.clients import Clients
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 
 def binding(source: str, queue: str) -> dict[str, Any]:

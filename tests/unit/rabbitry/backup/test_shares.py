@@ -12,7 +12,7 @@ from rabbitry.backup.archive import open_backup
 from rabbitry.backup.redis_keys import Saved
 from rabbitry.backup.shares import Shares, recorded_owners
 from rabbitry.stack.owners import Owner
-from tests.unit.backups import written
+from tests.unit.shared.stack.backups import written
 
 
 def owners(**databases: int) -> list[Owner]:

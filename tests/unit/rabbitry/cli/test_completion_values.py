@@ -10,7 +10,7 @@ from rabbitry.call import names
 from rabbitry.cli import completion, completion_values
 from rabbitry.cli.command import WORDS
 from rabbitry.stack import environment
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 
 @pytest.fixture

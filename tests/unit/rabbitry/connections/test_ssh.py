@@ -26,7 +26,7 @@ from rabbitry.controller import programs
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 SECRET = "it's $open {{ sesame }}"
 # Stands in for ssh and sshd. A host's name says how it behaves.

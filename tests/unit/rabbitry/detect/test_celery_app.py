@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from rabbitry.detect import celery_app
-from tests.unit.rabbitry.detect.projects import DJANGO, FLASK, SETTINGS_BY_PLACE, laid, moved
+from tests.unit.shared.projects.layouts import DJANGO, FLASK, SETTINGS_BY_PLACE, laid, moved
 
 MADE = 'from celery import Celery\napp = Celery("shop")\n'
 

@@ -7,7 +7,7 @@ import os
 import pytest
 import yaml
 
-from tests.unit.rabbitry.detect.inventories import (
+from tests.unit.shared.projects.inventories import (
     IMAGE,
     JOBS,
     SITE,
@@ -17,7 +17,7 @@ from tests.unit.rabbitry.detect.inventories import (
     text_of,
     written,
 )
-from tests.unit.rabbitry.detect.projects import DJANGO, SETTINGS_BY_PLACE, moved
+from tests.unit.shared.projects.layouts import DJANGO, SETTINGS_BY_PLACE, moved
 
 DEPLOYMENTS = {
     "Procfile": {"Procfile": f"# all\nworker: {WORKER}\n"},

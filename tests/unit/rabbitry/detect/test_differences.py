@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import open_variables
 
-from tests.unit.rabbitry.detect.inventories import IMAGE, JOBS, said, text_of, written
+from tests.unit.shared.projects.inventories import IMAGE, JOBS, said, text_of, written
 
 WORKER = "celery -A jobs.all worker"
 COMPOSE = f"services:\n  w:\n    build: .\n    env_file: [.env]\n    command: {WORKER}"

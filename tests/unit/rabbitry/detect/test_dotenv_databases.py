@@ -6,7 +6,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive import Entry
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.database import of_developer
 
-from tests.unit.rabbitry.detect.inventories import JOBS, said, written
+from tests.unit.shared.projects.inventories import JOBS, said, written
 
 URL = "postgresql://ann:hush@localhost/dev"
 LOADS = {**JOBS, "jobs/base.py": f"load_dotenv()\n{JOBS['jobs/base.py']}"}

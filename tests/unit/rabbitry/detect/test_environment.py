@@ -8,7 +8,7 @@ import pytest
 
 from rabbitry.detect import environment, stack_values
 from rabbitry.detect.environment import Variable
-from tests.unit.rabbitry.detect.projects import laid
+from tests.unit.shared.projects.layouts import laid
 
 ENV = "import os, environ\nenv = environ.Env(SIZE=(int, 1), NAME=str)\n"
 DECOUPLE = "from decouple import config\n"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.unit.rabbitry.detect.inventories import IMAGE, JOBS, SITE, said, text_of, with_settings, written
+from tests.unit.shared.projects.inventories import IMAGE, JOBS, SITE, said, text_of, with_settings, written
 
 PART = """import environ
 env = environ.Env()

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from rabbitry.detect.project import read_project
-from tests.unit.rabbitry.detect.inventories import IMAGE, JOBS, SITE, said, text_of, with_settings, written
-from tests.unit.rabbitry.detect.projects import laid
+from tests.unit.shared.projects.inventories import IMAGE, JOBS, SITE, said, text_of, with_settings, written
+from tests.unit.shared.projects.layouts import laid
 
 WORKER = "celery -A jobs.all worker"
 COMPOSE = f"services:\n  worker:\n    command: {WORKER}"

@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import proje
 
 from rabbitry.detect import packages
 from rabbitry.detect.parsing.source_files import TOP
-from tests.unit.rabbitry.detect.projects import laid
+from tests.unit.shared.projects.layouts import laid
 
 LOCK = """
 [[package]]

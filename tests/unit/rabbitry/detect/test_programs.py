@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.unit.rabbitry.detect.inventories import JOBS, SITE, said, text_of, written
+from tests.unit.shared.projects.inventories import JOBS, SITE, said, text_of, written
 
 WORKER, WATCH = "celery -A mill worker", "python manage.py watch_inbox"
 PROGRAM = {"name": "inbox", "command": "python -m django watch_inbox"}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.unit.rabbitry.detect.inventories import IMAGE, JOBS, SITE, said, text_of, written
+from tests.unit.shared.projects.inventories import IMAGE, JOBS, SITE, said, text_of, written
 
 SCRIPTS = dict.fromkeys(("migrate.py", "fetch_latest_rates.py", "start_over.py", "jobs/migrate.py"), "")
 PROJECT = {**JOBS, **SCRIPTS, "release.sh": "python migrate.py > log\n"}

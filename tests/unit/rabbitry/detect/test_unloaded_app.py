@@ -3,7 +3,7 @@
 import pytest
 
 from rabbitry.detect.dev_commands import Development
-from tests.unit.rabbitry.detect.projects import laid
+from tests.unit.shared.projects.layouts import laid
 
 SITE = {
     "manage.py": "import django\n",

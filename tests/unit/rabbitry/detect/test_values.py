@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 import yaml
 
-from tests.unit.rabbitry.detect.inventories import (
+from tests.unit.shared.projects.inventories import (
     DATABASE,
     IMAGE,
     evaluated,

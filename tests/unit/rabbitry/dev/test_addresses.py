@@ -11,7 +11,7 @@ from rabbitry.dev.addresses import BACKEND, BROKER, Addresses, Choice
 from rabbitry.dev_shared import dev_lock
 from rabbitry.dev_shared.own_broker import OwnBroker, Report
 from rabbitry.stack.environment import Environment
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 OURS = {BROKER: "amqp://shop:pw@127.0.0.1:5672/shop", BACKEND: "redis://rabbitry:pw@127.0.0.1:6379/1"}
 

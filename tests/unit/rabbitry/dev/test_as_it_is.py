@@ -21,10 +21,10 @@ from rabbitry.dev.commands import Workplace
 from rabbitry.dev_shared.own_broker import OwnBroker
 from rabbitry.env.description import Service
 from rabbitry.errors import StackError
-from tests.unit.described import described
-from tests.unit.rabbitry.detect.projects import laid
 from tests.unit.rabbitry.dev.test_addresses import report
-from tests.unit.stack_document import stack
+from tests.unit.shared.projects.layouts import laid
+from tests.unit.shared.stack.app_description import described
+from tests.unit.shared.stack.stack_document import stack
 
 TASKS = {"tasks.py": 'from celery import Celery\n\napp = Celery("tasks")\n'}
 DJANGO = {**TASKS, "manage.py": "import django\n"}

@@ -15,8 +15,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_worker
 from rabbitry.dev.commands import Command, Workplace
 from rabbitry.env.description import Service
 from tests.support.repository import ROOT
-from tests.unit.described import HOME, described
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.app_description import HOME, described
+from tests.unit.shared.stack.stack_document import stack
 
 WORKER = {"name": "default", "queues": ["celery", "mails"], "pool": "gevent", "also": ["news"]}
 DEFINED = [

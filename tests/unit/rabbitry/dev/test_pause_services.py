@@ -15,8 +15,8 @@ from rabbitry.commands.setup.up import up
 from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
-from tests.unit import stack_document
-from tests.unit.looks import BEAT, JUDGE, WORKER, broker, quick
+from tests.unit.shared.evidence.quick import BEAT, JUDGE, WORKER, broker, quick
+from tests.unit.shared.stack import stack_document
 
 
 @pytest.fixture

@@ -15,8 +15,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_che
 
 from rabbitry.doctor.application_warnings import of_project, warnings
 from rabbitry.stack.model import Stack
-from tests.unit import stack_document
-from tests.unit.typed_evidence import app_evidence
+from tests.unit.shared.evidence.typed import app_evidence
+from tests.unit.shared.stack import stack_document
 
 pytestmark = pytest.mark.ci
 

@@ -14,7 +14,7 @@ from rabbitry.connections import connect
 from rabbitry.controller import programs
 from rabbitry.doctor.beats import beats, is_at_work, running
 from rabbitry.stack.environment import Environment
-from tests.unit import stack_document
+from tests.unit.shared.stack import stack_document
 
 OURS = "/opt/rabbitry/venv/bin/python /opt/rabbitry/venv/bin/celery -A sample beat -S rabbitry_beat:scheduler"
 

@@ -14,7 +14,7 @@ from rabbitry.doctor.collect import StackEvidence
 from rabbitry.doctor.entries import entries
 from rabbitry.doctor.quoted_errors import with_known_error
 from rabbitry.status.health import Overview
-from tests.unit.looks import JUDGE, quick
+from tests.unit.shared.evidence.quick import JUDGE, quick
 
 FULL = "ERR max number of clients reached"
 NOT_JSON = "EncodeError: Object of type Receipt is not JSON serializable"

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from rabbitry.env import variables
-from tests.unit.described import DATA, HOME, described, loader
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.app_description import DATA, HOME, described, loader
+from tests.unit.shared.stack.stack_document import stack
 
 HERE = Path("/home/ann/our infra/.state/local/client/app")
 CA = "/etc/rabbitry/certificates/celery-ca.crt"

@@ -16,7 +16,7 @@ from rabbitry.found.choice import BACKEND, BROKER, NotThere, NotUsed
 from rabbitry.stack import machine, secrets
 from rabbitry.stack.model import Stack
 from tests.unit.rabbitry.dev.test_addresses import report
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 
 def test_any_port_login_and_virtual_host_become_managed_servers(found, servers, capsys) -> None:

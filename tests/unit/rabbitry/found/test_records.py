@@ -21,8 +21,8 @@ from rabbitry.injected.rabbitry_records import Records
 from rabbitry.messages import redis_session
 from rabbitry.stack.model import Stack
 from tests.support.celery_faults.library import LIB
-from tests.unit.fake_record import FakeRedis
 from tests.unit.rabbitry.dev.test_addresses import report
+from tests.unit.shared.servers.fake_record import FakeRedis
 
 
 def written_by(found, monkeypatch) -> set[str]:

@@ -24,8 +24,8 @@ from rabbitry.errors import Fault, StackError, not_reached
 from rabbitry.hosts import code_deploy, unchanged
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-from tests.unit.plugins.plugin_utils.source.projects import Clone
-from tests.unit.stack_document import document
+from tests.unit.shared.projects.sources import Clone
+from tests.unit.shared.stack.stack_document import document
 
 GROUPS = {"mq": ["brokers"], "web1": ["workers", "scheduler"], "web2": ["workers"]}
 REPORT = {"tasks": {"tasks.add": {}}}

@@ -14,7 +14,7 @@ from rabbitry.ansible import playbooks
 from rabbitry.controller import programs
 from rabbitry.hosts import guard
 from rabbitry.stack.environment import Environment
-from tests.unit import stack_document
+from tests.unit.shared.stack import stack_document
 
 OWN, OTHER = (f'{{"schema": 1, "env": "{name}"}}\n' for name in ("local", "local-2"))
 

@@ -16,7 +16,7 @@ from rabbitry.controller import programs, sudo
 from rabbitry.hosts.planned_stops import alerts_silenced
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import WATCHER, Stack
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 ENVIRONMENT = Environment("local", Path("inventory/local.yml"), Path())
 

@@ -20,7 +20,7 @@ from rabbitry.hosts import guard
 from rabbitry.stack import at_work
 from rabbitry.stack.environment import ROOT, Environment
 from tests.unit.rabbitry.test_events import PLAYBOOK, environment, no_password  # noqa: F401
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 pytestmark = pytest.mark.ci
 

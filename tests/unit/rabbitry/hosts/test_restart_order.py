@@ -9,7 +9,7 @@ import pytest
 from rabbitry.hosts.restart_order import order
 from rabbitry.hosts.services import choose
 from rabbitry.stack.model import Service, Stack
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 WORKER, BEAT = "stack-worker-default", "stack-beat"
 

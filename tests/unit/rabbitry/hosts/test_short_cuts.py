@@ -16,7 +16,14 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
 from rabbitry.ansible import logins, ssh_access
 from rabbitry.hosts import code_change, unchanged
 from rabbitry.hosts.unchanged import ALL_BUT_SOURCES, HOST
-from tests.unit.looked_up import WAYS, Project, encrypted, inline_vault, there_or_not, write
+from tests.unit.shared.playbooks.variable_sources import (
+    WAYS,
+    Project,
+    encrypted,
+    inline_vault,
+    there_or_not,
+    write,
+)
 
 pytestmark = pytest.mark.ci
 

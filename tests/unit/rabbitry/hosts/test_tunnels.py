@@ -19,7 +19,7 @@ from rabbitry.controller import programs
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Program, Stack
-from tests.unit import stack_document
+from tests.unit.shared.stack import stack_document
 
 # Stands in for ssh: notes its words, says what the file `says` has, ends with its standard input.
 SSH = """#!/bin/sh

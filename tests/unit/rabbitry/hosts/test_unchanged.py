@@ -22,7 +22,7 @@ from rabbitry.errors import StackError
 from rabbitry.hosts import unchanged
 from rabbitry.hosts.unchanged import ALL_BUT_SOURCES, BROKER, HOST
 from rabbitry.stack.environment import Environment
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 SOON = 10.0
 

@@ -11,7 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services.out_of_ser
 
 from rabbitry.commands.servers.reboot import _due
 from rabbitry.maintenance import reboots
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from rabbitry.errors import StackError
 from rabbitry.messages import access
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 
 @pytest.fixture

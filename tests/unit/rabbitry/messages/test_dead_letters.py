@@ -13,7 +13,7 @@ import pytest
 from rabbitry.errors import StackError
 from rabbitry.messages.batches import Batches
 from rabbitry.messages.dead_letters import DeadLetter, DeadLetters, Refused, open_dead_letters
-from tests.unit.fake_broker import LIMIT, Broker, dead
+from tests.unit.shared.servers.fake_broker import LIMIT, Broker, dead
 
 
 def letters(there: DeadLetters) -> list[DeadLetter]:

@@ -13,8 +13,8 @@ from rabbitry.messages import results
 from rabbitry.messages.batches import Batches
 from rabbitry.messages.search import Search
 from rabbitry.servers.http import Response
-from tests.unit.fake_redis import Store
-from tests.unit.stack_document import stack
+from tests.unit.shared.servers.fake_results import Store
+from tests.unit.shared.stack.stack_document import stack
 
 PLAIN = {"task_id": "one", "status": "SUCCESS", "result": 3, "date_done": "1970-01-01T00:01:00+00:00"}
 EXTENDED = {**PLAIN, "task_id": "two", "name": "shop.mail", "args": [1], "kwargs": {}, "queue": "math"}

@@ -13,8 +13,8 @@ from kombu.transport.native_delayed_delivery import calculate_routing_key
 from rabbitry.messages import waiting
 from rabbitry.messages.found import Found
 from rabbitry.messages.search import Search
-from tests.unit.fake_broker import Broker, dead
-from tests.unit.stack_document import stack
+from tests.unit.shared.servers.fake_broker import Broker, dead
+from tests.unit.shared.stack.stack_document import stack
 
 ETA = "2026-12-20T10:00:00+00:00"
 

@@ -7,8 +7,8 @@ from types import SimpleNamespace
 
 from rabbitry.messages.search import Search
 from rabbitry.messages.waiting_in_redis import in_queues
-from tests.unit.fake_redis import Store
-from tests.unit.stack_document import stack
+from tests.unit.shared.servers.fake_results import Store
+from tests.unit.shared.stack.stack_document import stack
 
 
 def message(identifier: object, task: str = "shop.mail") -> bytes:

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 from typing import Any
 
 from rabbitry.messages import workers
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 RUNS = {"id": "one", "name": "shop.mail", "args": [1], "time_start": 1000.5}
 WAITS = {"id": "two", "name": "shop.mail", "args": [], "time_start": None}

@@ -12,7 +12,7 @@ from rabbitry.detect.yaml_text import scalar
 from rabbitry.errors import StackError
 from rabbitry.new import source
 from rabbitry.new.source import read
-from tests.unit.rabbitry.detect.projects import DJANGO, FLASK, SETTINGS_BY_PLACE, laid, moved
+from tests.unit.shared.projects.layouts import DJANGO, FLASK, SETTINGS_BY_PLACE, laid, moved
 
 BELOW = {name: text for name, text in moved(DJANGO, "src").items() if name != "src/requirements.txt"}
 BUILT = {"pyproject.toml": '[project]\ndependencies = ["celery"]\n[build-system]\n'}

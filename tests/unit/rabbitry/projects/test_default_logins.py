@@ -12,7 +12,7 @@ from rabbitry.doctor.entries import entries
 from rabbitry.errors import StackError
 from rabbitry.projects import default_logins
 from rabbitry.stack.environment import Environment
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 ENTRY = entries()["celery/default_login"]
 

@@ -10,10 +10,10 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.no_longer
 from rabbitry.errors import StackError
 from rabbitry.projects import membership
 from rabbitry.stack import absent
-from tests.unit.places import directory, file
 from tests.unit.plugins.module_utils.uninstall.test_by_ledgers import site
 from tests.unit.rabbitry.commands.setup.test_init import here
-from tests.unit.rabbitry.projects.shared_stack import Shared, shared
+from tests.unit.shared.hosts.placement import directory, file
+from tests.unit.shared.projects.shared_stack import Shared, shared
 
 __all__ = ["here", "shared", "site"]
 

@@ -11,7 +11,7 @@ from rabbitry.errors import StackError
 from rabbitry.projects import leftovers, removal
 from rabbitry.stack.project_folder import recorded
 from tests.unit.rabbitry.commands.setup.test_init import here
-from tests.unit.rabbitry.projects.shared_stack import Shared, shared
+from tests.unit.shared.projects.shared_stack import Shared, shared
 
 __all__ = ["here", "shared"]
 

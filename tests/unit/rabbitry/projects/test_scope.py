@@ -20,7 +20,7 @@ from rabbitry.projects import leftovers, scope
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 from rabbitry.stack.project_folder import Project
-from tests.unit.stack_document import application, document
+from tests.unit.shared.stack.stack_document import application, document
 
 
 @pytest.fixture

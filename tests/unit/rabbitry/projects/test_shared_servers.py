@@ -11,9 +11,9 @@ from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError
 from rabbitry.projects import shared_servers, uses
 from rabbitry.stack.environment import Environment
-from tests.unit import stack_document
 from tests.unit.rabbitry.commands.setup.test_init import here
-from tests.unit.rabbitry.projects.shared_stack import Shared, shared
+from tests.unit.shared.projects.shared_stack import Shared, shared
+from tests.unit.shared.stack import stack_document
 
 __all__ = ["here", "shared"]
 

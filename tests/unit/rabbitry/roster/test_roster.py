@@ -21,7 +21,7 @@ from rabbitry.roster import cleaning, record
 from rabbitry.roster.around import around
 from rabbitry.smoke import proof
 from rabbitry.stack import absent
-from tests.unit.cluster_document import NAMES, controller, document, lose, ssh
+from tests.unit.shared.stack.cluster_document import NAMES, controller, document, lose, ssh
 
 
 @dataclass

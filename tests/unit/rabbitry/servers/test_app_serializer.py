@@ -14,7 +14,7 @@ from rabbitry.connections import connect
 from rabbitry.errors import StackError
 from rabbitry.servers import app_serializer
 from rabbitry.stack.model import Client
-from tests.unit import stack_document
+from tests.unit.shared.stack import stack_document
 
 SECRET = Client("secret", "application/x-secret", "binary", accepts_json=False)
 CODE = """\

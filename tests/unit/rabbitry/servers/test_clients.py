@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from rabbitry.servers.clients import Clients
-from tests.unit.stack_document import SECRETS, stack
+from tests.unit.shared.stack.stack_document import SECRETS, stack
 
 
 def test_the_variables_of_an_application_do_not_reach_them(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -11,7 +11,7 @@ import redis.exceptions
 from rabbitry.servers.check_result import Alarm, Broken, Unreachable
 from rabbitry.servers.failure_cause import explain, no_answer
 from rabbitry.servers.http import Refused
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 STACK = stack()
 

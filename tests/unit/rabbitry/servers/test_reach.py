@@ -15,7 +15,7 @@ from rabbitry.servers import reach
 from rabbitry.servers.clients import Clients
 from rabbitry.stack import absent
 from rabbitry.stack.model import Stack
-from tests.unit.cluster_document import NAMES, controller, document, lose
+from tests.unit.shared.stack.cluster_document import NAMES, controller, document, lose
 
 STACK = Stack.from_data(document())
 

@@ -7,7 +7,7 @@ import threading
 import pytest
 
 from rabbitry.servers.wait import Deadline, DeadlinePassed, until, within
-from tests.unit.stack_document import SECRETS
+from tests.unit.shared.stack.stack_document import SECRETS
 
 
 def test_a_call_that_hangs_is_left_behind() -> None:

@@ -10,7 +10,7 @@ import pytest
 from rabbitry.servers.check_result import Broken
 from rabbitry.servers.http import Response
 from rabbitry.smoke import flower
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 WORKERS = {
     f"{worker.name}@web1": {"active_queues": [{"name": queue} for queue in worker.queues]}

@@ -13,7 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question i
 from rabbitry.servers import broker_effect
 from rabbitry.servers.clients import Clients
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 QUEUE = {"vhost": "app", "arguments": {}, "messages_ready": 3, "messages_unacknowledged": 1, "policy": None}
 ROUTES = {

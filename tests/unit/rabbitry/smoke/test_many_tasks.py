@@ -11,7 +11,7 @@ from rabbitry.servers import wait
 from rabbitry.servers.check_result import Broken
 from rabbitry.smoke import many_tasks
 from tests.unit.rabbitry.smoke.test_slow_workers import Clock
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 
 class Workers:

@@ -16,7 +16,7 @@ from rabbitry.servers.check_result import Broken
 from rabbitry.smoke import probe_tasks, sent_tasks
 from rabbitry.smoke.probe_tasks import ProbeTasks, SentTask
 from rabbitry.smoke.sent_tasks import SmokeTasks
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 
 class _Post:

@@ -13,9 +13,9 @@ from rabbitry.report import Progress
 from rabbitry.smoke import programs
 from rabbitry.smoke.program_watch import DOWN, PAGE, WATCHED, Watch
 from rabbitry.stack.model import Stack
-from tests.unit.looks import NOW, service
-from tests.unit.stack_document import document
-from tests.unit.typed_evidence import host_evidence
+from tests.unit.shared.evidence.quick import NOW, service
+from tests.unit.shared.evidence.typed import host_evidence
+from tests.unit.shared.stack.stack_document import document
 
 NAME, PORT, DELAY, FOR_EVER = "stack-program-web", 8000, 2, 1e9
 PLACE = ("localhost", NAME)

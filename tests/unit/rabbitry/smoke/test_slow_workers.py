@@ -15,7 +15,7 @@ from rabbitry.servers.failure_cause import explain
 from rabbitry.smoke import busy, probe_tasks, proof, sent_tasks
 from rabbitry.smoke.probe_tasks import SentTask
 from rabbitry.smoke.sent_tasks import SmokeTasks
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 QUEUES = len(stack().app.queues)
 

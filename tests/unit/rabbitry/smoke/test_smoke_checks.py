@@ -18,7 +18,7 @@ from rabbitry.smoke.proof import prove_queues
 from rabbitry.smoke.smoke_checks import as_json, name_of, smoke, title_of
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import SECRETS, document, stack
+from tests.unit.shared.stack.stack_document import SECRETS, document, stack
 
 pytestmark = pytest.mark.ci
 

@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import change
 
 from rabbitry.stack import changes
 from rabbitry.stack.model import Change
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 LATE = Change("task_acks_late", False, True, "a task may run twice", "stack_acknowledge")
 KEPT = [Change(f"setting_{number}", None, number, "as before", "stack_app_defaults") for number in range(9)]

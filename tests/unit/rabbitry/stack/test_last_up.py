@@ -13,7 +13,7 @@ from rabbitry.ansible.current_model import current
 from rabbitry.errors import Fault, StackError
 from rabbitry.stack import last_up
 from rabbitry.stack.environment import Environment
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 PORT = Fault("port 5672 is taken on localhost", "sudo ss -ltnp")
 

@@ -11,7 +11,7 @@ import pytest
 
 from rabbitry.errors import StackError
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import application, document
+from tests.unit.shared.stack.stack_document import application, document
 
 STACK: dict[str, Any] = document()
 STACK["endpoints"]["management"]["host"] = "::1"

@@ -12,9 +12,9 @@ from rabbitry import report
 from rabbitry.commands.diagnosis.status import faults_of
 from rabbitry.errors import Fault
 from rabbitry.status import terminal
-from tests.unit.looks import BEAT, JUDGE, NOW, WORKER, with_queue
 from tests.unit.plugins.module_utils.health.checks.test_flow import behind, seen, worker
-from tests.unit.work import BROKEN, TASK, USUAL, entry, work
+from tests.unit.shared.evidence.quick import BEAT, JUDGE, NOW, WORKER, with_queue
+from tests.unit.shared.evidence.task_record import BROKEN, TASK, USUAL, entry, work
 
 IDS = ["0b1c7a52-6d0e-4f3b-9a41-5c2e8d7f6a10", "7e9d3c14-2b8a-4c65-b0f7-1a4e6d9c8b23"]
 

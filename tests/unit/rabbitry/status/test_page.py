@@ -15,9 +15,9 @@ from rabbitry.status.history import History, Sent
 from rabbitry.status.markup import table
 from rabbitry.status.page import Page
 from rabbitry.table import Row, Table
-from tests.unit.looks import BEAT, NOW, with_queue
-from tests.unit.rabbitry.status.overviews import overview
-from tests.unit.work import BROKEN, RELEASE, TASK, USUAL, entry, minutes, work
+from tests.unit.shared.evidence.overviews import overview
+from tests.unit.shared.evidence.quick import BEAT, NOW, with_queue
+from tests.unit.shared.evidence.task_record import BROKEN, RELEASE, TASK, USUAL, entry, minutes, work
 
 NASTY = '<script>alert("&")</script>'
 

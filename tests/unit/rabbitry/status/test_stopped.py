@@ -10,8 +10,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding impo
 
 from rabbitry.stack.model import COMPOSE, Stack
 from rabbitry.status import stopped
-from tests.unit.looks import JUDGE, WORKER, quick
-from tests.unit.stack_document import document
+from tests.unit.shared.evidence.quick import JUDGE, WORKER, quick
+from tests.unit.shared.stack.stack_document import document
 
 STACK = Stack.from_data(document())
 NAMES = [service.name for service in STACK.hosts[0].services]

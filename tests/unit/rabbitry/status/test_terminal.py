@@ -9,9 +9,9 @@ import pytest
 from rabbitry.commands.diagnosis.status import faults_of
 from rabbitry.status import terminal
 from rabbitry.table import Row, Table
-from tests.unit.looks import NOW, WORKER, broker, with_queue
-from tests.unit.rabbitry.status.overviews import overview
-from tests.unit.work import BROKEN, TASK, USUAL, entry, failed, work
+from tests.unit.shared.evidence.overviews import overview
+from tests.unit.shared.evidence.quick import NOW, WORKER, broker, with_queue
+from tests.unit.shared.evidence.task_record import BROKEN, TASK, USUAL, entry, failed, work
 
 LONG = "company.department.billing.invoices.tasks.send_the_second_reminder_to_customers_abroad"
 

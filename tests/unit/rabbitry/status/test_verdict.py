@@ -12,11 +12,11 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import tasks
 
 from rabbitry.status.work import AppWork
-from tests.unit.looks import NOW, with_queue
 from tests.unit.rabbitry.status.test_terminal import overview
 from tests.unit.roles.test_outcomes import request, worker  # noqa: F401
-from tests.unit.stack_document import stack
-from tests.unit.work import work
+from tests.unit.shared.evidence.quick import NOW, with_queue
+from tests.unit.shared.evidence.task_record import work
+from tests.unit.shared.stack.stack_document import stack
 
 # {fate: (its state, its cause, its word in the first line)}
 FATES = {

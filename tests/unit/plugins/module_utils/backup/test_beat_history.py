@@ -6,7 +6,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup import beat_history
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 
-from tests.unit.places import USER
+from tests.unit.shared.hosts.placement import USER
 
 
 def with_python(home, text):

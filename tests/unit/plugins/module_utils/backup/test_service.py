@@ -27,7 +27,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.controller_files im
 
 from rabbitry.backup.archive import open_backup
 from rabbitry.errors import StackError
-from tests.unit.backups import install_age
+from tests.unit.shared.stack.backups import install_age
 
 DEFINITIONS, KEYS = archive.DEFINITIONS, archive.KEYS
 NIGHT, NAME = datetime(2026, 12, 20, 3, 15), "20261220-031500"

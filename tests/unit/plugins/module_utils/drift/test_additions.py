@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.drift import additions
 
-from tests.unit.fake_host import write
+from tests.unit.shared.hosts.proc_files import write
 
 
 @pytest.mark.parametrize(

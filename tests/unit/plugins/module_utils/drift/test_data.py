@@ -17,8 +17,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall.by_ledger
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall_report import UninstallReport
 
-from tests.unit.fake_site import Site
-from tests.unit.places import directory
+from tests.unit.shared.hosts.placement import directory
+from tests.unit.shared.hosts.removal_site import Site
 
 
 @pytest.fixture

@@ -8,7 +8,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall import application_data
 
-from tests.unit.packed_calls import in_child
+from tests.unit.shared.hosts.packed_calls import in_child
 
 
 def test_only_its_directories_go_and_the_host_stays_sealed(tmp_path: Path) -> None:

@@ -16,7 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.layout import Layou
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, load_all
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import persistence
 
-from tests.unit.places import GROUP, MINE, USER, Place, directory, file
+from tests.unit.shared.hosts.placement import GROUP, MINE, USER, Place, directory, file
 
 AS_ROOT = pytest.mark.root("only root can give files away")
 

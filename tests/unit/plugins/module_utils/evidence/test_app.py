@@ -16,8 +16,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services.environmen
 from celery import Celery
 
 from rabbitry.stack.model import Stack
-from tests.unit.places import MINE
-from tests.unit.stack_document import SECRETS, document
+from tests.unit.shared.hosts.placement import MINE
+from tests.unit.shared.stack.stack_document import SECRETS, document
 
 pytestmark = pytest.mark.ci
 

@@ -14,7 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import att
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
 from ansible_collections.rabbitry.stack.plugins.module_utils.model import BROKER, Endpoint, Endpoints, Program
 
-from tests.unit.stack_document import SECRETS, stack
+from tests.unit.shared.stack.stack_document import SECRETS, stack
 
 
 @contextmanager

@@ -13,7 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import col
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import control, log_lines, supervisor
 
-from tests.unit.stack_document import SECRETS, stack
+from tests.unit.shared.stack.stack_document import SECRETS, stack
 
 
 @pytest.fixture

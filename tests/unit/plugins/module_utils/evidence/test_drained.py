@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import rab
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
 
 from rabbitry.stack.model import Stack
-from tests.unit import cluster_document
+from tests.unit.shared.stack import cluster_document
 
 CLOSED = {"fault": "the management API refuses connections at q1:15672"}
 STACK = Stack.from_data(cluster_document.document(("q1", "q2")))

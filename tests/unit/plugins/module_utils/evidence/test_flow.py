@@ -11,8 +11,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import flo
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Chosen, Question
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.workers import Run, Runs, Worker
 
-from tests.unit.looks import NOW, broker, with_queue
-from tests.unit.stack_document import SECRETS, document, stack
+from tests.unit.shared.evidence.quick import NOW, broker, with_queue
+from tests.unit.shared.stack.stack_document import SECRETS, document, stack
 
 
 def worker(name="w@web1", time=NOW - 1, queues=("celery",), **more):

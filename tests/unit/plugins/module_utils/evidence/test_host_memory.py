@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import hos
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 MIB, NOW = 2**20, 1_800_000_000.0
 REDIS = "redis-server"

@@ -11,9 +11,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catal
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import NEVER
 
 from rabbitry.stack.model import Stack
-from tests.unit.looks import NOW, look
-from tests.unit.stack_document import SECRETS, document
-from tests.unit.typed_evidence import host_evidence
+from tests.unit.shared.evidence.quick import NOW, look
+from tests.unit.shared.evidence.typed import host_evidence
+from tests.unit.shared.stack.stack_document import SECRETS, document
 
 PLAN = document() | {"watch_port": 9672}
 WATCHER = {"name": "stack-watch", "description": ""}

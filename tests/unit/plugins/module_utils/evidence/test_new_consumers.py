@@ -11,7 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question i
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.amqp import REFUSED, AmqpError
 
 from rabbitry.stack.model import Stack
-from tests.unit import cluster_document
+from tests.unit.shared.stack import cluster_document
 
 PLAN = cluster_document.document(("q1", "q2"), workers=("q1", "q2"))
 PLAN["apps"][0]["vhost"] = "v"

@@ -10,8 +10,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question i
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes as host
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor
 
-from tests.unit.fake_host import process
-from tests.unit.stack_document import stack
+from tests.unit.shared.hosts.proc_files import process
+from tests.unit.shared.stack.stack_document import stack
 
 
 @pytest.mark.as_linux

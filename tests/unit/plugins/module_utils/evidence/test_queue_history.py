@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.queue_hist
 )
 
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import SECRETS, document
+from tests.unit.shared.stack.stack_document import SECRETS, document
 
 PLACE = ("app", "default")
 

@@ -14,7 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.servers impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.client import NotReady, Refused
 
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import SECRETS, document, stack
+from tests.unit.shared.stack.stack_document import SECRETS, document, stack
 
 QUESTION = Question(stack(), SECRETS, "localhost")
 

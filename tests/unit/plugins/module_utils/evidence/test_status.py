@@ -31,8 +31,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.host import ports
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import Management
 
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import SECRETS, document, stack
-from tests.unit.typed_evidence import with_known_keys
+from tests.unit.shared.evidence.typed import with_known_keys
+from tests.unit.shared.stack.stack_document import SECRETS, document, stack
 
 PASSWORD = "pä ss@:/%2F\r\n"
 MISSING = {"error": "Object Not Found", "reason": "Not Found"}

@@ -18,7 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.rollout im
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import rabbitmq_releases
 
 from tests.support.checkout import REPOSITORY
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 SERVER = "rabbitmq-server"
 

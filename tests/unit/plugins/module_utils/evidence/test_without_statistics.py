@@ -10,7 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import rab
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import ManagementError
 
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 
 def request(_method, path):

@@ -16,8 +16,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services import sup
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall.by_ledgers import Retirement
 
 from tests.support.removal_steps import STEPS
-from tests.unit.fake_site import FakeManager, Site
-from tests.unit.places import USER, directory, file
+from tests.unit.shared.hosts.placement import USER, directory, file
+from tests.unit.shared.hosts.removal_site import FakeManager, Site
 
 
 class Debian(FakeManager):

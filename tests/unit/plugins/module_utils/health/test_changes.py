@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.ledger_entry import
 )
 
 from tests.unit.plugins.module_utils.health.checks.test_host import evidence
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 CHANGES = [
     ("shell_path", "file", "/etc/profile.d/rabbitry.sh"),

@@ -10,8 +10,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.rabbi
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.dead_letter_policies import judge
 
-from tests.unit.broker_lists import Lists
-from tests.unit.typed_evidence import host_evidence
+from tests.unit.shared.evidence.typed import host_evidence
+from tests.unit.shared.servers.broker_lists import Lists
 
 CAP = {"max-length": 1000}
 

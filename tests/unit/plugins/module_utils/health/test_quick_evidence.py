@@ -16,8 +16,18 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.model import Stack
 
 from rabbitry.doctor.entries import entries
 from rabbitry.doctor.symptoms import rank
-from tests.unit.looks import BEAT, JUDGE, NOW, WORKER, broker, quick, service, settings, with_queue
-from tests.unit.stack_document import application, document
+from tests.unit.shared.evidence.quick import (
+    BEAT,
+    JUDGE,
+    NOW,
+    WORKER,
+    broker,
+    quick,
+    service,
+    settings,
+    with_queue,
+)
+from tests.unit.shared.stack.stack_document import application, document
 
 HUNG = {"state": "unhealthy", "reason": "`ready` was not touched for 40 s"}
 MEMORY = {"used_memory": 95, "maxmemory": 100, "maxmemory_policy": "noeviction"}

@@ -10,7 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health import (
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import documents
 
-from tests.unit.typed_evidence import host_evidence, key_types
+from tests.unit.shared.evidence.typed import host_evidence, key_types
 
 DEFAULTS = {
     name: (getattr(module, kind), getattr(module, name))

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.task_routes import Router, judge, matches
 from kombu.transport.native_delayed_delivery import calculate_routing_key
 
-from tests.unit.broker_lists import Lists
+from tests.unit.shared.servers.broker_lists import Lists
 
 NAMES = ["mails", "bulk.mails", "eu.bulk.mails", "1.mails", "0.1.mails", "shard.1.mails", "ticks", "1", "0.1"]
 

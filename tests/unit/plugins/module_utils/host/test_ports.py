@@ -14,7 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.host.ports import (
     listeners,
 )
 
-from tests.unit.fake_host import process, write
+from tests.unit.shared.hosts.proc_files import process, write
 
 # As little-endian machines write them; the columns after the inode do not count.
 TABLE = """\

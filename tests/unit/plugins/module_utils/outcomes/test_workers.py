@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import workers
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.keys import OUTCOMES
 
-from tests.unit.fake_record import FakeRedis
+from tests.unit.shared.servers.fake_record import FakeRedis
 
 NOW = 1_800_000_000
 NAMES = [f"default@web{number}" for number in range(300)]

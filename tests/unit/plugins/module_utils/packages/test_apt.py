@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packages.apt import
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.dpkg import Dpkg
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 
-from tests.unit.fake_apt import FakeApt
+from tests.unit.shared.hosts.fake_apt import FakeApt
 
 INSTALL = "apt-get --yes install --no-install-recommends redis"
 NOT_FOUND = (

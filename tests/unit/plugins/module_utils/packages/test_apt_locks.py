@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import current_run
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import apt_locks
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 
-from tests.unit.fake_apt import FakeApt
+from tests.unit.shared.hosts.fake_apt import FakeApt
 
 LISTS = (
     "Reading package lists...\n"

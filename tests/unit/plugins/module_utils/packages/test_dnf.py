@@ -10,7 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packages.dnf import
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.managers import forget
 
-from tests.unit.fake_dnf import FakeDnf
+from tests.unit.shared.hosts.fake_dnf import FakeDnf
 
 DNF4 = """
 Dependencies resolved.

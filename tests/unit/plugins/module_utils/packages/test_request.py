@@ -14,7 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packages.dpkg impor
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.request import Request
 
-from tests.unit.places import MINE
+from tests.unit.shared.hosts.placement import MINE
 
 
 class FakeManager(Apt):

@@ -14,7 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors imp
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.transaction import Transactions
 
 from tests.support.wait import wait_until
-from tests.unit.fake_apt import FakeApt
+from tests.unit.shared.hosts.fake_apt import FakeApt
 
 SECONDS = 20.0
 

@@ -20,8 +20,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packing import call
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor
 
 from tests.support.repository import ROOT
-from tests.unit.packed_calls import in_child
-from tests.unit.stack_document import document
+from tests.unit.shared.hosts.packed_calls import in_child
+from tests.unit.shared.stack.stack_document import document
 
 # Its modules have names that ours have too.
 SHOP = """

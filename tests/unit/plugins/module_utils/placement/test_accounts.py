@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import accounts
 from ansible_collections.rabbitry.stack.plugins.module_utils.accounts import AccountError, run
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 
-from tests.unit.places import GROUP, USER, Place
+from tests.unit.shared.hosts.placement import GROUP, USER, Place
 
 
 @pytest.fixture

@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permissio
     paths_with_own_entry,
 )
 
-from tests.unit.places import GROUP, MINE, USER
+from tests.unit.shared.hosts.placement import GROUP, MINE, USER
 
 PROGRAMS = {"directory_mode": "0755", "file_mode": "0755", "directory_least": "0755", "file_least": "0644"}
 TREE = {"path": "/var/lib/redis", **MINE}

@@ -17,7 +17,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permissio
     Walk,
 )
 
-from tests.unit.places import GROUP, MINE, USER
+from tests.unit.shared.hosts.placement import GROUP, MINE, USER
 
 AS_ROOT = pytest.mark.root("only root can give files away")
 

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import files, ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
 
-from tests.unit.places import GROUP, USER, Place, directory, file
+from tests.unit.shared.hosts.placement import GROUP, USER, Place, directory, file
 
 
 @pytest.fixture

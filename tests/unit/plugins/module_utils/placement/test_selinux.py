@@ -20,7 +20,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall_report im
     UninstallReport,
 )
 
-from tests.unit.places import Place, directory, file
+from tests.unit.shared.hosts.placement import Place, directory, file
 
 PORTS = """\
 redis_port_t                   tcp      6379, 16379, 26379

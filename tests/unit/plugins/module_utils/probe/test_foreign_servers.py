@@ -10,8 +10,8 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.probe import foreign_servers
 from ansible_collections.rabbitry.stack.plugins.module_utils.probe.foreign_contents import with_contents
 
-from tests.unit.fake_host import process, write
-from tests.unit.healthy import listener
+from tests.unit.shared.hosts.proc_files import process, write
+from tests.unit.shared.stack.healthy_model import listener
 
 SHIPPED = "port 6379\n# requirepass foobared\n"
 BOTH = ["rabbitmq", "redis"]

@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import r
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import application
 
 from tests.support.celery_faults.library import LIB
-from tests.unit.healthy import app_with
+from tests.unit.shared.stack.healthy_model import app_with
 
 ME = pwd.getpwuid(os.getuid()).pw_name
 GROUPS = ("workers", "scheduler", "dashboard")

@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packages import ver
 from ansible_collections.rabbitry.stack.plugins.module_utils.probe import foreign_servers, host_facts
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import broker_change
 
-from tests.unit.fake_host import process, write
+from tests.unit.shared.hosts.proc_files import process, write
 
 
 @pytest.mark.as_linux

@@ -18,7 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.redis.settings impo
 )
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import authority
 
-from tests.unit.tls_server import serving
+from tests.unit.shared.servers.tls_server import serving
 
 TEXT = """\
 # Written by Rabbitry; changes made here are overwritten.

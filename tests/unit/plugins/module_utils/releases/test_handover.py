@@ -21,7 +21,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.worker_che
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
-from tests.unit.rollout_machine import SEAL, A, B, Machine
+from tests.unit.shared.releases.rollout_machine import SEAL, A, B, Machine
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledge
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement import provisional
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 
-from tests.unit.release_host import Host, prepared_host
+from tests.unit.shared.releases.build_host import Host, prepared_host
 
 
 @pytest.fixture

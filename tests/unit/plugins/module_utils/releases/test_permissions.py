@@ -13,7 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import load_
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.manifest import Manifest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import VersionedDirectory
 
-from tests.unit.release_host import as_root, prepared_host
+from tests.unit.shared.releases.build_host import as_root, prepared_host
 
 pytestmark = as_root
 FILES = {"web/app.py": "1", "web/static/a.css": "2", "web/static/.env": "3", "bin/run": "4", "mine.txt": "5"}

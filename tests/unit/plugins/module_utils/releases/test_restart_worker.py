@@ -18,7 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.worker_che
     Task,
 )
 
-from tests.unit.rollout_machine import Machine
+from tests.unit.shared.releases.rollout_machine import Machine
 
 
 @pytest.fixture

@@ -23,7 +23,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.store impo
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import checksums
 
 from tests.support.wait import wait_until
-from tests.unit.release_host import HERE, Host, as_root, prepared_host
+from tests.unit.shared.releases.build_host import HERE, Host, as_root, prepared_host
 
 FILES = {"shop.py": HERE, "rates/euro.py": "RATE = 1", "static/a.css": "a {}", "model.bin": "1"}
 

@@ -16,7 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history im
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Trial
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.worker_check import Task, Unanswered
 
-from tests.unit.rollout_machine import A, B, C, Machine
+from tests.unit.shared.releases.rollout_machine import A, B, C, Machine
 
 START = 1_800_000_000.0
 FAILURE = {

@@ -22,7 +22,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services import (
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.converge import Converge, Outcome
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
-from tests.unit.fake_supervisor import FakeSupervisor
+from tests.unit.shared.hosts.fake_supervisor import FakeSupervisor
 
 ME = {"user": pwd.getpwuid(os.getuid()).pw_name, "group": grp.getgrgid(os.getgid()).gr_name}
 

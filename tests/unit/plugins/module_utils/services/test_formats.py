@@ -16,7 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services.descriptio
     Service,
 )
 
-from tests.unit.nasty import CONTROL, ONE_LINE
+from tests.unit.shared.odd_words import CONTROL, ONE_LINE
 
 
 def service(**change: Any) -> Service:

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import log_lines
 
-from tests.unit.packed_calls import in_child
+from tests.unit.shared.hosts.packed_calls import in_child
 
 LOG = """\
 [2026-12-20 10:00:00,123: INFO/MainProcess] Task shop.mail[one] received

@@ -20,7 +20,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services import rea
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import State
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Ready, Service
 
-from tests.unit.fake_supervisor import FakeSupervisor
+from tests.unit.shared.hosts.fake_supervisor import FakeSupervisor
 
 
 @pytest.fixture

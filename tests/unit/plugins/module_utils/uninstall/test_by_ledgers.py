@@ -18,8 +18,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall.by_ledger
     forget_removed,
 )
 
-from tests.unit.fake_site import Site
-from tests.unit.places import USER, directory, file
+from tests.unit.shared.hosts.placement import USER, directory, file
+from tests.unit.shared.hosts.removal_site import Site
 
 BEFORE = "was there before Rabbitry"
 

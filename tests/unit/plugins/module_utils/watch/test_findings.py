@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.findings import Alerts, write_document
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.message import message
 
-from tests.unit.looks import JUDGE
+from tests.unit.shared.evidence.quick import JUDGE
 
 HOUR = 3600
 

@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch import full_c
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.findings import Alerts
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.full_check import Rounds
 
-from tests.unit.looks import JUDGE, NOW, WORKER, look, settings
+from tests.unit.shared.evidence.quick import JUDGE, NOW, WORKER, look, settings
 
 LOST = Finding(
     "the pool gevent is missing", slug="celery/pool_package", command="./inv deploy", host="localhost"

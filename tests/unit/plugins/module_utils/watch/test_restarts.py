@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch.quick_check i
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.restarts import Restarts
 
 from tests.support.wait import wait_until
-from tests.unit.looks import NOW, WORKER, broker, look
+from tests.unit.shared.evidence.quick import NOW, WORKER, broker, look
 
 STALLED = Alert("celery/no_answer", WORKER, "it does nothing", "./inv restart", NOW, NOW, stalled=WORKER)
 DOWN = Alert("celery/worker_down", WORKER, "it is stopped", "./inv up", NOW, NOW)

@@ -6,8 +6,8 @@ from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.samples import Samples, history, read
 
-from tests.unit.looks import NOW, broker, look
-from tests.unit.stack_document import stack
+from tests.unit.shared.evidence.quick import NOW, broker, look
+from tests.unit.shared.stack.stack_document import stack
 
 
 def test_a_day_is_kept_and_shown_in_steps_of_five_minutes(tmp_path: Path) -> None:

@@ -26,8 +26,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch.restarts impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.service import Watcher
 
 from tests.support.wait import wait_until
-from tests.unit.looks import NOW, WORKER, broker, look, settings
-from tests.unit.stack_document import SECRETS, document
+from tests.unit.shared.evidence.quick import NOW, WORKER, broker, look, settings
+from tests.unit.shared.stack.stack_document import SECRETS, document
 
 FROZEN = {WORKER: {"state": "unhealthy", "frozen": True}}
 

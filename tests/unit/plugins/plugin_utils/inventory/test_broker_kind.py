@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.broker_ki
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.broker_change import judge_tasks_left
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.brokers import used_groups
 
-from tests.unit.healthy import EVERYWHERE, HEALTHY, faults_of
+from tests.unit.shared.stack.healthy_model import EVERYWHERE, HEALTHY, faults_of
 
 NOTHING: dict[str, Any] = {
     f"stack_{name}": []

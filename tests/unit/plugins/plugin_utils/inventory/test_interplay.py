@@ -13,7 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.questions
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.workers import POOLS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_workers import faults
 
-from tests.unit.healthy import EVERYWHERE, FILE, HEALTHY, faults_of, worker
+from tests.unit.shared.stack.healthy_model import EVERYWHERE, FILE, HEALTHY, faults_of, worker
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.brokers import managed_groups, used_groups
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.managed_addresses import parse
 
-from tests.unit.healthy import EVERYWHERE, faults_of
+from tests.unit.shared.stack.healthy_model import EVERYWHERE, faults_of
 
 OBJECTS: dict[str, Any] = {
     f"stack_{name}": []

@@ -13,7 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.option impor
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import STACK
 
 from rabbitry.stack.environment import ROOT
-from tests.unit.healthy import FILE, HEALTHY, faults_of
+from tests.unit.shared.stack.healthy_model import FILE, HEALTHY, faults_of
 
 
 def test_a_healthy_model_has_no_fault() -> None:

@@ -11,7 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.programs 
     program_variables,
 )
 
-from tests.unit.healthy import EVERYWHERE, faults_of, program
+from tests.unit.shared.stack.healthy_model import EVERYWHERE, faults_of, program
 
 
 @pytest.mark.parametrize(

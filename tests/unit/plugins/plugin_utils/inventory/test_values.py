@@ -9,7 +9,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import variables
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema import written
 
-from tests.unit.healthy import FILE, faults_of, worker
+from tests.unit.shared.stack.healthy_model import FILE, faults_of, worker
 
 
 @pytest.mark.parametrize(

@@ -7,8 +7,8 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from tests.unit.healthy import HEALTHY
-from tests.unit.plans import ALONE, CLUSTER, planned
+from tests.unit.shared.stack.healthy_model import HEALTHY
+from tests.unit.shared.stack.plans import ALONE, CLUSTER, planned
 
 PAIR = {"certificate": "C", "key": "K", "ca": "A"}
 WITH_TLS = {"certificate": PAIR, "trusted": "A"}

@@ -6,7 +6,7 @@ from dataclasses import astuple
 
 import pytest
 
-from tests.unit.plans import ALONE, CLUSTER, planned
+from tests.unit.shared.stack.plans import ALONE, CLUSTER, planned
 
 GROUPS = CLUSTER | {"monitoring": ["w1"]}
 NEW, EXISTING = {"open_roles": [], "has_address": True}, {"has_address": True}

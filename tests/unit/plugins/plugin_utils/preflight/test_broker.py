@@ -13,7 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.broker im
 )
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import judge
 
-from tests.unit.healthy import SEEN, WANTED
+from tests.unit.shared.stack.healthy_model import SEEN, WANTED
 
 DATA_OF_310 = {
     "recorded": {"rabbitmq-server": "3.10.8-1.1"},

@@ -16,8 +16,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.lock import Packages
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versions import required_versions
 
-from tests.unit.healthy import HEALTHY, SEEN
-from tests.unit.plans import planned
+from tests.unit.shared.stack.healthy_model import HEALTHY, SEEN
+from tests.unit.shared.stack.plans import planned
 
 CELERY = [
     "celery",

@@ -14,7 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.container
 )
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ports import WantedPort
 
-from tests.unit.healthy import app_with, system_with
+from tests.unit.shared.stack.healthy_model import app_with, system_with
 
 # As clients say it.
 DENIED = (

@@ -14,7 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host impo
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.questions import TargetHost, host_needs
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.ports import PORTS
 
-from tests.unit.healthy import HEALTHY, SEEN, WANTED
+from tests.unit.shared.stack.healthy_model import HEALTHY, SEEN, WANTED
 
 HOSTS = ["web1", "web2", "web3"]
 GROUPS = {"brokers": HOSTS, "backends": HOSTS, "workers": [*HOSTS, "far"], "dashboard": ["web1"]}

@@ -13,7 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.foreign_s
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import judge
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ports import WantedPort
 
-from tests.unit.healthy import SEEN, WANTED, listener
+from tests.unit.shared.stack.healthy_model import SEEN, WANTED, listener
 
 PACKAGED = {"pids": [7], "is_installed": True, "suffix": ".before"}
 RABBITMQ = {

@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates.author
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.variables import as_stack
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import encryption
 
-from tests.unit.tls_server import serving
+from tests.unit.shared.servers.tls_server import serving
 
 MAKE = """
 new() { name=$1; shift; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 \\

@@ -13,11 +13,11 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.system im
     judge_valkey,
 )
 
-from tests.unit.healthy import SEEN, WANTED, listener, system_with
 from tests.unit.plugins.plugin_utils.preflight.test_broker import DATA_OF_310
 from tests.unit.plugins.plugin_utils.preflight.test_foreign_servers import (
     RABBITMQ as STRANGER,
 )
+from tests.unit.shared.stack.healthy_model import SEEN, WANTED, listener, system_with
 
 SMALL_DISK = [
     {"path": path, "device": 1, "free": 300 * 2**20} for path in ("/var/lib", "/usr", "/opt/rabbitry")

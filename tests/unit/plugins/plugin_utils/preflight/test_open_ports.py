@@ -10,7 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.open_port
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.ports import PORTS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import STACK
 
-from tests.unit.healthy import HEALTHY
+from tests.unit.shared.stack.healthy_model import HEALTHY
 
 DEFAULTS = as_stack(
     {

@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import re
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.replacement import Replacement, Verdict
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import checksums
 
-from tests.unit.plugins.plugin_utils.source.projects import Clone
+from tests.unit.shared.projects.sources import Clone
 
 
 @pytest.fixture

@@ -14,8 +14,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.name
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.application import judge_account
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ports import WantedPort, judge_ports
 
-from tests.unit.healthy import listener
-from tests.unit.plans import planned
 from tests.unit.plugins.plugin_utils.preflight.test_foreign_servers import (
     HERE,
     RABBITMQ,
@@ -23,6 +21,8 @@ from tests.unit.plugins.plugin_utils.preflight.test_foreign_servers import (
     commands,
     faults,
 )
+from tests.unit.shared.stack.healthy_model import listener
+from tests.unit.shared.stack.plans import planned
 
 URL = "redis://localhost:6379/2"
 WITH_QUEUES = {**REDIS, "contents": {**REDIS["contents"], "with_queues": ["0"]}}

@@ -17,8 +17,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.system im
     unknown_servers,
 )
 
-from tests.unit.fake_host import write
-from tests.unit.healthy import SEEN
+from tests.unit.shared.hosts.proc_files import write
+from tests.unit.shared.stack.healthy_model import SEEN
 
 MINT = 'ID=linuxmint;ID_LIKE="ubuntu debian";VERSION_ID="22.1";VERSION_CODENAME=xia;UBUNTU_CODENAME=noble'
 EXPECTED, UNKNOWN, REFUSED = "expected to work", "an unknown release", "not supported"

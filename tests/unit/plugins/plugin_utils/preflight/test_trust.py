@@ -6,7 +6,7 @@ from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import judge
 
-from tests.unit.healthy import SEEN, WANTED, listener
+from tests.unit.shared.stack.healthy_model import SEEN, WANTED, listener
 
 SIGN = {
     "message": "`/var/lib/redis/x` is a link to `/etc/shadow`: this looks like an intrusion",

@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import C
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application import sources
 
 from tests.unit.plugins.plugin_utils.preflight.test_replacement import ann, judge
-from tests.unit.plugins.plugin_utils.source.projects import Clone
+from tests.unit.shared.projects.sources import Clone
 
 __all__ = ["ann"]
 

@@ -10,8 +10,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import git_o
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.commands import Tools
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.git import Repository
 
-from tests.unit.plugins.plugin_utils.source import projects
-from tests.unit.plugins.plugin_utils.source.projects import Clone
+from tests.unit.shared.projects import sources
+from tests.unit.shared.projects.sources import Clone
 
 
 @pytest.fixture
@@ -92,5 +92,5 @@ def test_a_built_wheel_sends_only_the_ignored_files_that_it_has(clone: Clone, mo
     commit = clone.commit()
     clone.write({".env": "", "src/gen.py": ""})
     monkeypatch.setattr(Tools, "uv", lambda *_, **__: "")
-    monkeypatch.setattr(wheel, "of_entries", lambda *_: projects.wheel(tmp_path / "dist", "gen", "1"))
+    monkeypatch.setattr(wheel, "of_entries", lambda *_: sources.wheel(tmp_path / "dist", "gen", "1"))
     assert told(clone, install="wheel") == [commit, "main", [], ["src/gen.py"]]

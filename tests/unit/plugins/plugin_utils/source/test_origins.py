@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import application, project_folder
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.commands import Tools
 
-from tests.unit.plugins.plugin_utils.source.projects import package, wheel
+from tests.unit.shared.projects.sources import package, wheel
 
 WORKSPACE = '[tool.uv.workspace]\nmembers = ["packages/*"]\n'
 OWN = "[tool.uv.sources]\niniconfig = { workspace = true }\n"

@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import lock
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.commands import Tools
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import ProjectError
 
-from tests.unit.plugins.plugin_utils.source.projects import package, wheel
+from tests.unit.shared.projects.sources import package, wheel
 
 RATES = "rates-1.2-py3-none-any.whl"
 PRICING = "pricing-0.1-py3-none-any.whl"

@@ -27,7 +27,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import (
     apps_topology,
 )
 
-from tests.unit.healthy import EVERYWHERE, HEALTHY, faults_of
+from tests.unit.shared.stack.healthy_model import EVERYWHERE, HEALTHY, faults_of
 
 ONE = {key: HEALTHY[variable] for key, variable in DECISIONS.items()}
 SHOP: dict[str, Any] = {"name": "shop"}

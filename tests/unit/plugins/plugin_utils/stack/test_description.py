@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.description i
 
 from rabbitry.stack.model import ACCOUNTS, Stack
 from tests.support.repository import ROOT
-from tests.unit.plans import planned
+from tests.unit.shared.stack.plans import planned
 
 GIVEN: dict[str, Any] = {
     "broker": broker_kind("rabbitmq"),

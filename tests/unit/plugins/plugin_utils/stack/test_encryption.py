@@ -17,8 +17,8 @@ from kombu import Connection
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 
-from tests.unit.tls_server import OTHER_ADDRESS as HOST
-from tests.unit.tls_server import serving
+from tests.unit.shared.servers.tls_server import OTHER_ADDRESS as HOST
+from tests.unit.shared.servers.tls_server import serving
 
 CA = authority.new_ca()
 RIGHT, WRONG = (authority.issue(CA, "db-1", names) for names in ([HOST, "db-2"], ["db-3"]))

@@ -29,7 +29,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.loader_variab
 
 from tests.support.celery_faults.library import LIB
 from tests.support.checkout import REPOSITORY
-from tests.unit.plans import ALONE, CLUSTER, planned
+from tests.unit.shared.stack.plans import ALONE, CLUSTER, planned
 
 pytestmark = pytest.mark.ci
 

@@ -6,7 +6,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_workers import arguments
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.description import stack_description
 
-from tests.unit.plans import ALONE, planned
+from tests.unit.shared.stack.plans import ALONE, planned
 
 
 def plan(hosts, names, on="web1", **own):

@@ -10,7 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.model import Stack
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.metrics import HELP
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import prometheus
 
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 METRIC = re.compile(r"\b(?:rabbitry|rabbitmq)_\w+")
 # As RabbitMQ 4.0 prints them.

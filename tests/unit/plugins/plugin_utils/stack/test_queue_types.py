@@ -13,7 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.loader_variab
     celery_loader_variables,
 )
 
-from tests.unit.plans import ALONE, CLUSTER, planned
+from tests.unit.shared.stack.plans import ALONE, CLUSTER, planned
 
 KEPT = "a cluster keeps the queues that it was set up with"
 HINT = "\nhint: write `stack_queue_type: quorum`"

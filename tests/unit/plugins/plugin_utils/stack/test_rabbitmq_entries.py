@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import rabbitmq_entries
 
-from tests.unit.healthy import FILE, HEALTHY, faults_of
+from tests.unit.shared.stack.healthy_model import FILE, HEALTHY, faults_of
 
 BINDING = {"source": "tasks", "destination": "math"}
 

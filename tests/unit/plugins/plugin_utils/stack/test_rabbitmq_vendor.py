@@ -14,7 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import rabbit
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import rabbitmq_vendor
 
 from tests.support.repository import ROOT, load
-from tests.unit.healthy import SEEN, WANTED, faults_of, system_with
+from tests.unit.shared.stack.healthy_model import SEEN, WANTED, faults_of, system_with
 
 KEY = "-----BEGIN PGP PUBLIC KEY BLOCK-----\nx\n"
 URL = "https://mirror.example.org/rabbitmq"

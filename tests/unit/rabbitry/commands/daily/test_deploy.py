@@ -20,8 +20,8 @@ from rabbitry.messages import trial
 from rabbitry.smoke import proof
 from rabbitry.stack import absent
 from rabbitry.stack.environment import Environment
-from tests.unit.fake_record import FakeRedis
-from tests.unit.stack_document import document
+from tests.unit.shared.servers.fake_record import FakeRedis
+from tests.unit.shared.stack.stack_document import document
 
 OLD, NEW = {"release": "a" * 16, "venv": "e" * 16}, {"release": "b" * 16, "venv": "e" * 16}
 

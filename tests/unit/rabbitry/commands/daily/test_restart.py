@@ -14,7 +14,7 @@ from rabbitry.errors import Fault, StackError
 from rabbitry.smoke.proof import Result
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Service, Stack
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 WORKER = "stack-worker-default"
 

@@ -20,7 +20,7 @@ from rabbitry.containers import docker
 from rabbitry.controller import sudo
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
-from tests.unit import stack_document
+from tests.unit.shared.stack import stack_document
 
 COMMAND = ["python", "manage.py", "migrate", "--noinput", "a b"]
 ARGV = ["./inv", "run", "--", *COMMAND]

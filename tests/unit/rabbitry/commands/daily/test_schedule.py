@@ -11,7 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.redis.schedule impo
 
 from rabbitry.commands.daily import schedule as verb
 from rabbitry.errors import StackError
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 # A Saturday, 13:00 in Berlin.
 NOW = 1798286400.0

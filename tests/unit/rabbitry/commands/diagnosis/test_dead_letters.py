@@ -16,8 +16,8 @@ import pytest
 from rabbitry.commands.diagnosis import dead_letters as verb
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
-from tests.unit.fake_broker import Broker, dead
-from tests.unit.stack_document import stack
+from tests.unit.shared.servers.fake_broker import Broker, dead
+from tests.unit.shared.stack.stack_document import stack
 
 Run = Callable[..., int]
 

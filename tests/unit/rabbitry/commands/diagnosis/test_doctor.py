@@ -24,8 +24,8 @@ from rabbitry.doctor.entries import entries
 from rabbitry.errors import Fault, StackError
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import application, document
-from tests.unit.typed_evidence import host_evidence
+from tests.unit.shared.evidence.typed import host_evidence
+from tests.unit.shared.stack.stack_document import application, document
 
 STACK = Stack.from_data(document())
 ENVIRONMENT = Environment("local", Path("inventory/local.yml"))

@@ -18,8 +18,8 @@ from kombu import Connection, Exchange, Queue
 from rabbitry.commands.diagnosis import failed_tasks, tasks
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
-from tests.unit.fake_record import FakeRedis
-from tests.unit.stack_document import stack
+from tests.unit.shared.servers.fake_record import FakeRedis
+from tests.unit.shared.stack.stack_document import stack
 
 MESSAGE = {"body": "W10=", "content_type": "application/json", "content_encoding": "utf-8", "properties": {}}
 MESSAGE |= {"exchange": "failed", "exchange_type": "topic", "routing_key": "shop.math"}

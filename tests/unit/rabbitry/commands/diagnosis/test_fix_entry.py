@@ -19,7 +19,7 @@ from rabbitry.doctor import collect, entries
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-from tests.unit.typed_evidence import app_evidence
+from tests.unit.shared.evidence.typed import app_evidence
 
 ENVIRONMENT = Environment("local", Path("inventory/local.yml"))
 

@@ -18,7 +18,7 @@ from rabbitry.connections.ssh import Ssh
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 NOW = datetime(2026, 12, 20, 15, 0).timestamp()
 

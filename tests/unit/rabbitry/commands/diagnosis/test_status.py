@@ -13,7 +13,7 @@ from rabbitry.stack.model import Stack
 from rabbitry.status.health import Overview
 from rabbitry.status.services import size, tables
 from rabbitry.status.work import AppWork
-from tests.unit.stack_document import application, document, stack
+from tests.unit.shared.stack.stack_document import application, document, stack
 
 STACK = stack()
 NAMES = [service.name for service in STACK.hosts[0].services]

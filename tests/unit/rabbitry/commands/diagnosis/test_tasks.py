@@ -17,9 +17,9 @@ from rabbitry.errors import StackError
 from rabbitry.messages import results, waiting, workers
 from rabbitry.messages.found import Found
 from rabbitry.stack.environment import Environment
-from tests.unit.fake_broker import Broker, dead
-from tests.unit.fake_record import FakeRedis
-from tests.unit.stack_document import stack
+from tests.unit.shared.servers.fake_broker import Broker, dead
+from tests.unit.shared.servers.fake_record import FakeRedis
+from tests.unit.shared.stack.stack_document import stack
 
 RECORD = {"status": "SUCCESS", "name": "shop.mail", "args": [1], "kwargs": {}, "queue": "math"}
 

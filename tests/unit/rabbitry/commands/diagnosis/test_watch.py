@@ -15,7 +15,7 @@ from rabbitry.errors import StackError
 from rabbitry.hosts import ask
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import WATCHER, Stack
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 ENVIRONMENT = Environment("shop", Path("inventory/shop.yml"), Path())
 HEALTHY: dict[str, Any] = {

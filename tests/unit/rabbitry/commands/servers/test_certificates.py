@@ -20,7 +20,7 @@ from rabbitry.commands.servers import certificates
 from rabbitry.errors import StackError
 from rabbitry.servers.certificates import Served
 from rabbitry.stack.model import Encryption, Stack
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 
 class Site:

@@ -16,7 +16,7 @@ from rabbitry.errors import Fault, StackError
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 from tests.support.repository import load
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 (NO_EXPORT,) = (
     Fault(task["ansible.builtin.fail"]["msg"], kind=task["vars"]["rabbitry_fault_kind"])

@@ -9,7 +9,7 @@ import pytest
 from rabbitry.backup.controller_files import NAME
 from rabbitry.commands.servers.restore import restore
 from rabbitry.errors import StackError
-from tests.unit.backups import written
+from tests.unit.shared.stack.backups import written
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from rabbitry.ansible.playbooks import Run
 from rabbitry.commands.servers import topology
 from rabbitry.errors import Fault, StackError
 from rabbitry.stack.environment import Environment
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 ADD = {
     "action": "add",

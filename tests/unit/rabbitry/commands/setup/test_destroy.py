@@ -12,7 +12,7 @@ from rabbitry.ansible import playbooks
 from rabbitry.commands.setup import destroy as verb
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
-from tests.unit import stack_document
+from tests.unit.shared.stack import stack_document
 
 DATA = "/var/lib/rabbitry/data"
 SERVERS = [{"kind": "service", "name": name} for name in ("rabbitmq-server", "redis-server")]

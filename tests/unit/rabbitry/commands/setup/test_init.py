@@ -24,7 +24,7 @@ from rabbitry.stack import machine
 from rabbitry.stack.environment import Environment, find, find_or_machines, plain
 from rabbitry.stack.model import Stack
 from rabbitry.stack.project_folder import SETTINGS, recorded
-from tests.unit import stack_document
+from tests.unit.shared.stack import stack_document
 
 
 class Machine:

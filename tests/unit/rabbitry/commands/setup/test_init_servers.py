@@ -21,8 +21,8 @@ from rabbitry.errors import StackError
 from rabbitry.projects import from_hosts, secrets_file, sharing
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.project_folder import SETTINGS
-from tests.unit.backups import written
 from tests.unit.rabbitry.commands.setup.test_init import Machine, here
+from tests.unit.shared.stack.backups import written
 
 __all__ = ["here"]
 

@@ -11,8 +11,8 @@ import yaml
 from rabbitry.commands.setup.new import new
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import find
-from tests.unit.healthy import faults_of
-from tests.unit.rabbitry.detect.projects import DJANGO, FLASK, SETTINGS_BY_PLACE, laid
+from tests.unit.shared.projects.layouts import DJANGO, FLASK, SETTINGS_BY_PLACE, laid
+from tests.unit.shared.stack.healthy_model import faults_of
 
 WRITTEN = ("inventory/shop.yml", "inventory/group_vars/shop.yml")
 # Written out: a name that is forgotten there must be missed here.

@@ -12,7 +12,7 @@ import yaml
 from rabbitry.commands.setup.new import new
 from rabbitry.controller import programs
 from rabbitry.errors import StackError
-from tests.unit.rabbitry.detect.projects import laid
+from tests.unit.shared.projects.layouts import laid
 
 PACKAGE = {
     "mill-2.1.dist-info/METADATA": "Name: mill\nVersion: 2.1\nRequires-Dist: base-settings>=1\n"

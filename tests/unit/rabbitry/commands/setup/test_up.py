@@ -17,7 +17,7 @@ from rabbitry.events import Result
 from rabbitry.smoke import proof
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Change
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 MOVE = {"role": "redis", "pin": "redis-server=5:8.0.2-4", "before": "5:8.0.2-3"}
 

@@ -9,7 +9,7 @@ import pytest
 from rabbitry.detect.deployment.process import Place
 from rabbitry.detect.deployment.shell import Shell
 from rabbitry.detect.parsing.source_files import TOP
-from tests.unit.rabbitry.detect.projects import laid
+from tests.unit.shared.projects.layouts import laid
 
 BY_CASE = (
     'case "$1" in\n  web|site) serve ;;\n  worker)\n    shift\n    work "$@"\n    ;;\n  *) other ;;\nesac\n'

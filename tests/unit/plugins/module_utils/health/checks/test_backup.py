@@ -17,9 +17,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks impor
 from ansible_collections.rabbitry.stack.plugins.module_utils.model import Service
 
 from rabbitry.backup.keys import AgeKey, Key
-from tests.unit.backups import written
-from tests.unit.stack_document import stack
-from tests.unit.typed_evidence import host_evidence
+from tests.unit.shared.evidence.typed import host_evidence
+from tests.unit.shared.stack.backups import written
+from tests.unit.shared.stack.stack_document import stack
 
 NOW = datetime.now()
 

@@ -9,8 +9,8 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import beat, flower
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 
-from tests.unit.stack_document import stack
-from tests.unit.typed_evidence import app_evidence
+from tests.unit.shared.evidence.typed import app_evidence
+from tests.unit.shared.stack.stack_document import stack
 
 NOW = 1795460474.0
 CELERY = "/opt/rabbitry/venvs/22ae/bin/python /opt/rabbitry/venv/bin/celery"

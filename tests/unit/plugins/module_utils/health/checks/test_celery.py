@@ -14,8 +14,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import unheeded_settings
 
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import document
-from tests.unit.typed_evidence import app_evidence
+from tests.unit.shared.evidence.typed import app_evidence
+from tests.unit.shared.stack.stack_document import document
 
 STACK = Stack.from_data(document())
 WORKER = STACK.app.workers[0]

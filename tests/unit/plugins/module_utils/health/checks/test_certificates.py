@@ -13,8 +13,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.model import Endpoi
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import authority
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates.authority import Pair
 
-from tests.unit.tls_server import OTHER_ADDRESS, serving
-from tests.unit.typed_evidence import host_evidence
+from tests.unit.shared.evidence.typed import host_evidence
+from tests.unit.shared.servers.tls_server import OTHER_ADDRESS, serving
 
 CA = authority.new_ca(authority.now() - timedelta(days=200))
 NOW = authority.now()

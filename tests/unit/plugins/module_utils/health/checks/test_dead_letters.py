@@ -13,9 +13,9 @@ from rabbitry.commands.diagnosis import doctor
 from rabbitry.doctor import collect
 from rabbitry.doctor.entries import entries
 from rabbitry.stack.environment import Environment
-from tests.unit.looks import JUDGE, broker, look, settings
-from tests.unit.stack_document import stack
-from tests.unit.typed_evidence import host_evidence
+from tests.unit.shared.evidence.quick import JUDGE, broker, look, settings
+from tests.unit.shared.evidence.typed import host_evidence
+from tests.unit.shared.stack.stack_document import stack
 
 MANY = AlertLimits.dead_letters
 

@@ -11,9 +11,9 @@ from rabbitry.commands.diagnosis import status
 from rabbitry.stack.model import Stack
 from rabbitry.status import terminal
 from rabbitry.status.health import Overview
-from tests.unit.looks import NOW, PORT, WORKER, broker, quick, with_queue
-from tests.unit.stack_document import document
-from tests.unit.work import entry, work
+from tests.unit.shared.evidence.quick import NOW, PORT, WORKER, broker, quick, with_queue
+from tests.unit.shared.evidence.task_record import entry, work
+from tests.unit.shared.stack.stack_document import document
 
 STALLED, OUTSIDE, UNCONSUMED = "celery/queue_stalled", "celery/outside_worker", "celery/queue_not_consumed"
 

@@ -11,8 +11,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks impor
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 
-from tests.unit.stack_document import stack
-from tests.unit.typed_evidence import app_evidence
+from tests.unit.shared.evidence.typed import app_evidence
+from tests.unit.shared.stack.stack_document import stack
 
 NOW = datetime(2026, 11, 23, 19, 0, 10, tzinfo=UTC).timestamp()
 MIB = 1024 * 1024

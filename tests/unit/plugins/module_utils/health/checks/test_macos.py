@@ -12,8 +12,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question i
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import macos
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 
-from tests.unit.stack_document import SECRETS, stack
-from tests.unit.typed_evidence import app_evidence
+from tests.unit.shared.evidence.typed import app_evidence
+from tests.unit.shared.stack.stack_document import SECRETS, stack
 
 
 def evidence(**sections: Any) -> Evidence:

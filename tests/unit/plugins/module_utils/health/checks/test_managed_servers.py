@@ -11,8 +11,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits impor
 
 from rabbitry.doctor.entries import entries
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import document
-from tests.unit.typed_evidence import host_evidence
+from tests.unit.shared.evidence.typed import host_evidence
+from tests.unit.shared.stack.stack_document import document
 
 LOGIN = {"username": "app", "vhost": "app", "code": 0, "text": ""}
 DOCUMENT = {**document(), "brokers": [], "managed": ["rabbitmq-server", "redis-server"]}

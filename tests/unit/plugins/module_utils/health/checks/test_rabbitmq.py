@@ -10,9 +10,18 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.rabbi
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 
-from tests.unit.broker_evidence import ANSWERS, LOGIN, MAY, NODE, SERVER, SILENT, evidence, found
-from tests.unit.stack_document import stack
-from tests.unit.typed_evidence import app_evidence
+from tests.unit.shared.evidence.broker_evidence import (
+    ANSWERS,
+    LOGIN,
+    MAY,
+    NODE,
+    SERVER,
+    SILENT,
+    evidence,
+    found,
+)
+from tests.unit.shared.evidence.typed import app_evidence
+from tests.unit.shared.stack.stack_document import stack
 
 
 def test_a_healthy_broker_is_not_spoken_of() -> None:

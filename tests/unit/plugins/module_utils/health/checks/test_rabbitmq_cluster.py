@@ -27,9 +27,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict impo
 from rabbitry.commands.servers.nodes import choose, refuse, show
 from rabbitry.errors import StackError
 from rabbitry.stack.model import Stack
-from tests.unit.broker_evidence import UP
-from tests.unit.stack_document import document
-from tests.unit.typed_evidence import app_evidence
+from tests.unit.shared.evidence.broker_evidence import UP
+from tests.unit.shared.evidence.typed import app_evidence
+from tests.unit.shared.stack.stack_document import document
 
 NAMES = ["q1", "q2", "q3"]
 NODES = [f"rabbit@{name}" for name in NAMES]

@@ -7,7 +7,17 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catal
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 
 from rabbitry.doctor.entries import entries
-from tests.unit.broker_evidence import DOWN, NODE, SILENT, STACK, STAMP, UP, evidence, fails, found
+from tests.unit.shared.evidence.broker_evidence import (
+    DOWN,
+    NODE,
+    SILENT,
+    STACK,
+    STAMP,
+    UP,
+    evidence,
+    fails,
+    found,
+)
 
 
 def test_a_broker_that_is_about_to_start_has_no_other_problem() -> None:

@@ -15,11 +15,21 @@ from rabbitry.doctor.collect import StackEvidence
 from rabbitry.stack.model import Stack
 from rabbitry.status import terminal
 from rabbitry.status.health import Overview
-from tests.unit import broker_evidence
-from tests.unit.looks import BEAT, JUDGE, NOW, WORKER, broker, look, quick, service, with_queue
-from tests.unit.stack_document import document, stack
-from tests.unit.typed_evidence import app_evidence, host_evidence
-from tests.unit.work import entry, work
+from tests.unit.shared.evidence import broker_evidence
+from tests.unit.shared.evidence.quick import (
+    BEAT,
+    JUDGE,
+    NOW,
+    WORKER,
+    broker,
+    look,
+    quick,
+    service,
+    with_queue,
+)
+from tests.unit.shared.evidence.task_record import entry, work
+from tests.unit.shared.evidence.typed import app_evidence, host_evidence
+from tests.unit.shared.stack.stack_document import document, stack
 
 ERROR = f"{broker_evidence.STAMP} [error] <0.217.0>"
 NODE = f"{stack().app.workers[0].name}@web1"

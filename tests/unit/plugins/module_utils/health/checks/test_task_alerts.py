@@ -9,9 +9,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch import servic
 from rabbitry.doctor.entries import entries
 from rabbitry.doctor.symptoms import rank
 from rabbitry.stack.model import Stack
-from tests.unit.looks import BEAT, NOW, WORKER, broker, look, settings, with_queue
-from tests.unit.stack_document import document
-from tests.unit.work import BROKEN, RELEASE, TASK, USUAL, entry, failed, work
+from tests.unit.shared.evidence.quick import BEAT, NOW, WORKER, broker, look, settings, with_queue
+from tests.unit.shared.evidence.task_record import BROKEN, RELEASE, TASK, USUAL, entry, failed, work
+from tests.unit.shared.stack.stack_document import document
 
 WAITS = {"answer": broker(50), "queue_history": {"waits": {"app": {"default": 400.0}}}}
 BACKUP = {"name": "20270115-031500", "made": NOW - 60, "status": ""}

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.celery_unfinished import task_lost
 
-from tests.unit.looks import NOW, look
 from tests.unit.plugins.module_utils.health.checks.test_task_alerts import said
-from tests.unit.stack_document import stack
+from tests.unit.shared.evidence.quick import NOW, look
+from tests.unit.shared.stack.stack_document import stack
 
 RUN = {"task": "shop.charge", "id": "7c1e", "worker": "one@web1", "start": NOW - 90, "time": NOW - 60}
 LOST = {**RUN, "why": "its worker was killed"}

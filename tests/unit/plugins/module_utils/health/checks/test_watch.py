@@ -7,7 +7,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks impor
 
 from rabbitry.stack.model import WATCHER
 from tests.unit.plugins.module_utils.health.checks.test_beat_and_flower import evidence, state
-from tests.unit.stack_document import stack
+from tests.unit.shared.stack.stack_document import stack
 
 
 @pytest.mark.parametrize("how", ["stopped", "failed", "missing"])

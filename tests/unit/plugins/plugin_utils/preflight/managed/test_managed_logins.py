@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.managed.m
     probe_request,
 )
 
-from tests.unit.healthy import app_with
+from tests.unit.shared.stack.healthy_model import app_with
 
 APP = {"user": "shop", "password": "s3cret", "vhost": "shop", "db": 0, "broker_db": 15}
 

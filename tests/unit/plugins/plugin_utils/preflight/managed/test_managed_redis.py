@@ -18,7 +18,7 @@ from redis.commands import CoreCommands
 from redis.crc import key_slot
 
 from tests.support.repository import ROOT
-from tests.unit.healthy import app_with
+from tests.unit.shared.stack.healthy_model import app_with
 
 APP = {"db": 0, "broker_db": 15, "results": "redis", "beat": True, "task_outcomes": True}
 BROKER = {"stack_broker": "redis"}

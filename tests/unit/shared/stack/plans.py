@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.variables
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan import inputs
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.make import Plan, plan
 
-from tests.unit.healthy import HEALTHY
+from tests.unit.shared.stack.healthy_model import HEALTHY
 
 ALONE = {group: ["web1"] for group in ("brokers", "backends", "workers", "scheduler", "dashboard")}
 SERVERS = ["q1", "q2", "q3"]

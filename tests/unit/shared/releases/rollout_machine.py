@@ -26,7 +26,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services import con
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.converge import Converge
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
-from tests.unit.fake_supervisor import FakeSupervisor
+from tests.unit.shared.hosts.fake_supervisor import FakeSupervisor
 
 A, B, C = Release("a", "v"), Release("b", "v"), Release("c", "w")
 SEAL = {"env": "local", "digest": "code=1"}

@@ -13,8 +13,8 @@ from typing import Any
 from amqp.exceptions import MessageNacked, ResourceLocked
 from amqp.protocol import queue_declare_ok_t
 
-from tests.unit.fake_redis import Store
-from tests.unit.stack_document import stack
+from tests.unit.shared.servers.fake_results import Store
+from tests.unit.shared.stack.stack_document import stack
 
 LIMIT = {"effective_policy_definition": {"delivery-limit": 10**9}, "policy": "tasks.dead"}
 

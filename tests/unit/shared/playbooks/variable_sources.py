@@ -20,7 +20,7 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from rabbitry.ansible import logins, process
 from rabbitry.events import Answers, Logins
 from rabbitry.stack.environment import ROOT, Environment
-from tests.unit.healthy import SEEN
+from tests.unit.shared.stack.healthy_model import SEEN
 
 VAULT = VaultLib([("default", VaultSecret(b"open"))])
 FACTS = {

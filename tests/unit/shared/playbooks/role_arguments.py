@@ -12,7 +12,7 @@ from typing import Any
 
 import yaml
 
-from tests.unit.stand_in_modules import play
+from tests.unit.shared.playbooks.stand_in_modules import play
 
 # WANT_JSON: Ansible gives the arguments as a file of that format.
 NOTING = """#!/usr/bin/python

@@ -16,7 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record imp
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.summary import summaries
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.schedule import Entry, Schedule
 
-from tests.unit.looks import NOW
+from tests.unit.shared.evidence.quick import NOW
 
 TASK, RELEASE = "shop.mail", "a1b2c3d4" * 2
 # (succeeded, failed) of each minute

@@ -12,8 +12,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections imp
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.quick_check import Look
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.settings import Settings
 
-from tests.unit.stack_document import SECRETS, document, stack
-from tests.unit.typed_evidence import with_known_keys
+from tests.unit.shared.evidence.typed import with_known_keys
+from tests.unit.shared.stack.stack_document import SECRETS, document, stack
 
 NOW = 1_800_000_000.0
 WORKER, BEAT = "stack-worker-default", "stack-beat"

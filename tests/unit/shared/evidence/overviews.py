@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 from rabbitry.status.health import Overview
-from tests.unit.looks import NOW, quick
-from tests.unit.stack_document import stack
-from tests.unit.work import RELEASE
+from tests.unit.shared.evidence.quick import NOW, quick
+from tests.unit.shared.evidence.task_record import RELEASE
+from tests.unit.shared.stack.stack_document import stack
 
 USES = [
     {"release": "0" * 16, "since": NOW - 90000, "by": "up", "failed": ""},

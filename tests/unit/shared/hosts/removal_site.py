@@ -17,7 +17,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall.by_ledger
     Retirement,
 )
 
-from tests.unit.places import GROUP, USER, Place
+from tests.unit.shared.hosts.placement import GROUP, USER, Place
 
 
 class FakeAccounts:

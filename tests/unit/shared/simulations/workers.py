@@ -21,9 +21,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import unf
 from rabbitry.stack.model import Stack
 from rabbitry.status.health import Overview
 from tests.support.celery_faults.library import LIB
-from tests.unit.fake_record import FakeRedis
-from tests.unit.looks import EMPTY, NOW, PORT, quick, service
-from tests.unit.stack_document import SECRETS, document
+from tests.unit.shared.evidence.quick import EMPTY, NOW, PORT, quick, service
+from tests.unit.shared.servers.fake_record import FakeRedis
+from tests.unit.shared.stack.stack_document import SECRETS, document
 
 PREFETCH, VISIBILITY_TIMEOUT, HANGS = 4, 5400, math.inf
 

@@ -9,7 +9,7 @@ from ansible.template import Templar
 from rabbitry.detect.decisions import decisions
 from rabbitry.detect.project import read_project
 from rabbitry.detect.summary import left_out_lines, summary
-from tests.unit.rabbitry.detect.projects import DJANGO, laid
+from tests.unit.shared.projects.layouts import DJANGO, laid
 
 JOBS = {
     "jobs/__init__.py": "",

@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.broker_objec
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_topology import celery_topology
 
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import document
+from tests.unit.shared.stack.stack_document import document
 
 
 class Lists:

@@ -13,7 +13,7 @@ from rabbitry.errors import Fault
 from rabbitry.stack import absent
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-from tests.unit import stack_document
+from tests.unit.shared.stack import stack_document
 
 NAMES = ("h1", "h2", "h3")
 SERVICES = ("rabbitry-epmd", "rabbitmq-server", "redis-server", "redis-sentinel", "stack-worker-default")

@@ -9,8 +9,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catal
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 
 from rabbitry.stack.model import Stack
-from tests.unit.stack_document import document
-from tests.unit.typed_evidence import app_evidence
+from tests.unit.shared.evidence.typed import app_evidence
+from tests.unit.shared.stack.stack_document import document
 
 STACK = Stack.from_data(document())
 STAMP = "2026-11-23 19:00:00.000000+00:00"

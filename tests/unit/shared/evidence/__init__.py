@@ -1,0 +1,1 @@
+"""Builders of the evidence that the checks and `status` read."""

@@ -1,0 +1,1 @@
+"""Small checkouts and inventories on which tests run the real Ansible."""

@@ -1,0 +1,1 @@
+"""Users' projects: their files, and the machine on which `init` and `dev` meet them."""

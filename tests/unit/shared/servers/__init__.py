@@ -1,0 +1,1 @@
+"""Stand-ins for RabbitMQ, Redis and a server with TLS."""

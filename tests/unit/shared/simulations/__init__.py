@@ -1,0 +1,1 @@
+"""Workers and deployments on a simulated clock."""

@@ -1,0 +1,1 @@
+"""Builders of a stack's model, plan, documents and backups."""
