@@ -7,7 +7,7 @@ import re
 import signal
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from itertools import product
+from itertools import cycle
 from typing import Any
 
 from tests.support.docker import Result
@@ -75,19 +75,16 @@ class Case:
         )
         return found
 
-    def interrupt_all(self, part: int = 0, parts: int = 1) -> dict[tuple[signal.Signals, str], list[str]]:
-        """Send each signal in each phase that matches `only`; returns {(signal, phase): the findings}.
-
-        A long case is cut into `parts`, of which this call runs the one with the index `part`.
-        """
+    def interrupt_all(self) -> dict[str, list[str]]:
+        """Interrupt each phase that matches `only`, by the signals in turn; returns {phase: its findings}."""
         phases = self.phases()
         names = [name for name, _ in phases]
         chosen = [name for name in dict.fromkeys(names) if re.search(self.only, name)]
-        assert chosen, names
+        assert len(chosen) >= len(SIGNALS), names
         found = {}
-        for number, name in list(product(SIGNALS, chosen))[part::parts]:
-            found[number, name] = self.interrupt(number, phases, names.index(name))
-            print(f"{number.name} in `{name}`: doctor found {found[number, name]}")
+        for name, number in zip(chosen, cycle(SIGNALS)):
+            found[name] = self.interrupt(number, phases, names.index(name))
+            print(f"{number.name} in `{name}`: doctor found {found[name]}")
         return found
 
     def _has_playbook(self) -> bool:

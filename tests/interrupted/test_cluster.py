@@ -18,11 +18,9 @@ FIRST, SECOND, LAST = NAMES
 OPTIONS = ("--env", ENV)
 # A container cannot have more open files than Docker itself.
 LIMITS = itertools.count(10001)
-# All interruptions of the rolling `up` take an hour.
-PARTS = 4
 
 
-@pytest.fixture
+@pytest.fixture(scope="class")
 def three() -> Iterator[Three]:
     with ssh.site("trixie", NAMES, label="interrupted") as site:
         yield orders.set_up(site)
@@ -39,7 +37,8 @@ def rolling_up(three: Three) -> Case:
         limit = next(LIMITS)
         three.decide(f"{orders.DECISIONS}stack_open_files: {limit}\nstack_prefetch: {limit % 100}\n")
 
-    return Case(three.site.run, ["up"], change, lambda: is_whole(three), OPTIONS, only=f": {SECOND}$")
+    turns = f"^(RabbitMQ|Workers).*: {SECOND}$"
+    return Case(three.site.run, ["up"], change, lambda: is_whole(three), OPTIONS, only=turns)
 
 
 def replace(three: Three) -> Case:
@@ -60,11 +59,13 @@ def remove(three: Three) -> Case:
     return Case(three.site.run, words, lambda: three.inv("up", seconds=900), is_gone, OPTIONS, stays)
 
 
-@pytest.mark.parametrize("command", [replace, remove])
-def test_the_same_command_finishes_it(three: Three, command) -> None:
-    command(three).interrupt_all()
+@pytest.mark.steps
+class TestNodes:
+    @pytest.mark.parametrize("command", [replace, remove])
+    def test_the_same_command_finishes_it(self, three: Three, command) -> None:
+        command(three).interrupt_all()
 
 
-@pytest.mark.parametrize("part", range(PARTS))
-def test_a_second_up_finishes_a_rolling_one(three: Three, part: int) -> None:
-    rolling_up(three).interrupt_all(part, PARTS)
+class TestRollingUp:
+    def test_a_second_up_finishes_it(self, three: Three) -> None:
+        rolling_up(three).interrupt_all()

@@ -9,7 +9,7 @@ from functools import partial
 import pytest
 import yaml
 
-from tests.interrupted.interruptions import SIGNALS, Case
+from tests.interrupted.interruptions import Case
 from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
@@ -29,24 +29,27 @@ def set_up(checkout: Checkout) -> None:
     checkout.inv("up", seconds=600)
 
 
-@pytest.fixture
+@pytest.fixture(scope="class")
 def stack() -> Iterator[Checkout]:
     with Checkout.fresh("interrupted") as checkout:
         set_up(checkout)
         yield checkout
 
 
-def case(checkout: Checkout, words: list[str], prepare: Callable[[], object], done: str) -> Case:
+def case(
+    checkout: Checkout, words: list[str], prepare: Callable[[], object], done: str, only: str = ""
+) -> Case:
     """`done` is a line for the shell that succeeds when the command has done its work."""
     run = partial(checkout.host.run, env=ENVIRONMENT, cwd=CLONE)
-    return Case(run, words, prepare, lambda: run(done, check=False).rc == 0)
+    return Case(run, words, prepare, lambda: run(done, check=False).rc == 0, only=only)
 
 
 def first_up(checkout: Checkout) -> Case:
     def remove() -> None:
         checkout.inv("destroy", "--yes", seconds=600)
 
-    return case(checkout, ["up"], remove, "./inv smoke")
+    # `changing_up` has these phases, which install nothing.
+    return case(checkout, ["up"], remove, "./inv smoke", only="^(?!Beat|Flower|Test tasks)")
 
 
 def changing_up(checkout: Checkout) -> Case:
@@ -57,7 +60,9 @@ def changing_up(checkout: Checkout) -> Case:
         checkout.host.write("/srv/wanted", str(limit))
 
     limits = "/proc/$(systemctl show --value --property=MainPID rabbitmq-server)/limits"
-    return case(checkout, ["up"], change, f"grep -w $(cat /srv/wanted) {limits}")
+    done = f"grep -w $(cat /srv/wanted) {limits}"
+    # `first_up` has these phases, in which this change has no work.
+    return case(checkout, ["up"], change, done, only="^(?!Preflight|Packages|Tools)")
 
 
 def deploy(checkout: Checkout) -> Case:
@@ -82,9 +87,17 @@ def restore(checkout: Checkout) -> Case:
     return case(checkout, ["restore", backup, "--yes"], lose, done)
 
 
-@pytest.mark.parametrize("command", [changing_up, deploy, restore, first_up])
-def test_the_same_command_finishes_it(stack: Checkout, command: Callable[[Checkout], Case]) -> None:
-    found = command(stack).interrupt_all()
-    if command is first_up:
-        for interruption in itertools.product(SIGNALS, ("RabbitMQ", "Workers")):
-            assert "host/unfinished_run" in found[interruption], found
+@pytest.mark.steps
+class TestRunningStack:
+    """Each interruption ends with a healthy stack, so the commands share one."""
+
+    @pytest.mark.parametrize("command", [changing_up, deploy, restore])
+    def test_the_same_command_finishes_it(self, stack: Checkout, command: Callable[[Checkout], Case]) -> None:
+        command(stack).interrupt_all()
+
+
+class TestFirstUp:
+    def test_the_same_command_finishes_it(self, stack: Checkout) -> None:
+        found = first_up(stack).interrupt_all()
+        for phase in ("RabbitMQ", "Redis", "Workers"):
+            assert "host/unfinished_run" in found[phase], found

@@ -13,7 +13,7 @@ from tests.support.repository import text
 EXAMPLES = "tests/examples/"
 # Each of these tests has hosts of its own.
 ALONE = (
-    "tests/interrupted/",
+    "tests/interrupted/test_power_cut.py",
     "tests/flow/owners/test_sequences.py",
     "tests/flow/watch/test_ledger_after_up.py",
 )
