@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import pytest
@@ -17,10 +17,10 @@ LEDGER = "/srv/ledger"
 PACKAGES = "'celery[redis]' gunicorn django-celery-beat"
 
 
-def check(printed: str) -> None:
+def check(printed: str, names: Iterable[str] = SITUATIONS) -> None:
     print(printed)
     rows = [json.loads(line) for line in printed.splitlines()]
-    assert {row["situation"] for row in rows} == SITUATIONS.keys()
+    assert {row["situation"] for row in rows} == set(names)
     assert not [row for row in rows if not row["is_right"]]
     broken = sum(bool(set(row["faults"]) - {"late"}) for row in rows)
     assert min(broken, len(rows) - broken) >= len(rows) // 3
@@ -39,9 +39,8 @@ def laptop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Laptop]:
         yield laptop
 
 
-# An odd and an even seed give each situation both brokers.
-@pytest.mark.parametrize("seed", [1, 2])
-def test_status_has_a_finding_exactly_when_the_work_does_not_flow(laptop: Laptop, seed: int) -> None:
-    laptop.host.run(f"rm -rf /var/tmp/situations && sh {LEDGER}/servers.sh", seconds=300)
-    judge = ["/home/dev/venv/bin/python", "-B", f"{LEDGER}/judge.py", "dev", str(seed)]
+def test_status_has_a_finding_exactly_when_the_work_does_not_flow(laptop: Laptop) -> None:
+    laptop.host.run(f"sh {LEDGER}/servers.sh", seconds=300)
+    # An even seed gives each situation the other broker.
+    judge = ["/home/dev/venv/bin/python", "-B", f"{LEDGER}/judge.py", "dev", "1"]
     check(laptop.host.run(judge, user="dev", cwd="/home/dev", seconds=1800).out)

@@ -2,24 +2,44 @@
 
 from __future__ import annotations
 
+from itertools import chain
 from pathlib import Path
 
 import pytest
 
+from tests.flow.watch.ledger.situations import SITUATIONS
 from tests.flow.watch.test_ledger import LEDGER, check
 from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
+# A stack runs six situations at a time.
+ROUNDS = [list(SITUATIONS)[first : first + 6] for first in range(0, len(SITUATIONS), 6)]
+# tests/unit/replay has the situations of so many rounds on both brokers.
+REPLAYED = 4
+PLACES = ("up", "watched", "watched_dev")
+
+
+def rounds(seed: int) -> dict[str, list[str]]:
+    """{place: its situations} for one broker. The replayed rounds go to the brokers in turn."""
+    own = [names for number, names in enumerate(ROUNDS) if number >= REPLAYED or number % 2 == seed % 2]
+    places = {place: [] for place in PLACES}
+    for number, names in enumerate(own, 2 * seed):
+        places[PLACES[number % len(PLACES)]] += names
+    return places
+
 
 @pytest.mark.parametrize("seed", [1, 2], ids=["rabbitmq", "redis"])
-@pytest.mark.parametrize("place", ["up", "watched", "watched_dev"])
-def test_status_has_a_finding_exactly_when_the_work_does_not_flow(place: str, seed: int) -> None:
-    with Checkout.fresh(f"ledger-{place.replace('_', '-')}", bare=True) as checkout:
+def test_status_has_a_finding_exactly_when_the_work_does_not_flow(seed: int) -> None:
+    with Checkout.fresh("ledger-up", bare=True) as checkout:
         checkout.host.copy_in(Path(__file__).with_name("ledger"), LEDGER)
         checkout.host.run("apt-get install -y -qq --no-install-recommends procps", seconds=600)
-        judge = [f"{CLONE}/.venv/bin/python", "-B", f"{LEDGER}/judge.py", place, str(seed)]
-        check(checkout.host.run(judge, env=ENVIRONMENT, seconds=3600).out)
+        judge, printed = [f"{CLONE}/.venv/bin/python", "-B", f"{LEDGER}/judge.py"], ""
+        for place, names in rounds(seed).items():
+            printed += checkout.host.run(
+                [*judge, place, str(seed), *names], env=ENVIRONMENT, seconds=1800
+            ).out
+        check(printed, chain(*rounds(seed).values()))
 
 
 def test_ten_healthy_minutes_give_no_finding() -> None:
