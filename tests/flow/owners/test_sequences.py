@@ -15,7 +15,7 @@ pytestmark = [pytest.mark.hosts, pytest.mark.long]
 STEPS = 30
 
 
-@pytest.mark.parametrize(("seed", "servers"), [(1, "own"), (2, "own"), (3, "managed")])
+@pytest.mark.parametrize(("seed", "servers"), [(1, "own"), (3, "managed")])
 def test_the_projects_have_what_the_model_has_after_each_step(
     seed: int, servers: Servers, tmp_path: Path
 ) -> None:

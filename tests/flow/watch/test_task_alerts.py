@@ -40,7 +40,8 @@ DECISIONS = {
     # It only fills the dead letters here, and its own alert would last an hour.
     "stack_alerts": {"ignore": ["shop.renamed"]},
 }
-WITHIN, OVER_WITHIN, HEALTHY = 180, 180, 600
+# test_ledger_after_up.py has ten healthy minutes.
+WITHIN, OVER_WITHIN, HEALTHY = 180, 180, 300
 UNKNOWN = """\
 import shop, sys
 for _ in range(int(sys.argv[1])):
