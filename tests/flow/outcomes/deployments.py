@@ -1,6 +1,6 @@
-"""Deploys good and bad code under one kind of traffic, and prints a line of JSON for each deployment.
+"""Deploys good and bad code under several kinds of traffic, and prints a line of JSON for each deployment.
 
-It runs in a test host, in a clone of any release. Arguments: a kind of traffic, and the kinds of code.
+It runs in a test host, in a clone of any release. Each argument is a cell of the table, as TRAFFIC:CODE.
 """
 
 import json
@@ -115,13 +115,13 @@ def deploy(code, traffic):
         inv("rollback")
 
 
-def main(traffic, *codes):
+def main(*cells):
     SOURCE.mkdir(exist_ok=True)
     write("good")
     Path("inventory/group_vars/local.yml").write_text(json.dumps(SETTINGS))
     inv("up")
     in_application("[one.get() for one in [task.delay() for task in [shop.long] * 2 + [shop.short] * 40]]")
-    for code in codes:
+    for traffic, code in (cell.split(":") for cell in cells):
         deploy(code, traffic)
 
 

@@ -11,11 +11,14 @@ from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
+# Good code and one kind of bad code under each traffic; tests/unit/replay has every cell.
+BAD = {"idle": "failing", "backlog": "discarding", "long": "hanging", "stopped": "discarding"}
 
-@pytest.mark.parametrize("traffic", TABLE)
-def test_each_kind_of_code(traffic):
-    with Checkout.fresh(f"deployments-{traffic}") as checkout:
-        words = ["python3", "tests/flow/outcomes/deployments.py", traffic, *TABLE[traffic]]
+
+def test_good_code_stays_and_bad_code_is_taken_back():
+    expected = {(traffic, code): TABLE[traffic][code] for traffic in TABLE for code in ("good", BAD[traffic])}
+    with Checkout.fresh("deployments") as checkout:
+        words = ["python3", "tests/flow/outcomes/deployments.py", *map(":".join, expected)]
         printed = checkout.host.run(words, cwd=CLONE, env=ENVIRONMENT, seconds=3000).out
     rows = [json.loads(line) for line in printed.splitlines()]
-    assert {row["code"]: (row["kept"], row["exit"]) for row in rows} == TABLE[traffic], rows
+    assert {(row["traffic"], row["code"]): (row["kept"], row["exit"]) for row in rows} == expected, rows
