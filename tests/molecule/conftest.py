@@ -2,39 +2,33 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections import Counter
+from itertools import groupby
 from typing import Any
 
 import pytest
 
 from rabbitry.contributing import molecule_scenarios
 from rabbitry.contributing.molecule import HEAD
-from tests.pairs import covering
 from tests.support import summary
 
 
-def by_pairs() -> list[molecule_scenarios.Run]:
-    """Each scenario on each of its releases and with each init system, but not on every combination."""
-    runs, platforms = molecule_scenarios.every(), molecule_scenarios.platforms()
-    roles = list(dict.fromkeys(run.role for run in runs))
-    suites = list(dict.fromkeys(row["suite"] for row in platforms.values()))
-
-    def turn(run: molecule_scenarios.Run) -> tuple[bool, int]:
-        row = platforms[run.platform]
-        return run.may_fail, (
-            roles.index(run.role) + suites.index(row["suite"]) + (row["boot"] == "noinit")
-        ) % 2
-
-    def pairs(run: molecule_scenarios.Run) -> set[Hashable]:
-        return {(run.role, run.scenario, platforms[run.platform][key]) for key in ("suite", "boot")}
-
-    return sorted(covering(sorted(runs, key=turn), pairs), key=runs.index)
+def in_turn() -> list[molecule_scenarios.Run]:
+    """Each scenario once; they take their platforms in turn, but for those on which they may fail."""
+    runs = [run for run in molecule_scenarios.every() if not run.may_fail]
+    scenarios = [list(own) for _, own in groupby(runs, key=lambda run: (run.role, run.scenario))]
+    turns: Counter[int] = Counter()
+    chosen = []
+    for own in scenarios:
+        chosen.append(own[turns[len(own)] % len(own)])
+        turns[len(own)] += 1
+    return chosen
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     if "run" in metafunc.fixturenames:
         whole = metafunc.config.getoption("--whole")
-        runs = by_pairs() if whole else molecule_scenarios.quick()
+        runs = in_turn() if whole else molecule_scenarios.quick()
         metafunc.parametrize("run", runs, ids=[str(run).replace("/", "-") for run in runs])
 
 

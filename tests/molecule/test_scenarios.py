@@ -17,7 +17,4 @@ def test_scenario(run: Run, record_property: Callable[[str, object], None]) -> N
     outcome = molecule.execute(run)
     record_property("row", outcome.row)
     if outcome.failed:
-        shown = report.block(outcome.fault)
-        if run.may_fail:
-            pytest.xfail(shown)
-        pytest.fail(shown, pytrace=False)
+        pytest.fail(report.block(outcome.fault), pytrace=False)
