@@ -11,14 +11,11 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.groups import ROLES
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import GROUPS
 
 from tests.support.repository import ROOT, files, load, text
+from tests.unit.shared.playbooks.unguarded import LOGIN_TEST, UNGUARDED
 
 GUARD = Path("playbooks/tasks/guard.yml")
 YAML = [path for path in files() if path.suffix == ".yml" and path.parts[0] == "playbooks"]
 PLAYS = [play for path in YAML if path.parent.name != "tasks" for play in load(path) if "hosts" in play]
-# It runs `true` to learn which hosts need a password for sudo, and the guard needs that password.
-LOGIN_TEST = Path("playbooks/access.yml")
-# The others only read the inventory.
-UNGUARDED = (LOGIN_TEST, Path("playbooks/logins.yml"), Path("playbooks/client.yml"))
 
 
 def first_tasks(path: Path) -> Path:

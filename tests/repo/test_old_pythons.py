@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import ast
-import builtins
 import re
 import subprocess
 import sys
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -17,6 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.probe import host_f
 
 from tests.repo.imports import loads_in_all, name_of
 from tests.support.repository import ROOT, python_files, text
+from tests.unit.shared.annotations import evaluated, is_type
 
 # The action `preflight` judges the Python of a host by the answer of the first module that it starts there.
 STARTED = re.findall(r'run_module\("rabbitry\.stack\.(\w+)"', text("plugins/action/preflight.py"))
@@ -29,9 +28,7 @@ PROGRAMS = [path.relative_to(ROOT) for path in (ROOT / "roles/service/files").it
 # A user's own Invoke runs these, on a Mac with the system's Python.
 PROGRAMS += [Path("rabbitry/cli/plain_invoke.py"), Path("rabbitry/spelling.py")]
 ADVICE = "a host with Python 3.9 loads this file to say that its Python is too old: write it as 3.9 knows it"
-CLASS = re.compile(r"[A-Z]\w*[a-z]\w*")
 MAC = layout.darwin("/opt/homebrew", "ann", "staff", "/Users/ann")
-POSTPONED = "from __future__ import annotations\n"
 
 
 def test_the_probe_is_among_them() -> None:
@@ -57,25 +54,6 @@ def test_they_join_types_in_annotations_only() -> None:
         if is_type(node.left) or is_type(node.right)
     ]
     assert not joined, "\n".join([ADVICE, *joined])
-
-
-def evaluated(source: str) -> Iterator[ast.AST]:
-    """Return what Python evaluates; annotations are not when they are postponed."""
-    tree = ast.parse(source)
-    for node in ast.walk(tree) if POSTPONED in source else ():
-        for name in {"annotation", "returns"} & set(node._fields):
-            setattr(node, name, None)
-    return ast.walk(tree)
-
-
-def is_type(node: ast.expr) -> bool:
-    """Whether an expression is None or looks like a class: `int`, `pathlib.Path`, `Mapping[str, int]`."""
-    if isinstance(node, ast.Subscript):
-        return is_type(node.value)
-    if isinstance(node, ast.Constant):
-        return node.value is None
-    name = getattr(node, "id", getattr(node, "attr", ""))
-    return isinstance(getattr(builtins, name, None), type) or bool(CLASS.fullmatch(name))
 
 
 @pytest.mark.parametrize("here", [layout.LINUX, MAC], ids=lambda here: here.system)

@@ -18,8 +18,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.supported import PY
 from packaging.specifiers import SpecifierSet
 
 from rabbitry.__main__ import NEWEST_PYTHON
-from tests.repo.test_old_pythons import evaluated, is_type
 from tests.support.repository import ROOT, load, text
+from tests.unit.shared.annotations import evaluated, is_type
 
 LIBRARY = {name: path.resolve().relative_to(ROOT) for name, path in library.sources().items()}
 

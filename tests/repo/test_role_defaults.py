@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.repo import test_plan_as_released as inventories
 from tests.support.repository import ROOT, load
+from tests.unit.shared.playbooks import planned_inventories as inventories
 
 pytestmark = pytest.mark.ci
 

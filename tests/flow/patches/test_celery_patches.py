@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.unit.roles.test_celery_patches import EachPatch
+from tests.support.celery_faults.each_patch import EachPatch
 
 pytestmark = pytest.mark.long
 

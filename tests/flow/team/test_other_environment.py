@@ -7,9 +7,9 @@ import re
 
 import pytest
 
-from tests.repo.test_guard import UNGUARDED
 from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 from tests.support.repository import ROOT
+from tests.unit.shared.playbooks.unguarded import UNGUARDED
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long, pytest.mark.steps]
 

@@ -14,17 +14,15 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls impo
 from rabbitry.ansible import playbooks
 from rabbitry.errors import Fault, StackError
 from rabbitry.stack.environment import Environment
-from tests.unit.rabbitry import test_events
+from tests.unit.shared.playbooks.small_checkout import PLAYBOOK, environment, no_password
 
-environment, no_password = test_events.environment, test_events.no_password
+__all__ = ["environment", "no_password"]
 
 
 @pytest.mark.ci
 def test_a_fault_has_the_kind_of_its_task_and_its_host(environment: Environment) -> None:
     playbook = environment.root / "playbooks" / "site.yml"
-    playbook.write_text(
-        test_events.PLAYBOOK + "      vars: {rabbitry_fault_kind: no_export}\n", encoding="utf-8"
-    )
+    playbook.write_text(PLAYBOOK + "      vars: {rabbitry_fault_kind: no_export}\n", encoding="utf-8")
     with pytest.raises(StackError) as caught:
         playbooks.run("site", environment, extra={"word": "no"})
     assert [(fault.kind, fault.host) for fault in caught.value.faults] == [("no_export", "here")]

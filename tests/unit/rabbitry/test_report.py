@@ -18,7 +18,7 @@ from rabbitry.events import Play, Result, Task
 from rabbitry.report import Phase, Progress
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-from tests.unit.rabbitry.stack.test_model import STACK
+from tests.unit.shared.stack.stack_document import odd_document
 
 Capture = pytest.CaptureFixture[str]
 
@@ -159,7 +159,7 @@ def test_without_a_terminal_nobody_consents() -> None:
 
 def test_the_summary_tells_where_and_how_to_see_passwords(capsys: Capture, tmp_path: Path) -> None:
     environment = Environment("staging", tmp_path / "inventory" / "staging.yml", tmp_path).select()
-    addresses.show(environment, Stack.from_data(STACK), tmp_path / "site.log", verbose=True)
+    addresses.show(environment, Stack.from_data(odd_document()), tmp_path / "site.log", verbose=True)
     out = capsys.readouterr().out
     assert "AMQP        amqp://127.0.0.1:5672/a%2Fb%20c  app     ./inv secrets --env staging app" in out
     assert "management  http://[::1]:15672/" in out

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import importlib
 import json
 import socket
 import subprocess
@@ -12,7 +11,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record, workers
-from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts, by_task, rows_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts, rows_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import (
     EXPIRED,
     ON_PURPOSE,
@@ -22,38 +21,9 @@ from celery.worker.state import active_requests
 
 from rabbitry.messages import failed
 from tests.support.celery_faults.library import LIB
-from tests.unit.shared.servers.fake_record import FakeRedis
+from tests.unit.shared.simulations.tally import days, request, worker
 
-
-@pytest.fixture
-def worker(monkeypatch):
-    """The tally of a worker, and `write`, which moves it to `redis`."""
-    monkeypatch.syspath_prepend(LIB)
-    monkeypatch.setattr(sys, "dont_write_bytecode", True)
-    monkeypatch.setenv("RABBITRY_IMAGE", "a1")
-    monkeypatch.setenv("RABBITRY_KEEP_FAILED_ARGUMENTS", "yes")
-    monkeypatch.setenv("CELERY_BROKER_URL", "amqp://app:p%40ssword-1@db1/app")
-    monkeypatch.setenv("SHOP_API_KEY", "0123456789abcdef")
-    monkeypatch.setenv("AUTH_ENABLED", "true")
-    module, writer = map(importlib.import_module, ("rabbitry_tally", "rabbitry_record"))
-    tally, redis = module.Tally("one@web1", {"tasks": "topic"}), FakeRedis()
-
-    def fail(task="shop.work", exception="KeyError", text="no", identifier="7c1e", body=None):
-        if body is not None:
-            headers = {"id": identifier, "retries": 3, "eta": "2020", "x-death": [], "compression": "gzip"}
-            message = SimpleNamespace(body=body, headers=headers, properties={"priority": 4})
-            vars(message).update(content_type="application/x-python-serialize", content_encoding="binary")
-            message.delivery_info = {"exchange": "tasks", "routing_key": "math"}
-            tally.hold(identifier, module.Held(task, 3, "", message))
-        cause = {"exception": exception, "message": text, "traceback": f"Traceback\n{text}"}
-        tally.add(task, identifier, 3, "FAILURE", None, 0.25, cause)
-
-    write = lambda: writer.write(redis, tally)  # noqa: E731
-    return SimpleNamespace(module=module, writer=writer, tally=tally, redis=redis, fail=fail, write=write)
-
-
-def days(worker):
-    return by_task(rows_of(record.read(worker.redis, 0, time.time()).days))
+__all__ = ["worker"]
 
 
 def test_a_worker_names_the_release_that_it_was_started_with(worker, monkeypatch, tmp_path):
@@ -241,12 +211,6 @@ def test_no_message_is_kept_unasked(worker):
     worker.fail(body=b"x")
     worker.write()
     assert kept.MESSAGES not in worker.redis.data
-
-
-def request(identifier, seconds, acks_late=False):
-    facts = {"task": SimpleNamespace(acks_late=acks_late), "delivery_info": {"routing_key": "math"}}
-    start = time.time() - seconds
-    return SimpleNamespace(id=identifier, name="shop.work", time_start=start, request_dict={}, **facts)
 
 
 def test_a_worker_writes_its_own_runs_with_those_that_have_not_ended(worker):

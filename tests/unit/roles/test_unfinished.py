@@ -23,14 +23,16 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import (
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.keys import OUTCOMES
 from celery.exceptions import Reject, Retry
 
-from tests.unit.roles.test_outcomes import days, request, worker  # noqa: F401
 from tests.unit.shared.servers import fake_record
+from tests.unit.shared.simulations.tally import days, request, worker
+
+__all__ = ["worker"]
 
 RUNNING = OUTCOMES + "running"
 
 
 @pytest.fixture
-def one(worker):  # noqa: F811
+def one(worker):
     worker.read = lambda later=0.0: unfinished.read(worker.redis, time.time() + later)
     return worker
 

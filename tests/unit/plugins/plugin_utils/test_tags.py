@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import ro
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.work_groups import work_groups
 
 from tests.support.repository import ROOT, load
-from tests.unit.plugins.plugin_utils.preflight.test_work_groups import BUSY, HOST, PLAN
+from tests.unit.shared.preflight.host_work import BUSY, HOST, PLAN
 
 GROUPS = ("brokers", "backends", "workers", "scheduler", "dashboard")
 PARTS = ("code", "variables", "application:app", *(f"variables:{role}" for role in ROLES))

@@ -16,9 +16,11 @@ from rabbitry.ansible import inventory_digest, logins, playbooks, process, run_l
 from rabbitry.errors import StackError
 from rabbitry.events import Play
 from rabbitry.stack.environment import ROOT, Environment
-from tests.unit.rabbitry.test_events import PLAYBOOK, environment  # noqa: F401
+from tests.unit.shared.playbooks.small_checkout import PLAYBOOK, environment
 from tests.unit.shared.playbooks.variable_sources import WAYS, Project, encrypted, inline_vault, write
 from tests.unit.shared.stack.stack_document import document
+
+__all__ = ["environment"]
 
 pytestmark = pytest.mark.ci
 
@@ -34,7 +36,7 @@ class VarsModule(BaseVarsPlugin):
 
 
 @pytest.fixture
-def starts(environment: Environment, monkeypatch: pytest.MonkeyPatch) -> Iterator[list[list[str]]]:  # noqa: F811
+def starts(environment: Environment, monkeypatch: pytest.MonkeyPatch) -> Iterator[list[list[str]]]:
     """The playbooks of each start of Ansible."""
     found, play = [], process.play
     shutil.copy(ROOT / "playbooks/logins.yml", environment.root / "playbooks")
@@ -48,11 +50,11 @@ def starts(environment: Environment, monkeypatch: pytest.MonkeyPatch) -> Iterato
     ssh_login.forget(environment)
 
 
-def give_host(environment: Environment, variables: dict[str, object]) -> None:  # noqa: F811
+def give_host(environment: Environment, variables: dict[str, object]) -> None:
     environment.inventory.write_text(json.dumps({"workers": {"hosts": {"here": variables}}}))
 
 
-def test_one_start_tells_the_logins_and_runs_the_playbook(environment: Environment, starts) -> None:  # noqa: F811
+def test_one_start_tells_the_logins_and_runs_the_playbook(environment: Environment, starts) -> None:
     give_host(environment, HERE)
     heard = []
     assert playbooks.run("site", environment, listen=heard.append).answers == {}
@@ -61,7 +63,7 @@ def test_one_start_tells_the_logins_and_runs_the_playbook(environment: Environme
     assert starts == [["logins", "site"]] and heard[0] == Play("Broker")
 
 
-def test_a_refusal_comes_before_the_playbook_and_leaves_no_log(environment: Environment, starts) -> None:  # noqa: F811
+def test_a_refusal_comes_before_the_playbook_and_leaves_no_log(environment: Environment, starts) -> None:
     ssh = environment.root / "ssh"
     ssh.write_text("#!/bin/sh\necho 'Permission denied (publickey).' >&2; exit 255")
     ssh.chmod(0o755)
@@ -74,7 +76,7 @@ def test_a_refusal_comes_before_the_playbook_and_leaves_no_log(environment: Envi
     assert len(starts) == 1
 
 
-def test_a_password_of_the_inventory_is_not_stored(environment: Environment, starts) -> None:  # noqa: F811
+def test_a_password_of_the_inventory_is_not_stored(environment: Environment, starts) -> None:
     give_host(environment, HERE | {"ansible_become": True, "ansible_become_password": "sesame"})
     assert logins.read(environment)["here"].password == logins.read(environment)["here"].password == "sesame"
     assert len(starts) == 1 and "sesame" not in (environment.state / ssh_access.FILE).read_text()
@@ -85,7 +87,7 @@ def test_a_password_of_the_inventory_is_not_stored(environment: Environment, sta
 def digest(folder: Path, text: str, name: str = "group_vars/all.yml") -> str:
     write(folder / "far.yml", "all: {}")
     write(folder / name, text)
-    environment = Environment("far", folder / "far.yml", folder)  # noqa: F811
+    environment = Environment("far", folder / "far.yml", folder)
     return inventory_digest.of_inventory(environment, reads.merged([]), ["stack_prefetch", "stack_a"])
 
 

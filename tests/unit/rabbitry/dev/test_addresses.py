@@ -9,16 +9,12 @@ import pytest
 
 from rabbitry.dev.addresses import BACKEND, BROKER, Addresses, Choice
 from rabbitry.dev_shared import dev_lock
-from rabbitry.dev_shared.own_broker import OwnBroker, Report
+from rabbitry.dev_shared.own_broker import OwnBroker
 from rabbitry.stack.environment import Environment
+from tests.unit.shared.projects.under_dev import report
 from tests.unit.shared.stack.stack_document import stack
 
 OURS = {BROKER: "amqp://shop:pw@127.0.0.1:5672/shop", BACKEND: "redis://rabbitry:pw@127.0.0.1:6379/1"}
-
-
-def report(broker: str, backend: str = "") -> Report:
-    flags = dict.fromkeys(("has_schedule", "has_unused_table", "is_eager"), False)
-    return Report(broker=broker, backend=backend, queues=("celery",), unconsumed=(), client={}, **flags)
 
 
 @pytest.fixture

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from rabbitry.dev import app_search, first_worker
-from tests.unit.rabbitry.dev.test_as_it_is import project
+from tests.unit.shared.projects.under_dev import project
 
 HIDDEN = 'import os, celery as c\njobs = getattr(c, "Celery")("mill")\n'
 

@@ -15,38 +15,13 @@ import yaml
 from rabbitry.detect import own_settings
 from rabbitry.detect.dev_commands import Development
 from rabbitry.detect.parsing import source_files
-from rabbitry.dev import dotenv_files
 from rabbitry.dev.as_it_is import AsItIs, in_shell
-from rabbitry.dev.commands import Workplace
 from rabbitry.dev_shared.own_broker import OwnBroker
-from rabbitry.env.description import Service
 from rabbitry.errors import StackError
-from tests.unit.rabbitry.dev.test_addresses import report
 from tests.unit.shared.projects.layouts import laid
-from tests.unit.shared.stack.app_description import described
-from tests.unit.shared.stack.stack_document import stack
+from tests.unit.shared.projects.under_dev import TASKS, project, report
 
-TASKS = {"tasks.py": 'from celery import Celery\n\napp = Celery("tasks")\n'}
 DJANGO = {**TASKS, "manage.py": "import django\n"}
-
-
-def project(folder: Path, files: Mapping[str, str], stated: frozenset[str] = frozenset()) -> AsItIs:
-    laid(folder / "shop", files)
-    (folder / "run").mkdir()
-    found = Development.below(folder / "shop")
-    variables = {"CELERY_RESULT_BACKEND": "redis://:pw@127.0.0.1/1"}
-    place = Workplace(
-        stack=stack(),
-        description=described(folder, variables, services=[Service("stack-beat", ["celery"], {}, [])]),
-        folder=found.folder,
-        venv=folder / "shop/.venv",
-        added=[],
-        run=folder / "run",
-        debugger=None,
-        queues=[],
-        dotenv=dotenv_files.nearest([found.folder]),
-    )
-    return AsItIs(place=place, project=found, stated=stated, broker=None, port=8000)
 
 
 def shown(own: AsItIs) -> dict[str, str]:

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from rabbitry.injected.rabbitry_breakpoint import PROMPT
-from tests.unit.rabbitry.dev.test_as_it_is import TASKS, project
+from tests.unit.shared.projects.under_dev import TASKS, project
 
 
 @pytest.mark.parametrize(

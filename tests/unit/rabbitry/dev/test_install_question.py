@@ -15,7 +15,7 @@ from rabbitry.found.choice import BACKEND, BROKER, Place
 from rabbitry.stack import machine
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.project_folder import Project
-from tests.unit.rabbitry.found.conftest import servers
+from tests.unit.shared.projects.local_servers import servers
 
 __all__ = ["servers"]
 

@@ -16,21 +16,12 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_che
 from rabbitry.doctor.application_warnings import of_project, warnings
 from rabbitry.stack.model import Stack
 from tests.unit.shared.evidence.typed import app_evidence
+from tests.unit.shared.projects.app_code import HEAD, MAIL
 from tests.unit.shared.stack import stack_document
 
 pytestmark = pytest.mark.ci
 
 STACK = stack_document.stack()
-HEAD = """\
-import asyncio, enum, functools
-from datetime import datetime, timedelta
-from celery import Celery, Task, chain
-from celery.beat import BeatLazyFunc
-from celery.schedules import crontab
-app = Celery("shop")
-app.conf.task_default_queue = "default"
-"""
-MAIL = "@app.task\ndef mail(to): return to\n"
 OTHER = "from shop import app\n@app.task\ndef old_carts(): pass\n"
 HEALTHY = {
     "shop.py": HEAD

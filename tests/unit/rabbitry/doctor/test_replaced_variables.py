@@ -9,7 +9,10 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import import_check
 
 from rabbitry.doctor.application_warnings import of_project
-from tests.unit.rabbitry.doctor.test_application_warnings import HEAD, MAIL, STACK
+from tests.unit.shared.projects.app_code import HEAD, MAIL
+from tests.unit.shared.stack.stack_document import stack
+
+STACK = stack()
 
 LOAD = "import dotenv, os\ndotenv.load_dotenv('.env.dev', override={})\n"
 

@@ -1,4 +1,4 @@
-"""A project on a machine whose servers are a table: {port: the password that it takes}."""
+"""A project on a machine whose servers `dev` has found."""
 
 from __future__ import annotations
 
@@ -7,27 +7,10 @@ from pathlib import Path
 import pytest
 
 from rabbitry.detect.own_settings import OF_DEV
-from rabbitry.found import environment, probe
-from rabbitry.stack import machine
+from rabbitry.found import environment
+from tests.unit.shared.projects.local_servers import servers
 
-
-@pytest.fixture
-def servers(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> dict[int, str]:
-    running: dict[int, str] = {}
-
-    def log_in(address):
-        assert address.is_this_machine
-        if address.port not in running:
-            return None
-        return probe.Answer("" if address.password == running[address.port] else "WRONGPASS")
-
-    monkeypatch.setenv("XDG_DATA_HOME", str(tmp_path / "share"))
-    monkeypatch.setattr(machine, "on_host", lambda: None)
-    monkeypatch.setattr(machine, "in_containers", lambda env: None)
-    monkeypatch.setattr(probe, "log_in", log_in)
-    monkeypatch.setattr(probe, "waiting", lambda *_: 12)
-    monkeypatch.setattr(probe, "takes_records", lambda address: address.user != "limited")
-    return running
+__all__ = ["servers"]
 
 
 @pytest.fixture

@@ -15,7 +15,7 @@ from rabbitry.found import choice, environment
 from rabbitry.found.choice import BACKEND, BROKER, NotThere, NotUsed
 from rabbitry.stack import machine, secrets
 from rabbitry.stack.model import Stack
-from tests.unit.rabbitry.dev.test_addresses import report
+from tests.unit.shared.projects.under_dev import report
 from tests.unit.shared.stack.stack_document import document
 
 

@@ -21,7 +21,7 @@ from rabbitry.injected.rabbitry_records import Records
 from rabbitry.messages import redis_session
 from rabbitry.stack.model import Stack
 from tests.support.celery_faults.library import LIB
-from tests.unit.rabbitry.dev.test_addresses import report
+from tests.unit.shared.projects.under_dev import report
 from tests.unit.shared.servers.fake_record import FakeRedis
 
 

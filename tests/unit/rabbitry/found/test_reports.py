@@ -13,7 +13,7 @@ from rabbitry.found import choice, environment, model
 from rabbitry.stack.model import Stack
 from rabbitry.status import terminal
 from rabbitry.status.health import Overview
-from tests.unit.rabbitry.dev.test_addresses import report
+from tests.unit.shared.projects.under_dev import report
 
 REASON = "its worker ended with status 1: ModuleNotFoundError"
 

@@ -1,5 +1,4 @@
 """The screen of a deployment that was rolled back is one error, and a rollback that has failed is none."""
-# ruff: noqa: F811
 
 from __future__ import annotations
 
@@ -15,7 +14,10 @@ from rabbitry.commands.daily import deploy
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import unprinted
 from rabbitry.stack import absent
-from tests.unit.rabbitry.commands.daily.test_deploy import NEW, OLD, environment, site, told, use  # noqa: F401
+from tests.unit.shared.releases.deploy_site import NEW, OLD, site, told, use
+from tests.unit.shared.stack.local_environment import environment
+
+__all__ = ["environment", "site"]
 
 WHY = (
     "`shop.order` failed in 2 of 2 runs in `stack-worker-default` on web2 (before: 0 of 232) "

@@ -19,8 +19,10 @@ from rabbitry.errors import StackError
 from rabbitry.hosts import guard
 from rabbitry.stack import at_work
 from rabbitry.stack.environment import ROOT, Environment
-from tests.unit.rabbitry.test_events import PLAYBOOK, environment, no_password  # noqa: F401
+from tests.unit.shared.playbooks.small_checkout import PLAYBOOK, environment, no_password
 from tests.unit.shared.stack.stack_document import document
+
+__all__ = ["environment", "no_password"]
 
 pytestmark = pytest.mark.ci
 
@@ -38,7 +40,7 @@ with at_work.around(Environment("local", Path(), Path(sys.argv[1])), "deploy", {
 
 
 @pytest.fixture
-def stack(environment: Environment) -> Environment:  # noqa: F811
+def stack(environment: Environment) -> Environment:
     """An environment whose inventory was edited after its model was written."""
     environment.inventory.write_text(json.dumps({"workers": {"hosts": {"here": HERE}}}), encoding="utf-8")
     playbooks = environment.root / "playbooks"

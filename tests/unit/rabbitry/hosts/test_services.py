@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import copy
 import json
 import subprocess
 from dataclasses import replace
@@ -16,13 +15,13 @@ from rabbitry.errors import StackError
 from rabbitry.hosts import services
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-from tests.unit.rabbitry.stack.test_model import STACK
+from tests.unit.shared.stack.stack_document import odd_document
 
 
 @pytest.fixture
 def stack() -> Stack:
     """Two hosts: the broker under systemd, two workers under supervisord."""
-    data = copy.deepcopy(STACK)
+    data = odd_document()
     data["hosts"][0]["services"] = [{"name": "rabbitmq-server", "description": "RabbitMQ"}]
     names = ("stack-worker-default", "stack-worker-mail")
     data["hosts"].append(
@@ -42,7 +41,7 @@ def stack() -> Stack:
 def environment(tmp_path: Path) -> Environment:
     environment = Environment("local", tmp_path / "inventory" / "local.yml", tmp_path)
     environment.prepare()
-    environment.stack.write_text(json.dumps(STACK), encoding="utf-8")
+    environment.stack.write_text(json.dumps(odd_document()), encoding="utf-8")
     environment.secrets.write_text(json.dumps({"app": "p@ss w/o'rd", "admin": "x"}), encoding="utf-8")
     return environment
 

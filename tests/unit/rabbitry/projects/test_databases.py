@@ -9,8 +9,8 @@ import pytest
 from rabbitry.errors import StackError
 from rabbitry.projects import databases, membership
 from rabbitry.stack.project_folder import recorded
-from tests.unit.rabbitry.commands.setup.test_init import here
 from tests.unit.shared.projects.shared_stack import Shared, shared
+from tests.unit.shared.projects.user_machine import here
 
 __all__ = ["here", "shared"]
 

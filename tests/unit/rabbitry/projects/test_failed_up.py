@@ -10,10 +10,10 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.no_longer
 from rabbitry.errors import StackError
 from rabbitry.projects import membership
 from rabbitry.stack import absent
-from tests.unit.plugins.module_utils.uninstall.test_by_ledgers import site
-from tests.unit.rabbitry.commands.setup.test_init import here
 from tests.unit.shared.hosts.placement import directory, file
+from tests.unit.shared.hosts.removal_site import site
 from tests.unit.shared.projects.shared_stack import Shared, shared
+from tests.unit.shared.projects.user_machine import here
 
 __all__ = ["here", "shared", "site"]
 

@@ -10,8 +10,8 @@ from rabbitry.ansible import playbooks
 from rabbitry.errors import StackError
 from rabbitry.projects import leftovers, removal
 from rabbitry.stack.project_folder import recorded
-from tests.unit.rabbitry.commands.setup.test_init import here
 from tests.unit.shared.projects.shared_stack import Shared, shared
+from tests.unit.shared.projects.user_machine import here
 
 __all__ = ["here", "shared"]
 

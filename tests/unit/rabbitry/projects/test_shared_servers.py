@@ -11,8 +11,8 @@ from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError
 from rabbitry.projects import shared_servers, uses
 from rabbitry.stack.environment import Environment
-from tests.unit.rabbitry.commands.setup.test_init import here
 from tests.unit.shared.projects.shared_stack import Shared, shared
+from tests.unit.shared.projects.user_machine import here
 from tests.unit.shared.stack import stack_document
 
 __all__ = ["here", "shared"]

@@ -8,8 +8,7 @@ import pytest
 
 from rabbitry.projects import sharing
 from rabbitry.stack.project_folder import SETTINGS
-from tests.unit.rabbitry.commands.setup.test_init import here
-from tests.unit.rabbitry.commands.setup.test_init_servers import ENCRYPTED, in_git, servers, with_settings
+from tests.unit.shared.projects.user_machine import ENCRYPTED, here, in_git, servers, with_settings
 
 __all__ = ["here"]
 

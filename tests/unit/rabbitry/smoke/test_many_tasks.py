@@ -10,7 +10,7 @@ import pytest
 from rabbitry.servers import wait
 from rabbitry.servers.check_result import Broken
 from rabbitry.smoke import many_tasks
-from tests.unit.rabbitry.smoke.test_slow_workers import Clock
+from tests.unit.shared.clock import Clock
 from tests.unit.shared.stack.stack_document import stack
 
 

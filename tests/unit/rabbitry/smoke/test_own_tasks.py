@@ -10,7 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.workers im
 from rabbitry.servers import wait
 from rabbitry.smoke import own_tasks
 from rabbitry.smoke.busy import Backlog
-from tests.unit.rabbitry.smoke.test_slow_workers import Clock
+from tests.unit.shared.clock import Clock
 
 TOTALS = [
     Total(task, Counts(9, runs=9, ran=9.0 * usual), (), tuple(9 * (usual <= bound) for bound in BOUNDS))

@@ -15,24 +15,10 @@ from rabbitry.servers.failure_cause import explain
 from rabbitry.smoke import busy, probe_tasks, proof, sent_tasks
 from rabbitry.smoke.probe_tasks import SentTask
 from rabbitry.smoke.sent_tasks import SmokeTasks
+from tests.unit.shared.clock import Clock
 from tests.unit.shared.stack.stack_document import stack
 
 QUEUES = len(stack().app.queues)
-
-
-class Clock:
-    """Time passes only while somebody waits."""
-
-    def __init__(self) -> None:
-        self.now = 1000.0
-
-    def monotonic(self) -> float:
-        return self.now
-
-    time = monotonic
-
-    def sleep(self, seconds: float) -> None:
-        self.now += max(seconds, 0.001)
 
 
 @pytest.fixture

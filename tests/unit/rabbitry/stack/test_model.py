@@ -11,11 +11,9 @@ import pytest
 
 from rabbitry.errors import StackError
 from rabbitry.stack.model import Stack
-from tests.unit.shared.stack.stack_document import application, document
+from tests.unit.shared.stack.stack_document import application, odd_document
 
-STACK: dict[str, Any] = document()
-STACK["endpoints"]["management"]["host"] = "::1"
-STACK["apps"][0]["vhost"] = "a/b c"
+STACK = odd_document()
 
 
 def changed(path: str, value: Any) -> dict[str, Any]:

@@ -12,7 +12,7 @@ from rabbitry import report
 from rabbitry.commands.diagnosis.status import faults_of
 from rabbitry.errors import Fault
 from rabbitry.status import terminal
-from tests.unit.plugins.module_utils.health.checks.test_flow import behind, seen, worker
+from tests.unit.shared.evidence.flow import behind, seen, worker
 from tests.unit.shared.evidence.quick import BEAT, JUDGE, NOW, WORKER, with_queue
 from tests.unit.shared.evidence.task_record import BROKEN, TASK, USUAL, entry, work
 

@@ -12,11 +12,13 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import tasks
 
 from rabbitry.status.work import AppWork
-from tests.unit.rabbitry.status.test_terminal import overview
-from tests.unit.roles.test_outcomes import request, worker  # noqa: F401
+from tests.unit.shared.evidence.overviews import overview
 from tests.unit.shared.evidence.quick import NOW, with_queue
 from tests.unit.shared.evidence.task_record import work
+from tests.unit.shared.simulations.tally import request, worker
 from tests.unit.shared.stack.stack_document import stack
+
+__all__ = ["worker"]
 
 # {fate: (its state, its cause, its word in the first line)}
 FATES = {
@@ -54,7 +56,7 @@ MIXES = {
 
 
 @pytest.fixture
-def look(worker, monkeypatch):  # noqa: F811
+def look(worker, monkeypatch):
     """A function that records pairs of a time and a fate, and returns the overview of `status` at NOW."""
     clock = SimpleNamespace(now=NOW)
     monkeypatch.setattr(time, "time", lambda: clock.now)
@@ -74,7 +76,7 @@ def look(worker, monkeypatch):  # noqa: F811
 
 
 @pytest.mark.parametrize("mix", MIXES)
-def test_the_verdict_follows_the_recent_messages(look, worker, mix):  # noqa: F811
+def test_the_verdict_follows_the_recent_messages(look, worker, mix):
     draw, is_finding = MIXES[mix]
     for seed in range(15):
         dice = random.Random(seed)
@@ -103,7 +105,7 @@ def test_the_verdict_follows_the_recent_messages(look, worker, mix):  # noqa: F8
         assert sum(int(row.cells[2]) for row in table.rows) == words["failed"], told
 
 
-def test_a_task_that_needs_attention_is_never_nothing_wrong(look, worker):  # noqa: F811
+def test_a_task_that_needs_attention_is_never_nothing_wrong(look, worker):
     def line(**parts):
         worker.write()
         return look([], **parts).verdict(0).line

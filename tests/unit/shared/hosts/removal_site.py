@@ -10,9 +10,11 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import accounts
 from ansible_collections.rabbitry.stack.plugins.module_utils.gate.ledgers import AllLedgers
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.apt import Apt
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall.by_ledgers import (
     Retirement,
 )
@@ -91,3 +93,17 @@ class Site:
         retirement.all()
         retirement.traces()
         return retirement
+
+
+@pytest.fixture
+def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Site:
+    made = Site(tmp_path, monkeypatch)
+    monkeypatch.setattr(processes, "leftovers", lambda *_: [])
+    monkeypatch.setattr(
+        supervisor, "remove", lambda *entries: made.stopped.extend(e["name"] for e in entries)
+    )
+    return made
+
+
+def everything(root: Path) -> list[str]:
+    return sorted(str(path.relative_to(root)) for path in root.rglob("*"))

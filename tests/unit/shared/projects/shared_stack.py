@@ -16,7 +16,7 @@ from rabbitry.projects import membership, removal
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 from rabbitry.stack.project_folder import recorded
-from tests.unit.rabbitry.commands.setup.test_init import Machine
+from tests.unit.shared.projects.user_machine import Machine
 from tests.unit.shared.stack import stack_document
 
 

@@ -7,6 +7,7 @@ import zipfile
 from dataclasses import dataclass
 from pathlib import Path
 
+import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import COLLECTION
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application import Application, sources
 
@@ -69,3 +70,10 @@ def wheel(folder: Path, name: str, version: str, *needs: str) -> Path:
         zipped.writestr(f"{name}.py", "x = 1\n")
         zipped.writestr(f"{name}-{version}.dist-info/METADATA", "\n".join([*lines, ""]))
     return path
+
+
+@pytest.fixture
+def ann(tmp_path: Path) -> Clone:
+    made = Clone.at(tmp_path / "ann")
+    made.commit()
+    return made

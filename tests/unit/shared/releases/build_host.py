@@ -109,3 +109,9 @@ def prepared_host(monkeypatch: pytest.MonkeyPatch) -> Iterator[Host]:
         host.ships({"shop.py": HERE})
         yield host
     os.umask(mask)
+
+
+@pytest.fixture
+def host(monkeypatch: pytest.MonkeyPatch) -> Iterator[Host]:
+    with prepared_host(monkeypatch) as found:
+        yield found

@@ -77,6 +77,14 @@ def application(name: str = "app", flower: int = 5555, db: int = 0) -> dict[str,
     }
 
 
+def odd_document() -> dict[str, Any]:
+    """The document with an IPv6 address and a virtual host that an address must quote."""
+    data = document()
+    data["endpoints"]["management"]["host"] = "::1"
+    data["apps"][0]["vhost"] = "a/b c"
+    return data
+
+
 def stack(**ports: int) -> Stack:
     """The document as the commands see it."""
     return Stack.from_data(document(**ports))

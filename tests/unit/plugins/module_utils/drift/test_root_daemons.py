@@ -10,7 +10,7 @@ from typing import Any, TypedDict
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.drift import root_daemons
 
-from tests.unit.plugins.module_utils.host.test_processes import FakeProc
+from tests.unit.shared.hosts.proc_files import FakeProc
 
 CELERY = "/opt/rabbitry/venv/bin/celery"
 

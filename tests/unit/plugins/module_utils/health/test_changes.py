@@ -11,7 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.ledger_entry import
     difference,
 )
 
-from tests.unit.plugins.module_utils.health.checks.test_host import evidence
+from tests.unit.shared.evidence.services import evidence
 from tests.unit.shared.stack.stack_document import stack
 
 CHANGES = [

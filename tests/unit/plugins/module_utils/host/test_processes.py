@@ -13,6 +13,8 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
 from ansible_collections.rabbitry.stack.plugins.module_utils.host.processes import Process
 
+from tests.unit.shared.hosts.proc_files import FakeProc
+
 STUBBORN = (
     "import signal, sys; signal.signal(signal.SIGTERM, signal.SIG_IGN); print(flush=True); sys.stdin.read()"
 )
@@ -20,27 +22,8 @@ GENTLE = "import sys; print(flush=True); sys.stdin.read()"
 CONFIGURATION = "/etc/rabbitry/supervisord.conf"
 
 
-class FakeProc:
-    """A /proc of made-up processes, all of this user."""
-
-    def __init__(self, root: Path) -> None:
-        self.root = root
-        self.add(os.getpid(), "python")
-        (root / "self").symlink_to(str(os.getpid()))
-        (root / "cpuinfo").touch()
-
-    def add(
-        self, pid: int, name: str, *words: str, env: str = "", namespaces: int = 1, parent: int = 1
-    ) -> None:
-        path = self.root / str(pid)
-        path.mkdir()
-        (path / "status").write_text(f"Name:\t{name}\nNSpid:\t" + "\t".join([str(pid)] * namespaces) + "\n")
-        (path / "stat").write_text(f"{pid} ({name}) S {parent} " + " ".join(str(n) for n in range(5, 30)))
-        (path / "cmdline").write_text("\0".join(words or (name,)) + "\0")
-        (path / "environ").write_text(f"HOME=/\0{env}\0")
-
-    def leftovers(self, uids: set[int], epmd: bool = False) -> list[int]:
-        return [p.pid for p in processes.leftovers(uids, epmd, CONFIGURATION, self.root)]
+def leftovers(proc: FakeProc, uids: set[int], epmd: bool = False) -> list[int]:
+    return [p.pid for p in processes.leftovers(uids, epmd, CONFIGURATION, proc.root)]
 
 
 @pytest.fixture
@@ -54,14 +37,14 @@ def test_the_supervisor_comes_before_what_it_would_start_again(proc: FakeProc) -
     proc.add(900001, "python", env="RABBITRY_SERVICE=stack-beat")
     proc.add(900002, "supervisord", "supervisord", "-c", CONFIGURATION)
     proc.add(900003, "supervisord", "supervisord", "-c", "/etc/supervisor/supervisord.conf")
-    assert proc.leftovers(set()) == [900002, 900001]
+    assert leftovers(proc, set()) == [900002, 900001]
 
 
 @pytest.mark.as_linux
 def test_containers_and_ancestors_are_spared(proc: FakeProc) -> None:
     proc.add(900001, "redis-server", namespaces=2)
     proc.add(900002, "redis-server")
-    assert proc.leftovers({os.geteuid()}) == [900002]
+    assert leftovers(proc, {os.geteuid()}) == [900002]
 
 
 @pytest.mark.as_linux
@@ -75,10 +58,10 @@ def test_a_process_whose_environment_is_closed_is_seen(proc: FakeProc) -> None:
 @pytest.mark.as_linux
 def test_epmd_goes_unless_a_node_of_others_needs_it(proc: FakeProc) -> None:
     proc.add(900001, "epmd")
-    assert proc.leftovers(set()) == []
-    assert proc.leftovers(set(), epmd=True) == [900001]
+    assert leftovers(proc, set()) == []
+    assert leftovers(proc, set(), epmd=True) == [900001]
     proc.add(900002, "beam.smp")
-    assert proc.leftovers(set(), epmd=True) == []
+    assert leftovers(proc, set(), epmd=True) == []
 
 
 @pytest.fixture(params=[GENTLE, STUBBORN])

@@ -14,9 +14,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases import his
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import VersionedDirectory
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall import application_data
 
-from tests.unit.plugins.module_utils.releases.test_history import Home
-from tests.unit.plugins.module_utils.uninstall.test_by_ledgers import everything, site
 from tests.unit.shared.hosts.placement import directory
+from tests.unit.shared.hosts.removal_site import everything, site
+from tests.unit.shared.releases.history_home import Home
 
 __all__ = ["site"]
 

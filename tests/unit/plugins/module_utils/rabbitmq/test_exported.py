@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import exported, restore
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.definitions import compare, surplus
 
-from tests.unit.plugins.module_utils.rabbitmq.test_broker import Api, api, broker
+from tests.unit.shared.servers.management_api import Api, api, broker
 
 __all__ = ["api"]
 

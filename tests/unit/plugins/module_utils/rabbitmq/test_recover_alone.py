@@ -15,7 +15,7 @@ from rabbitry.ansible import playbooks
 from rabbitry.commands.servers import nodes
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
-from tests.unit.plugins.module_utils.health.checks.test_rabbitmq_cluster import NODES, answers, stack
+from tests.unit.shared.evidence.broker_cluster import NODES, answers, stack
 
 
 class Api(Management):

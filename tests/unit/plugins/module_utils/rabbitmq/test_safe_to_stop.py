@@ -10,7 +10,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import fea
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import Broker
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import Management
 
-from tests.unit.plugins.module_utils.rabbitmq.test_broker import Answer, Api, api
+from tests.unit.shared.clock import Clock
+from tests.unit.shared.servers.management_api import Answer, Api, api
 
 __all__ = ["api"]
 NODE = {"name": "rabbit@a", "running": True, "mem_alarm": False, "disk_free_alarm": False, "partitions": []}
@@ -72,22 +73,9 @@ def test_only_what_outlasts_its_client_counts_as_left() -> None:
     assert safe_to_stop.durable_messages([queue, *passing]) == {"queue `mails` on vhost `app`": 3}
 
 
-class Clock:
-    """A time that passes only while somebody pauses."""
-
-    def __init__(self) -> None:
-        self.now = 0.0
-
-    def monotonic(self) -> float:
-        return self.now
-
-    def sleep(self, seconds: float) -> None:
-        self.now += seconds
-
-
 @pytest.fixture
 def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
-    clock = Clock()
+    clock = Clock(0.0)
     for module in (safe_to_stop, waiting):
         monkeypatch.setattr(module, "time", clock)
     monkeypatch.setattr(safe_to_stop, "QUIET", 3)

@@ -3,20 +3,15 @@
 from __future__ import annotations
 
 import shutil
-from collections.abc import Iterator
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, import_check
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
 
-from tests.unit.shared.releases.build_host import HERE, TRIAL, Host, as_root, prepared_host
+from tests.unit.shared.releases.build_host import HERE, TRIAL, Host, as_root, host
 
-
-@pytest.fixture
-def host(monkeypatch: pytest.MonkeyPatch) -> Iterator[Host]:
-    with prepared_host(monkeypatch) as found:
-        yield found
+__all__ = ["host"]
 
 
 BUILD = [["sh", "-c", "mkdir -p built; id -un > built/by; echo run >> built/runs; touch $HOME/cache"]]

@@ -14,8 +14,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history im
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.disk_and_memory import MIB, judge_space
 
 from rabbitry.hosts.releases import ReleaseHistory
-from tests.unit.plugins.module_utils.evidence.test_hosts import JUDGE
-from tests.unit.plugins.module_utils.releases.test_history import Home
+from tests.unit.shared.evidence.quick import JUDGE
+from tests.unit.shared.releases.history_home import Home
 
 
 @pytest.fixture

@@ -14,8 +14,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history im
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shell_environment import VARIABLES
 
 from tests.support.repository import ROOT
-from tests.unit.plugins.module_utils.releases.test_install import Home
-from tests.unit.plugins.module_utils.releases.test_install import home as home
+from tests.unit.shared.releases.install_home import Home, home
+
+__all__ = ["home"]
 
 
 def ship(home: Home, commit: str, code: str = "", user: str = "ann", **more: object) -> dict:

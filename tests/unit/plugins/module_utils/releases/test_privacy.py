@@ -10,7 +10,9 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import import_check
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import NOTE
 
-from tests.unit.plugins.module_utils.releases.test_building import HERE, Host, as_root, host  # noqa: F401
+from tests.unit.shared.releases.build_host import HERE, Host, as_root, host
+
+__all__ = ["host"]
 
 pytestmark = as_root
 KEY = "-----BEGIN PRIVATE KEY-----"
@@ -27,7 +29,7 @@ STATIC = "import __main__\n__main__.writes = lambda: {'static': {'root': f'{HERE
 
 
 @pytest.fixture
-def shop(host: Host) -> Host:  # noqa: F811
+def shop(host: Host) -> Host:
     host.ships(PLAIN | SECRET)
     return host
 

@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-import grp
-import os
-import pwd
 import time
 from pathlib import Path
 from types import SimpleNamespace
@@ -19,52 +16,10 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services import (
     request,
     supervisor,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.services.converge import Converge, Outcome
-from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
-from tests.unit.shared.hosts.fake_supervisor import FakeSupervisor
+from tests.unit.shared.hosts.service_machine import ME, Machine, machine
 
-ME = {"user": pwd.getpwuid(os.getuid()).pw_name, "group": grp.getgrgid(os.getgid()).gr_name}
-
-
-class Machine:
-    """A host in a folder: runs of Converge over one fake supervisor."""
-
-    def __init__(self, folder: Path) -> None:
-        self.folder = folder
-        self.hand = FakeSupervisor(folder / "units")
-        self.config = folder / "app.conf"
-        self.config.write_text("one")
-
-    def service(self, name: str, **change: Any) -> Service:
-        watch = [str(self.config)]
-        return Service.from_vars(
-            {"name": name, "command": ["/bin/x"], "user": "app", "watch": watch, **change}
-        )
-
-    def converge(self, check: bool = False) -> Converge:
-        return Converge(self.hand, "test", check, self.folder / "ledger", self.folder / "records")
-
-    def up(self, *services: Service, check: bool = False, restart: bool = False) -> Outcome:
-        self.hand.calls.clear()
-        run = self.converge(check)
-        programs = {str(self.folder / "lib/launch"): "#!/bin/sh\n", str(self.folder / "lib/other"): ""}
-        run.start(services, programs, restart, prune=True)
-        if not check:
-            run.wait(services)
-        assert not run.outcome.faults
-        return run.outcome
-
-
-@pytest.fixture
-def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
-    monkeypatch.setattr("ansible_collections.rabbitry.stack.plugins.module_utils.services.converge.ROOT", ME)
-    monkeypatch.setattr(
-        "ansible_collections.rabbitry.stack.plugins.module_utils.services.readiness.UNCHECKED_SECONDS", 0
-    )
-    monkeypatch.setitem(supervisor.KINDS, "fake", FakeSupervisor)
-    tmp_path.chmod(0o755)
-    return Machine(tmp_path)
+__all__ = ["machine"]
 
 
 def test_a_fresh_service_is_written_enabled_and_started_and_then_left_alone(machine: Machine) -> None:

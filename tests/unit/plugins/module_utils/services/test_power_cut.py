@@ -5,7 +5,9 @@ from __future__ import annotations
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import power_cut
 
-from tests.unit.plugins.module_utils.services.test_converge import machine  # noqa: F401 - a fixture
+from tests.unit.shared.hosts.service_machine import machine
+
+__all__ = ["machine"]
 
 COMMAND = b"*1\r\n$4\r\nP\0\0G\r\n"
 
@@ -13,7 +15,7 @@ COMMAND = b"*1\r\n$4\r\nP\0\0G\r\n"
 class Server:
     """A service that fails for as long as its file `node/schema` is empty, or while it `is_broken`."""
 
-    def __init__(self, machine):  # noqa: F811 - the fixture's value
+    def __init__(self, machine):
         self.machine, self.data, self.is_broken = machine, machine.folder / "data", False
         self.data.mkdir()
         machine.hand.on_look = self.look
@@ -45,7 +47,7 @@ class Server:
 
 
 @pytest.fixture
-def server(machine):  # noqa: F811 - the fixture's value
+def server(machine):
     return Server(machine)
 
 

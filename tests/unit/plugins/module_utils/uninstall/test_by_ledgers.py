@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.gate.ledgers import AllLedgers
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, load_all
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor
@@ -19,27 +18,15 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall.by_ledger
 )
 
 from tests.unit.shared.hosts.placement import USER, directory, file
-from tests.unit.shared.hosts.removal_site import Site
+from tests.unit.shared.hosts.removal_site import Site, everything, site
+
+__all__ = ["site"]
 
 BEFORE = "was there before Rabbitry"
 
 
-@pytest.fixture
-def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Site:
-    made = Site(tmp_path, monkeypatch)
-    monkeypatch.setattr(processes, "leftovers", lambda *_: [])
-    monkeypatch.setattr(
-        supervisor, "remove", lambda *entries: made.stopped.extend(e["name"] for e in entries)
-    )
-    return made
-
-
 def names(found: Sequence[Mapping[str, str]]) -> list[str]:
     return [one["name"] for one in found]
-
-
-def everything(root: Path) -> list[str]:
-    return sorted(str(path.relative_to(root)) for path in root.rglob("*"))
 
 
 def test_what_was_placed_goes_and_what_was_replaced_comes_back(site: Site) -> None:

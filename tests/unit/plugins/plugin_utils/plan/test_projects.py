@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.projects import Project
 
-from tests.unit.plugins.plugin_utils.plan.test_gather import run, shown, team
+from tests.unit.shared.playbooks.team_folder import run, shown, team
 
 pytestmark = pytest.mark.ci
 

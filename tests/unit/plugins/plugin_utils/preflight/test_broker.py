@@ -13,14 +13,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.broker im
 )
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import judge
 
+from tests.unit.shared.preflight.existing_servers import DATA_OF_310
 from tests.unit.shared.stack.healthy_model import SEEN, WANTED
-
-DATA_OF_310 = {
-    "recorded": {"rabbitmq-server": "3.10.8-1.1"},
-    "packages": {"rabbitmq-server": {"installed": "4.0.5-6", "candidate": ""}},
-    "data": {"rabbitmq": True},
-}
-
 
 BROKER_OF_310 = {
     **DATA_OF_310,

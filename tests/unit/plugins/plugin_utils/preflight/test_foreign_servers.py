@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import subprocess
 from dataclasses import replace
 from pathlib import Path
@@ -10,57 +9,11 @@ from pathlib import Path
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.foreign_servers import (
     ssh_command,
 )
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import judge
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ports import WantedPort
 
-from tests.unit.shared.stack.healthy_model import SEEN, WANTED, listener
+from tests.unit.shared.preflight.existing_servers import HERE, RABBITMQ, REDIS, commands, faults
+from tests.unit.shared.stack.healthy_model import listener
 
-PACKAGED = {"pids": [7], "is_installed": True, "suffix": ".before"}
-RABBITMQ = {
-    **PACKAGED,
-    "server": "rabbitmq",
-    "title": "RabbitMQ",
-    "package": "rabbitmq-server",
-    "unit": "rabbitmq-server.service",
-    "evidence": ["process 7 (beam.smp) is running"],
-    "paths": ["/var/lib/rabbitmq/mnesia"],
-    "contents": {
-        "port": 5672,
-        "addresses": ["::"],
-        "queues": {"/": 1},
-        "messages": {"/": 12},
-        "more_vhosts": 0,
-    },
-}
-REDIS = {
-    **PACKAGED,
-    "server": "redis",
-    "title": "Redis",
-    "package": "redis-server",
-    "unit": "redis-server.service",
-    "pids": [8],
-    "evidence": ["process 8 (redis-server) is running"],
-    "paths": ["/var/lib/redis/dump.rdb"],
-    "contents": {"port": 6379, "addresses": ["127.0.0.1"], "keys": {"0": 1200}, "database": 1},
-}
 STOPPED = {**REDIS, "pids": [], "contents": {"port": 6390, "addresses": [], "has_password": True}}
-PORTS = {"stack_amqp_port": 5672, "stack_management_port": 15672, "stack_redis_port": 6379}
-HERE = replace(
-    WANTED,
-    ports=tuple(
-        WantedPort(number=at, bind="127.0.0.1", purpose=name, variable=name) for name, at in PORTS.items()
-    ),
-    add_variable="echo {line} >> local.yml",
-    secrets="state/secrets",
-)
-
-
-def faults(*servers, listeners=(), wanted=HERE, **seen):
-    return judge({**SEEN, "strangers": list(servers), "listeners": list(listeners), **seen}, wanted)[0]
-
-
-def commands(fault):
-    return re.findall(r"(?m)^ {8}(.*)", fault.hint)
 
 
 def test_each_server_has_one_message_that_offers_its_use_first_and_no_other_port() -> None:

@@ -13,10 +13,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.system im
     judge_valkey,
 )
 
-from tests.unit.plugins.plugin_utils.preflight.test_broker import DATA_OF_310
-from tests.unit.plugins.plugin_utils.preflight.test_foreign_servers import (
-    RABBITMQ as STRANGER,
-)
+from tests.unit.shared.preflight.existing_servers import DATA_OF_310
+from tests.unit.shared.preflight.existing_servers import RABBITMQ as STRANGER
 from tests.unit.shared.stack.healthy_model import SEEN, WANTED, listener, system_with
 
 SMALL_DISK = [

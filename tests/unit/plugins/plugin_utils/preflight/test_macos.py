@@ -8,7 +8,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import layout
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.facts import host_facts
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import judge
 
-from tests.unit.plugins.plugin_utils.preflight.test_foreign_servers import REDIS
+from tests.unit.shared.preflight.existing_servers import REDIS
 from tests.unit.shared.stack.healthy_model import SEEN, WANTED, system_with
 
 MAC: dict[str, Any] = {

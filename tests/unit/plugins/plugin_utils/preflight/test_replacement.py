@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import shutil
-from pathlib import Path
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, transfer
@@ -12,27 +11,10 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import re
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.replacement import Replacement, Verdict
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import checksums
 
-from tests.unit.shared.projects.sources import Clone
+from tests.unit.shared.preflight.replacements import judge
+from tests.unit.shared.projects.sources import Clone, ann
 
-
-@pytest.fixture
-def ann(tmp_path: Path) -> Clone:
-    made = Clone.at(tmp_path / "ann")
-    made.commit()
-    return made
-
-
-def judge(
-    running, source, *, is_local=False, refused=(), earlier=(), deploys=False, any_commit=False, **more
-) -> Verdict:
-    in_use = running and {
-        "release": running.checksums[0],
-        "origin": running.origin,
-        "refused": refused,
-        "earlier": earlier,
-    }
-    one = Replacement(name="", host="web1", source=source, in_use=in_use, is_local=is_local)
-    return replacement.judge({"app": one}, deploys=deploys, any_commit=any_commit, **more)
+__all__ = ["ann"]
 
 
 @pytest.mark.parametrize("has_fetched", [False, True])

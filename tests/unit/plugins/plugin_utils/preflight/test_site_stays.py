@@ -14,13 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.name
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.application import judge_account
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ports import WantedPort, judge_ports
 
-from tests.unit.plugins.plugin_utils.preflight.test_foreign_servers import (
-    HERE,
-    RABBITMQ,
-    REDIS,
-    commands,
-    faults,
-)
+from tests.unit.shared.preflight.existing_servers import HERE, RABBITMQ, REDIS, commands, faults
 from tests.unit.shared.stack.healthy_model import listener
 from tests.unit.shared.stack.plans import planned
 

@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import unchanged
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application import Application
 
-from tests.unit.plugins.plugin_utils.preflight.test_foreign_servers import REDIS
+from tests.unit.shared.preflight.existing_servers import REDIS
 from tests.unit.shared.stack.healthy_model import SEEN, WANTED
 
 DIGEST = "code=1 variables=2"

@@ -8,13 +8,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.work_grou
     work_groups,
 )
 
-HOST = {"supervisor": "systemd", "sealed": {"digest": "1"}, "stale": True, "in_turn": False, "member": False}
-HOST |= {"roles": [], "drifting": [], "departed": [], "newer": [], "hop": ""}
-APP = {"release_commands": [], "packages": []}
-PLAN = {"apps": [APP], "by_app": {"app": {"celery_app": {"uv": ""}}}, "redis": {"nodes": []}}
-PLAN |= {"broker": {"is_managed": False}, "monitoring": {"enabled": False}, "backup": {"enabled": False}}
-BUSY = {"apps": [APP | {"release_commands": ["true"]}], "broker": {"is_managed": True}}
-BUSY |= {"monitoring": {"enabled": True}, "backup": {"enabled": True}}
+from tests.unit.shared.preflight.host_work import APP, BUSY, HOST, PLAN
+
 WITH_PACKAGES = {"apps": [APP | {"packages": ["libpq5"]}]}
 
 

@@ -8,8 +8,8 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import COLLECTION
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application import sources
 
-from tests.unit.plugins.plugin_utils.preflight.test_replacement import ann, judge
-from tests.unit.shared.projects.sources import Clone
+from tests.unit.shared.preflight.replacements import judge
+from tests.unit.shared.projects.sources import Clone, ann
 
 __all__ = ["ann"]
 

@@ -1,5 +1,4 @@
 """How `deploy` ends when its release is proven, and when it is not."""
-# ruff: noqa: F811
 
 from __future__ import annotations
 
@@ -11,7 +10,10 @@ import pytest
 from rabbitry.commands.daily import deploy
 from rabbitry.errors import Fault, StackError
 from rabbitry.smoke import proof
-from tests.unit.rabbitry.commands.daily.test_deploy import environment, site  # noqa: F401
+from tests.unit.shared.releases.deploy_site import site
+from tests.unit.shared.stack.local_environment import environment
+
+__all__ = ["environment", "site"]
 
 
 @pytest.mark.parametrize("doubts", [[], ["`shop.report` did not end yet"]])

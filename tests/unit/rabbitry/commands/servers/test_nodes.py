@@ -13,13 +13,7 @@ from rabbitry.ansible import playbooks
 from rabbitry.commands.servers import nodes
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
-from tests.unit.plugins.module_utils.health.checks.test_rabbitmq_cluster import (
-    HEALTHY,
-    NODES,
-    answers,
-    queue,
-    stack,
-)
+from tests.unit.shared.evidence.broker_cluster import HEALTHY, NODES, answers, queue, stack
 
 Queue = dict[str, Any]
 LEAVE, FORGET, REMOVE = "node_leave", "node_forget", "node_remove"

@@ -16,7 +16,10 @@ from rabbitry.errors import Fault, StackError
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 from tests.support.repository import load
+from tests.unit.shared.stack.local_environment import environment
 from tests.unit.shared.stack.stack_document import document
+
+__all__ = ["environment"]
 
 (NO_EXPORT,) = (
     Fault(task["ansible.builtin.fail"]["msg"], kind=task["vars"]["rabbitry_fault_kind"])
@@ -49,14 +52,6 @@ class Site:
     @property
     def playbooks(self) -> list[str]:
         return [name for name, _ in self.ran]
-
-
-@pytest.fixture
-def environment(tmp_path: Path) -> Environment:
-    found = Environment("local", tmp_path / "inventory" / "local.yml", tmp_path)
-    found.prepare()
-    found.stack.write_text(json.dumps(document()), encoding="utf-8")
-    return found
 
 
 def run(

@@ -12,7 +12,10 @@ from rabbitry.ansible.playbooks import Run
 from rabbitry.commands.servers import topology
 from rabbitry.errors import Fault, StackError
 from rabbitry.stack.environment import Environment
+from tests.unit.shared.stack.local_environment import environment
 from tests.unit.shared.stack.stack_document import document
+
+__all__ = ["environment"]
 
 ADD = {
     "action": "add",
@@ -43,14 +46,6 @@ class Site:
     def run(self, playbook: str, environment: Environment, **_: Any) -> Run:
         self.ran.append(playbook)
         return Run(playbook, 1.0, (), Path("log"), answers={"web1": self.answer})
-
-
-@pytest.fixture
-def environment(tmp_path: Path) -> Environment:
-    found = Environment("local", tmp_path / "inventory" / "local.yml", tmp_path)
-    found.prepare()
-    found.stack.write_text(json.dumps(document()), encoding="utf-8")
-    return found
 
 
 def run(monkeypatch: pytest.MonkeyPatch, site: Site, **options: bool) -> int:

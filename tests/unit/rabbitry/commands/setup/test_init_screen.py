@@ -12,9 +12,8 @@ from ansible.template import Templar
 from rabbitry.commands.setup import init as verb
 from rabbitry.stack.project_folder import SETTINGS
 from tests.projects.shipped import PROJECTS
-from tests.unit.rabbitry.commands.setup.test_init import here
-from tests.unit.rabbitry.commands.setup.test_init_servers import in_git
 from tests.unit.shared.projects.layouts import laid
+from tests.unit.shared.projects.user_machine import here, in_git
 from tests.unit.shared.stack.healthy_model import faults_of
 
 __all__ = ["here"]

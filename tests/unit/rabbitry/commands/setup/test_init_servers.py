@@ -5,8 +5,6 @@ from __future__ import annotations
 import json
 import re
 import stat
-import subprocess
-from pathlib import Path
 
 import pytest
 import yaml
@@ -21,25 +19,14 @@ from rabbitry.errors import StackError
 from rabbitry.projects import from_hosts, secrets_file, sharing
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.project_folder import SETTINGS
-from tests.unit.rabbitry.commands.setup.test_init import Machine, here
+from tests.unit.shared.projects.user_machine import ENCRYPTED, Machine, here, in_git, servers, with_settings
 from tests.unit.shared.stack.backups import written
 
 __all__ = ["here"]
 
 
-def servers(here: Machine, folder: Path, *hosts: str, env: str = "prod") -> Environment:
-    verb.init(root=folder, env=env, host=list(hosts))
-    return here.at(folder, env)
-
-
 def group(environment: Environment) -> dict:
     return yaml.safe_load(environment.inventory.read_text())[environment.name]
-
-
-def in_git(folder: Path) -> list[str]:
-    line = "git init -q . && git ls-files --others --exclude-standard .rabbitry"
-    listed = subprocess.run(line, shell=True, cwd=folder, capture_output=True, text=True, check=True)
-    return [Path(name).name for name in listed.stdout.split()]
 
 
 def test_one_host_stays_on_loopback_and_this_machine_gets_no_stack(here: Machine) -> None:
@@ -172,16 +159,6 @@ def test_a_backup_brings_them_back_into_a_folder_without_any(here: Machine, caps
     assert restored.inventory.read_text() == prod.inventory.read_text()
     assert (restored.state / "secrets/app").read_text() == "password"
     assert "rabbitry up --env prod" in capsys.readouterr().out.splitlines()[-2]
-
-
-ENCRYPTED = b"$ANSIBLE_VAULT;1.1;AES256\n3132\n"
-
-
-def with_settings(here: Machine, content: bytes) -> Path:
-    shop = here.project("shop")
-    (shop / SETTINGS).parent.mkdir()
-    (shop / SETTINGS).write_bytes(content)
-    return shop
 
 
 def test_encrypted_settings_stay_and_the_environment_is_written(here: Machine, capsys) -> None:

@@ -7,18 +7,11 @@ from urllib.parse import unquote
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import beat, flower
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 
-from tests.unit.shared.evidence.typed import app_evidence
+from tests.unit.shared.evidence.services import NOW, evidence, state
 from tests.unit.shared.stack.stack_document import stack
 
-NOW = 1795460474.0
 CELERY = "/opt/rabbitry/venvs/22ae/bin/python /opt/rabbitry/venv/bin/celery"
-
-
-def state(name: str = "running", pid: int = 0, **more: Any) -> dict[str, Any]:
-    values = {"running": name == "running", "state": name, "pid": pid, "since": NOW - 60, "reason": ""}
-    return {**values, "listens": [], "from": [], **more}
 
 
 def process(pid: int, command: str, unit: str = "", letter: str = "S") -> dict[str, Any]:
@@ -30,12 +23,6 @@ def process(pid: int, command: str, unit: str = "", letter: str = "S") -> dict[s
 
 BEAT = process(10, "-A sample beat -l INFO -s /x --pidfile=", "stack-beat.service")
 WORKER = process(11, "-A sample worker -n default@%h -Q default,beat -P prefork", "stack-worker.service")
-
-
-def evidence(services: dict[str, Any], processes: tuple[Any, ...] = (), **sections: Any) -> Evidence:
-    return app_evidence(
-        "localhost", NOW, {"pulse": {"services": services}, "processes": list(processes), **sections}
-    )
 
 
 def test_beat_cannot_write_its_schedule() -> None:

@@ -10,27 +10,11 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services.control im
 from rabbitry.commands.diagnosis import status
 from rabbitry.stack.model import Stack
 from rabbitry.status import terminal
-from rabbitry.status.health import Overview
-from tests.unit.shared.evidence.quick import NOW, PORT, WORKER, broker, quick, with_queue
+from tests.unit.shared.evidence.flow import behind, seen, worker
+from tests.unit.shared.evidence.quick import NOW, PORT, WORKER, broker, with_queue
 from tests.unit.shared.evidence.task_record import entry, work
-from tests.unit.shared.stack.stack_document import document
 
 STALLED, OUTSIDE, UNCONSUMED = "celery/queue_stalled", "celery/outside_worker", "celery/queue_not_consumed"
-
-
-def worker(*running, name="default@web1", quiet=None, **more):
-    """A worker with two processes; `running` are the ages of its tasks."""
-    tasks = [{"task": "shop.fetch", "seconds": seconds} for seconds in running]
-    given = {"name": name, "queues": ["default"], "processes": 2, "reserved": 0, "is_silent": False}
-    return {**given, "running": tasks, "age": 9000, "quiet": min(running) if running else quiet, **more}
-
-
-def seen(*workers, answer=None, alerts=None, app=None, flow=None, **parts):
-    plan = document() | {"alerts": alerts or {}}
-    plan["apps"][0] |= {"longest_task": 300, **(app or {})}
-    parts.setdefault("work", work({}, [entry(last=-5)]))
-    record = {"app": {"workers": list(workers), **(flow or {})}}
-    return Overview(Stack.from_data(plan), {"localhost": quick(answer=answer, flow=record, **parts)})
 
 
 def slugs(*workers, **parts):
@@ -185,10 +169,6 @@ def test_in_redis_the_clients_that_wait_are_compared_with_the_workers():
 def test_an_overdue_entry_of_the_schedule_is_a_finding(app):
     assert slugs(worker(), app=app, work=work({}, [entry(last=-600)])) == ["beat/entry_overdue"]
     assert slugs(worker(), app=app, work=work({}, [entry(last=-5)])) == []
-
-
-def behind(**fields):
-    return {"backlogs": {"default@web1": {"held": {}, "heads": {}, "full_for": 0, "received": 0, **fields}}}
 
 
 @pytest.mark.parametrize("app", [{}, DEV], ids=["on servers", "under dev"])

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime
+from functools import partial
 from typing import Any
 
 import pytest
@@ -11,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks impor
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 
-from tests.unit.shared.evidence.typed import app_evidence
+from tests.unit.shared.evidence.services import evidence as service_evidence
 from tests.unit.shared.stack.stack_document import stack
 
 NOW = datetime(2026, 11, 23, 19, 0, 10, tzinfo=UTC).timestamp()
@@ -27,9 +28,7 @@ def service(running: bool = True, reason: str = "", since: float = NOW - 60) -> 
     return {"running": running, "state": state, "reason": reason, "since": since, "pid": 12, "from": []}
 
 
-def evidence(services: dict[str, Any] | None = None, **sections: Any) -> Evidence:
-    sections.setdefault("pulse", {"services": services or {}})
-    return app_evidence("localhost", NOW, sections)
+evidence = partial(service_evidence, now=NOW)
 
 
 def drifted(*entries: tuple[str, str, str]) -> Evidence:

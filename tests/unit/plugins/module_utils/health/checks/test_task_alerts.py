@@ -3,29 +3,14 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import service
 
-from rabbitry.doctor.entries import entries
-from rabbitry.doctor.symptoms import rank
-from rabbitry.stack.model import Stack
+from tests.unit.shared.evidence.alerts import said
 from tests.unit.shared.evidence.quick import BEAT, NOW, WORKER, broker, look, settings, with_queue
 from tests.unit.shared.evidence.task_record import BROKEN, RELEASE, TASK, USUAL, entry, failed, work
-from tests.unit.shared.stack.stack_document import document
 
 WAITS = {"answer": broker(50), "queue_history": {"waits": {"app": {"default": 400.0}}}}
 BACKUP = {"name": "20270115-031500", "made": NOW - 60, "status": ""}
-
-
-def said(alerts=None, watched=True, limit=0, **parts):
-    """The sentences of all findings; each must lead `explain` to its entry."""
-    plan = document() | {"alerts": alerts or {}}
-    plan["apps"][0]["dead_letter_limit"] = limit
-    plan["hosts"][0]["services"] += [{"name": "stack-watch", "description": ""}] * watched
-    found = judge_of(Stack.from_data(plan)).findings([look(**parts).evidence])
-    new = [one for one in found if not one.service or one.slug.startswith("backup")]
-    assert [rank(one.wrong, entries())[0].entry.slug for one in new] == [one.slug for one in new]
-    return [one.wrong for one in found]
 
 
 def test_a_failing_task_is_named_without_its_exceptions_message():

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.celery_unfinished import task_lost
 
-from tests.unit.plugins.module_utils.health.checks.test_task_alerts import said
+from tests.unit.shared.evidence.alerts import said
 from tests.unit.shared.evidence.quick import NOW, look
 from tests.unit.shared.stack.stack_document import stack
 

@@ -6,7 +6,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import watch
 
 from rabbitry.stack.model import WATCHER
-from tests.unit.plugins.module_utils.health.checks.test_beat_and_flower import evidence, state
+from tests.unit.shared.evidence.services import evidence, state
 from tests.unit.shared.stack.stack_document import stack
 
 

@@ -1,0 +1,1 @@
+"""What preflight finds on a host, and the calls that judge it."""
