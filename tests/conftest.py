@@ -37,7 +37,9 @@ gc.set_threshold(50_000)
 atexit.register(gc.freeze)
 importlib.import_module("tests.requirements").check(REPOSITORY)
 # A failed `assert` in these shows its values, as one in a test file does.
-pytest.register_assert_rewrite("tests.unit.shared", "tests.support.celery_faults.each_patch")
+pytest.register_assert_rewrite(
+    "tests.unit.shared", "tests.examples.promises", "tests.support.celery_faults.each_patch"
+)
 
 from rabbitry.contributing.test import PLAIN, STACK  # noqa: E402 - it is importable only from here on
 from rabbitry.report import complete_commands  # noqa: E402 - the same

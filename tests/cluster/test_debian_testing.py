@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.cluster.stream import Stream
-from tests.cluster.test_cluster import NAMES, NODES, QUICK, UP, VARIABLES, inventory, kill, lose, members
+from tests.cluster.trio import NAMES, NODES, QUICK, UP, VARIABLES, inventory, kill, lose, members
 from tests.support import ssh
 from tests.support.wait import wait_until
 

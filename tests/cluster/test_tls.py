@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from tests.flow.test_tls import refused
+from tests.cluster.handshake import refused
 from tests.support import application, ssh
 from tests.support.failover.three_hosts import NAMES, Three, stream
 from tests.support.program import entries, program

@@ -15,7 +15,7 @@ import pytest
 import yaml
 
 from tests.flow.projects import python_mirror
-from tests.flow.projects.test_as_shipped import KIOSK
+from tests.projects.kiosk import KIOSK
 from tests.support.contained import UP, Contained
 from tests.support.docker import docker
 from tests.support.repository import ROOT

@@ -6,14 +6,14 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.examples.test_canvas import Canvas
-from tests.examples.test_celery_once import CeleryOnce
-from tests.examples.test_django import Django
-from tests.examples.test_django_tables import DjangoTables
-from tests.examples.test_exchanges import Exchanges
-from tests.examples.test_hello import HelloCelery, HelloRabbitmq
-from tests.examples.test_once import Once
-from tests.examples.test_signals import Signals
+from tests.examples.promises.canvas import Canvas
+from tests.examples.promises.celery_once import CeleryOnce
+from tests.examples.promises.django import Django
+from tests.examples.promises.django_tables import DjangoTables
+from tests.examples.promises.exchanges import Exchanges
+from tests.examples.promises.hello import HelloCelery, HelloRabbitmq
+from tests.examples.promises.once import Once
+from tests.examples.promises.signals import Signals
 from tests.support.contained_example import ContainedExample
 from tests.support.example import Deployed
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from tests.flow.test_sources import BUILD, CODE, PROJECT
+from tests.projects.packaged_project import BUILD, CODE, PROJECT
 from tests.support.contained import UP, Contained
 from tests.support.docker import docker, run
 

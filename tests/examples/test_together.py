@@ -6,12 +6,12 @@ from collections.abc import Mapping
 
 import pytest
 
-from tests.examples.test_canvas import Canvas
-from tests.examples.test_django import Django
-from tests.examples.test_exchanges import Exchanges
-from tests.examples.test_hello import HelloCelery, HelloRabbitmq
-from tests.examples.test_once import Once
-from tests.examples.test_signals import Signals
+from tests.examples.promises.canvas import Canvas
+from tests.examples.promises.django import Django
+from tests.examples.promises.exchanges import Exchanges
+from tests.examples.promises.hello import HelloCelery, HelloRabbitmq
+from tests.examples.promises.once import Once
+from tests.examples.promises.signals import Signals
 from tests.support.checkout import CLONE, Checkout
 from tests.support.example import UP, Deployed, Example
 from tests.support.service import HostService

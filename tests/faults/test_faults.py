@@ -5,23 +5,20 @@ from __future__ import annotations
 import json
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
-from pathlib import Path
 
 import pytest
 
 from tests.faults.cases import CASES
-from tests.faults.cluster import BOOK, QUEUE, STREAM, Cluster
+from tests.faults.client import CLIENT, DECISIONS, ENV, NODES, stream
+from tests.faults.cluster import Cluster
 from tests.faults.figures import figures
 from tests.faults.page import REPORT, page
-from tests.support.program import start
-from tests.support.ssh import CLONE, Site, site
+from tests.support.ssh import site
 from tests.support.wait import wait_until
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
 Record = Callable[[str, object], None]
-ENV, NODES, CLIENT = "faults", ("node1", "node2", "node3"), "client"
 MANY = 20_000
 GROUPS = {
     "brokers": NODES,
@@ -29,17 +26,6 @@ GROUPS = {
     "workers": NODES,
     "scheduler": NODES[:2],
     "dashboard": (CLIENT,),
-}
-DECISIONS = {
-    "stack_app_source": f"{CLONE}/tests/faults/app",
-    "stack_app_module": "ledger",
-    "stack_celery_set": "5.6",
-    "stack_app_environment": {"LEDGER_BOOK": BOOK},
-    "stack_queues": [QUEUE],
-    "stack_workers": [{"name": "default", "queues": [QUEUE], "concurrency": 2}],
-    "stack_longest_task": 60,
-    "stack_bind": "0.0.0.0",
-    "ansible_user": "ops",
 }
 
 
@@ -59,22 +45,6 @@ def cluster() -> Iterator[Cluster]:
                 yield found
         finally:
             write(found)
-
-
-@contextmanager
-def stream(built: Site, client: str = CLIENT) -> Iterator[None]:
-    """Send tasks from the client, as its application's account, until the end."""
-    host = built.targets[client]
-    host.write("/srv/stream.py", (Path(__file__).parent / "stream.py").read_text(encoding="utf-8"))
-    properties = {"EnvironmentFile": "/etc/rabbitry/celery.env", "WorkingDirectory": "/opt/rabbitry/current"}
-    command = ["/opt/rabbitry/venv/bin/python", "/srv/stream.py"]
-    start(host, "stream", "celery", STREAM, command, **properties)
-    try:
-        yield
-        # One that ended by itself said nothing of what came later.
-        host.run(["systemctl", "is-active", "stream"])
-    finally:
-        host.run(["systemctl", "stop", "stream"], check=False)
 
 
 def write(cluster: Cluster) -> None:

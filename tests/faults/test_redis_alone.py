@@ -14,9 +14,9 @@ from typing import NamedTuple
 
 import pytest
 
+from tests.faults.client import DECISIONS, stream
 from tests.faults.cluster import ENDED, QUEUE, Cluster
 from tests.faults.figures import figures
-from tests.faults.test_faults import DECISIONS, stream
 from tests.support.docker import docker
 from tests.support.service import HostService
 from tests.support.ssh import site

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 import pytest
 import yaml
 
+from tests.projects.packaged_project import BUILD, CODE, PROJECT
 from tests.support import application
 from tests.support.checkout import CLONE, Checkout
 
@@ -20,29 +21,6 @@ UV = f"{CLONE}/.venv/bin/uv"
 CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt"
 TRUST = {"UV_SYSTEM_CERTS": "1", "SSL_CERT_FILE": CERTIFICATES, "REQUESTS_CA_BUNDLE": CERTIFICATES}
 POETRY = f"UV_TOOL_DIR={APPS}/tools {UV} tool run --quiet --from poetry==2.5.1 poetry"
-CODE = """\
-import tabulate
-from celery import Celery
-
-app = Celery("shop")
-app.config_from_object("stack_settings")
-
-@app.task(name="shop.sell")
-def sell(count):
-    return ["{label}", count * 3, tabulate.__version__, __file__, "{version}"]
-"""
-PROJECT = """\
-[project]
-name = "shop"
-version = "1.4.2"
-requires-python = ">=3.11,<4"
-dependencies = ["celery[redis]>=5.7", "tabulate==0.9.0"]
-"""
-BUILD = """
-[build-system]
-requires = ["hatchling"]
-build-backend = "hatchling.build"
-"""
 
 
 @pytest.fixture(scope="module")

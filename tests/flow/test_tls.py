@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 import yaml
 
+from tests.cluster.handshake import refused
 from tests.support import application
 from tests.support.checkout import CLONE, Checkout
 from tests.support.docker import Result
@@ -33,34 +34,12 @@ UP, QUICK, SMOKE, SOON = 450, 120, 120, 60
 COMPANY = Path(__file__).with_name("company_ca.sh")
 # As many confirmed tasks are waited for before each change, and after it.
 STREAM = 20
-# A handshake by the rules of the system's Python, with the CAs in a file; prints what is refused.
-HANDSHAKE = """\
-import json, socket, ssl, sys
-context, refused = ssl.create_default_context(cafile=sys.argv[1] or None), {}
-for port in map(int, sys.argv[3:]):
-    try:
-        with socket.create_connection((sys.argv[2], port)) as plain:
-            context.wrap_socket(plain, server_hostname="127.0.0.1").close()
-    except OSError as error:
-        refused[port] = getattr(error, "verify_message", "") or str(error)
-print(json.dumps(refused))
-"""
 
 
 def decide(host: Host, tls: str, **more: object) -> None:
     """Give `stack_tls` another value, and other decisions theirs."""
     there: dict[str, Any] = yaml.safe_load(host.read(DECISIONS)) if host.exists(DECISIONS) else {}
     host.write(DECISIONS, yaml.safe_dump({**there, "stack_tls": tls, **more}), mode="0600")
-
-
-def refused(
-    host: Host,
-    ports: tuple[int, ...],
-    ca: str = "/etc/rabbitry/certificates/celery-ca.crt",
-    at: str = "127.0.0.1",
-) -> Any:
-    """{port: why a client refuses the server} for a client that trusts the CAs in a file."""
-    return json.loads(host.run(["python3", "-c", HANDSHAKE, ca, at, *map(str, ports)]).out)
 
 
 def listening(host: Host) -> set[int]:

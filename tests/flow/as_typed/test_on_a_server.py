@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from tests.flow.as_typed.test_as_typed import CASES, OWN, RABBITRY, THERE, UV, VARIABLES, host
+from tests.flow.as_typed.project_host import CASES, OWN, RABBITRY, THERE, UV, VARIABLES, host
 from tests.support.hosts import Host
 
 __all__ = ["host"]

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.flow.test_celery_versions import PINS
+from tests.projects.celery_pins import PINS
 from tests.support.repository import ROOT
 
 UV = Path(sys.executable).with_name("uv")

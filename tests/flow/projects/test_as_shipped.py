@@ -10,6 +10,7 @@ import pytest
 import yaml
 
 from tests.flow.projects import python_mirror
+from tests.projects.kiosk import KIOSK
 from tests.support.checkout import CLONE, REPOSITORY, Checkout
 from tests.support.docker import docker
 
@@ -17,16 +18,6 @@ pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
 
 SOURCE, DATA, PASSWORD = "/srv/kiosk", "/var/lib/rabbitry/data", "s3cret-of-kiosk"
 MIRROR = "file:///srv/pythons"
-BUILD = ["sh", "-c", 'echo "/* $(id -un) */" > assets/theme.css']
-KIOSK = {
-    "stack_app_module": "kiosk",
-    "stack_app_django_settings": "kiosk.settings",
-    "stack_app_groups": ["main", "server"],
-    "stack_app_build_commands": [BUILD],
-    "stack_app_environment": {"KIOSK_DOMAIN": "kiosk.example.org", "KIOSK_TILL": 3},
-    "stack_flower_enabled": False,
-    "stack_beat_enabled": False,
-}
 ON_HOSTS = {
     "stack_app_source": SOURCE,
     "stack_app_python_mirror": f"{MIRROR}/downloads.json",
