@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import pwd
+import re
 import stat
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
@@ -15,6 +16,8 @@ from ..ledger_entry import CLOSED, Difference
 from ..packages.contents import Contents
 from ..placement.permission_walk import describe
 from ..services.description import LAUNCH, RUN
+
+BOUND = re.compile(r'BindPaths="?(/[^"]+)"?')
 
 
 def differences(
@@ -35,18 +38,22 @@ def differences(
 def _needed(ledger: Ledger, contents: Contents) -> Iterator[tuple[str, str]]:
     """(account, folder) for the folders that the services of a role use."""
     definitions = [entry.get("definition") or {} for entry in ledger.entries if entry["kind"] == "service"]
-    # systemd shows such a service its folders, whatever is above them.
-    if any("BindPaths" in str(one) or "BindReadOnlyPaths" in str(one) for one in definitions):
-        return
-    for entry in ledger.entries:
-        if entry["kind"] in ("directory", "tree") and (user := entry.get("user")) and user != "root":
+    # systemd shows a service such a folder, whatever is above it.
+    lines = (line for one in definitions for line in (one.get("unit_options") or {}).get("Service", ()))
+    bound = [match[1].replace("%%", "%") for match in map(BOUND.fullmatch, lines) if match]
+
+    def is_bound(path: str) -> bool:
+        return any(map(Path(path).is_relative_to, bound))
+
+    for entry in (one for one in ledger.entries if one["kind"] in ("directory", "tree")):
+        if (user := entry.get("user")) and user != "root" and not is_bound(entry["name"]):
             yield user, str(Path(entry["name"]).parent)
     for definition in definitions:
         files = [LAUNCH, f"{RUN}/", *(definition.get("command") or ())[:1], *(definition.get("watch") or ())]
         folders = {definition.get("working_dir") or "/", *contents.folders}
         folders |= {str(Path(real).parent) for file in files for real in (file, os.path.realpath(file))}
         user = definition.get("user") or layout.HERE.owner["user"]
-        yield from ((user, folder) for folder in folders if folder.startswith("/"))
+        yield from ((user, folder) for folder in folders if folder.startswith("/") and not is_bound(folder))
 
 
 def _with_parents(folder: str) -> set[Path]:

@@ -54,3 +54,8 @@ def test_a_folder_that_the_service_can_pass_or_that_is_ours_is_not_named(top):
     assert closed(top) == []
     (top / "opt/app").chmod(0o700)
     assert closed(top) == []
+
+
+def test_a_bound_folder_hides_no_other_closed_folder(top):
+    (top / "opt").chmod(0o750)
+    assert closed(top, unit_options={"Service": ['BindPaths="/home/redis data"']}) == [f"{top}/opt"]
