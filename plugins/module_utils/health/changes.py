@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable
 from ..ledger_entry import PERMISSIONS, Difference
 from .finding import Finding
 
-CHANGED = "host/changed_by_hand"
+CHANGED, FIX_PERMISSIONS = "host/changed_by_hand", "./inv fix permissions"
 # The beginning of the subject of a finding about a path that is missing, or has a wrong owner or mode.
 DIRECTORY = "directory "
 APPLICATION = ("celery_app", "celery_worker")
@@ -37,7 +37,7 @@ MANY = 8
 def remedy(changes: Iterable[Difference], sentences: Collection[str]) -> str:
     """`fix permissions` if the changes with these `sentences` are all of owners and modes, else ""."""
     sorts = {one.get("damage") for one in changes if one["why"] in sentences}
-    return "./inv fix permissions" if sorts == {PERMISSIONS} else ""
+    return FIX_PERMISSIONS if sorts == {PERMISSIONS} else ""
 
 
 def opening(folder: str) -> str:

@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 import yaml
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.changes import FIX_PERMISSIONS
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
@@ -132,6 +133,9 @@ def _carry_out(environment: Environment, entry: Entry, found: Sequence[Finding],
             subjects = [one.subject for one in found if one.host == name and one.subject]
             extra = {"rabbitry_subjects": subjects} if subjects else {}
             playbooks.run(entry.playbook, environment, extra=extra, listen=progress.hear, only=name)
+        # `up` does not look at each path of a large tree.
+        if any(finding.command.startswith(FIX_PERMISSIONS) for finding in found):
+            playbooks.run("permissions", environment, listen=progress.hear)
         for finding in stalled:
             with progress.step(f"Restart {finding.service}") as phase:
                 host = connect.to(environment, stack, stack.host(finding.host))

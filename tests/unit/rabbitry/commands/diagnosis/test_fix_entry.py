@@ -321,3 +321,13 @@ def test_a_stalled_worker_is_restarted_where_up_would_change_nothing(
     site.found = [Finding("silent", slug="celery/silent", host="web1", service="worker", stalled=True)]
     fix.fix(ENVIRONMENT, "celery/silent", yes=True)
     assert site.did == ["restart worker", "proof"]
+
+
+@pytest.mark.parametrize(
+    ("command", "further"), [("./inv fix permissions", ["permissions"]), ("./inv up", [])]
+)
+def test_a_fix_also_corrects_modes_that_up_does_not_look_at(site, monkeypatch, command, further):
+    site.found, ran = [Finding("wrong", slug="redis/asked", host="web1", command=command)], []
+    monkeypatch.setattr(playbooks, "run", lambda name, *_, **__: (ran.append(name), site.found.clear()))
+    fix.fix_one(ENVIRONMENT, "redis/asked", yes=True)
+    assert ran == [KNOWN["redis/asked"].playbook, *further]
