@@ -65,20 +65,23 @@ from ..module_utils.errors import HintedError
 from ..module_utils.ledger import load_all
 from ..module_utils.module import ansible_module
 from ..module_utils.phrases import some
-from ..module_utils.services import readiness, request, supervisor
+from ..module_utils.services import request, supervisor
+from ..module_utils.services.readiness import has_stopped_working
 
 
 def _restart_locked_out(ownership: Ownership) -> None:
-    """Restart a broker that has stopped working. Raises HintedError if files are missing, since no service
-    must be restarted without them.
+    """Restart a broker that has stopped working. Raises HintedError if a service has to be started while
+    files are missing.
     """
-    if losses := ownership.losses():
+    recorded = supervisor.recorded()
+    stuck = [name for name, one in recorded.items() if has_stopped_working(supervisor.service_of_entry(one))]
+    is_due = stuck or not all(state["running"] for state in supervisor.states(list(recorded)).values())
+    if is_due and (losses := ownership.losses()):
         message = f"host {socket.gethostname()} has the right owners and modes, but {some(losses)}"
         raise HintedError(message, "./inv up")
-    for name, entry in supervisor.recorded().items():
-        if readiness.has_stopped_working(supervisor.service_of_entry(entry)):
-            restart = partial(request.by_name, [name], "restarted")
-            ownership.changes.make(name, "has stopped working\n", "restarted\n", restart)
+    for name in stuck:
+        restart = partial(request.by_name, [name], "restarted")
+        ownership.changes.make(name, "has stopped working\n", "restarted\n", restart)
 
 
 def main() -> None:
