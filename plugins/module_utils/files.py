@@ -12,7 +12,7 @@ import os
 import shutil
 import stat
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
 
@@ -131,7 +131,7 @@ def flush_filesystems(*paths: Path) -> None:
 
 def write(
     path: Path,
-    content: bytes,
+    content: bytes | Iterable[bytes],
     mode: int = 0o644,
     uid: int = -1,
     gid: int = -1,
@@ -153,7 +153,7 @@ def write(
         descriptor = os.open(temporary, flags, 0o600, dir_fd=directory)
         try:
             with os.fdopen(descriptor, "wb") as stream:
-                stream.write(content)
+                stream.writelines([content] if isinstance(content, bytes) else content)
                 stream.flush()
                 os.fchown(descriptor, uid, gid)
                 os.fchmod(descriptor, mode)

@@ -117,6 +117,12 @@ options:
         type: list
         elements: str
         default: []
+      password:
+        description: Password of a Redis server. If its files are deleted while it runs, they are written
+          again from its memory.
+        type: str
+        default: ""
+        no_log: true
   place:
     description: Accounts, directories and files that the O(services) need, as options of
       M(rabbitry.stack.place) without its O(ignore:owner); created before a service starts.

@@ -16,7 +16,7 @@ ARGUMENTS: Spec = {
     'wait': {'type': 'bool', 'default': True},
     'programs': {'type': 'dict', 'default': {}},
     'packages': {'type': 'dict'},
-    'data': {'type': 'dict', 'options': {'service': {'type': 'str', 'required': True}, 'path': {'type': 'path', 'required': True}, 'usual': {'type': 'path', 'required': True}, 'content': {'type': 'list', 'elements': 'str', 'required': True}, 'files': {'type': 'list', 'elements': 'str', 'default': []}, 'others': {'type': 'list', 'elements': 'str', 'default': []}, 'keep': {'type': 'str', 'default': ''}, 'brought': {'type': 'list', 'elements': 'path', 'default': []}, 'appended': {'type': 'list', 'elements': 'str', 'default': []}, 'first_start': {'type': 'list', 'elements': 'str', 'default': []}}},
+    'data': {'type': 'dict', 'options': {'service': {'type': 'str', 'required': True}, 'path': {'type': 'path', 'required': True}, 'usual': {'type': 'path', 'required': True}, 'content': {'type': 'list', 'elements': 'str', 'required': True}, 'files': {'type': 'list', 'elements': 'str', 'default': []}, 'others': {'type': 'list', 'elements': 'str', 'default': []}, 'keep': {'type': 'str', 'default': ''}, 'brought': {'type': 'list', 'elements': 'path', 'default': []}, 'appended': {'type': 'list', 'elements': 'str', 'default': []}, 'first_start': {'type': 'list', 'elements': 'str', 'default': []}, 'password': {'type': 'str', 'default': '', 'no_log': True}}},
     'place': {'type': 'dict'},
     'selinux': {'type': 'dict'},
     'sandbox': {'type': 'dict', 'options': {'service': {'type': 'str', 'required': True}, 'options': {'type': 'dict', 'required': True}, 'relaxed': {'type': 'dict', 'required': True}}},

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import ssl
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
-from typing import BinaryIO, Self
+from typing import Self
 
 from .. import tls
 from ..default_logins import REDIS_USER
@@ -58,7 +58,7 @@ class Session:
             raise Refused(message, CERTIFICATE) from error
         except OSError as error:
             raise NotReady(f"no answer from {self.address} ({error})") from error
-        self._answers: BinaryIO = self._socket.makefile("rb")
+        self._answers = self._socket.makefile("rb")
         try:
             if password:
                 self._login(username, password)
@@ -123,6 +123,25 @@ class Session:
         """Run Redis' command INFO, and return the fields of one `section` as {name: value}."""
         text = str(self.call("INFO", section))
         return dict(line.split(":", 1) for line in text.splitlines() if ":" in line)
+
+    def snapshot(self) -> Iterator[bytes]:
+        """Yield the server's data in the RDB format, as a replica gets it with `repl-diskless-sync`."""
+        self.call("REPLCONF", "capa", "eof")
+        try:
+            self._socket.sendall(command("SYNC"))
+            # Empty lines keep the connection open until the snapshot begins.
+            head = next((line.strip() for line in self._answers if line.strip()), b"")
+            if not head.startswith(b"$EOF:"):
+                raise Refused(f"Redis at {self.address} sends no snapshot: {head[:60]!r}")
+            end, rest = head.removeprefix(b"$EOF:"), b""
+            while rest != end:
+                if not (block := self._answers.read1()):
+                    raise NotReady(f"{self.address} closed the connection")
+                rest += block
+                yield rest[: -len(end)]
+                rest = rest[-len(end) :]
+        except OSError as error:
+            raise NotReady(f"no answer from {self.address} ({error})") from error
 
     def _read(self) -> Reply:
         line = self._answers.readline().decode(errors="replace").strip()

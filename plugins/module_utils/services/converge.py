@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import socket
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -54,6 +53,7 @@ class DataOptions(TypedDict):
     brought: list[str]
     appended: list[str]
     first_start: list[str]
+    password: str
 
 
 @dataclass
@@ -127,17 +127,15 @@ class Converge:
             self._save()
 
     def notice_loss(self, data: DataOptions, services: Sequence[Service]) -> None:
-        """If the service that `data` describes has lost its data, say so, and let it start anew."""
+        """If the service that `data` describes has lost its files, say so, and let it start anew."""
         entry = self.ledger.find(lost_data.KIND, data["service"])
         service = next((one for one in services if one.name == data["service"]), None)
-        if entry and service and entry["path"] == data["path"] and (lost := lost_data.sentence(entry)):
-            self.outcome.notes.append(
-                f"on {socket.gethostname()}, {lost}, so it starts empty; see `./inv restore`"
-            )
+        if not (entry and service and entry["path"] == data["path"]):
+            return
+        if said := lost_data.recover(self.ledger, self.control, service, data["password"], check=self.check):
+            self.outcome.notes.append(said)
             self.outcome.paths.append(data["path"])
-            if not self.check:
-                lost_data.begin_anew(self.ledger, self.control, service)
-                self._save()
+            self._save()
 
     def check_data(self, data: DataOptions) -> None:
         """Raise DataElsewhere if the service that `data` describes would start empty while its data is in

@@ -1,21 +1,27 @@
-"""Notices that a server's data is gone, and lets the server begin anew without it."""
+"""Notices that a server's data is gone, and restarts the server with what can still be saved."""
 
 from __future__ import annotations
 
 import os
+import shlex
 import signal
+import socket
 import time
 from contextlib import suppress
 from pathlib import Path
 
 from .. import files, seal
+from ..errors import HintedError
+from ..host import trees
 from ..ledger import Entry, Ledger
 from ..ledger_entry import Missing
+from ..redis import persistence, rescue
 from .control import Control
 from .data_dir import content
 from .description import Service
 
 KIND = "data"
+FSTAB = Path("/etc/fstab")
 
 
 def expect(ledger: Ledger, service: str, path: str, patterns: list[str]) -> None:
@@ -58,15 +64,44 @@ def sentence(entry: Entry) -> str | None:
             return None
     except PermissionError:  # without root; the folder's mode is reported
         return None
+    if disk := _unmounted(path):
+        return Missing(f"the data of `{entry['name']}` is below `{disk}`, which is not mounted")
     return Missing(
         f"the data of `{entry['name']}` is lost: `{path / Path(names[0]).parts[0]}` is gone or empty"
     )
 
 
-def begin_anew(ledger: Ledger, control: Control, service: Service) -> None:
-    """Stop a service whose data is lost. It is killed, since it would try to save to files that are gone."""
-    if pid := control.states([service])[service.name].pid:
-        with suppress(ProcessLookupError):
-            os.kill(pid, signal.SIGKILL)
-        control.stop([service])
-    ledger.amend(KIND, service.name, holds=[])
+def _unmounted(path: Path) -> str:
+    """The mount point of FSTAB that has `path` and is not mounted; else ""."""
+    rows = [line.split() for line in os.fsdecode(files.read(FSTAB.resolve()) or b"").splitlines()]
+    points = [Path(row[1].replace("\\040", " ")) for row in rows if row[1:] and not row[0].startswith("#")]
+    above = [point for point in points if point.name and path.resolve().is_relative_to(point)]
+    return next((str(point) for point in above if not trees.is_mount(point)), "")
+
+
+def recover(ledger: Ledger, control: Control, service: Service, password: str, *, check: bool) -> str:
+    """Stop a service whose data files are gone; returns what became of its data, or "" if they are there.
+
+    A running Redis has the data in its memory, and is asked for it with its `password`. The service is
+    killed, since it would try to save to the deleted files. Raises HintedError if a disk is not mounted.
+    """
+    entry = ledger.find(KIND, service.name)
+    if not (entry and (lost := sentence(entry))):
+        return ""
+    here = f"on {socket.gethostname()}"
+    if disk := _unmounted(Path(entry["path"])):
+        raise HintedError(
+            f"{here}, {lost}", f"sudo mount {shlex.quote(disk)}   # if it is gone, edit {FSTAB}"
+        )
+    pid = control.states([service])[service.name].pid
+    servers = persistence.servers(ledger.entries) if pid else []
+    is_saved = any(check or rescue.from_memory(server, password) for server in servers)
+    if not check:
+        if pid:
+            with suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+            control.stop([service])
+        ledger.amend(KIND, service.name, holds=[])
+    if is_saved:
+        return f"{here}, `{service.name}` has lost its files, so its data is saved again from memory"
+    return f"{here}, {lost}, so it starts empty; see `./inv restore`"

@@ -17,6 +17,7 @@
       content: "{{ __redis_data_files }}"
       files: "{{ __redis_data_files + ['node.conf', 'sentinel'] }}"
       brought: "{{ [__redis_data] | difference([__redis_data_dir]) }}"
+      password: "{{ redis_password }}"
       # Each command there ends with a line end. A base file is a snapshot, which may end in any byte.
       appended: ["{{ __redis_data_files[1] }}/{{ __redis_data_files[2] }}.*.incr.aof"]
     service_place:

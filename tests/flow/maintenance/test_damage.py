@@ -12,6 +12,10 @@ from tests.support.wait import wait_until
 
 TOPS = ("/opt", "/etc", "/var", "/usr", "/run")
 APT = "DEBIAN_FRONTEND=noninteractive apt-get -y -qq"
+REDIS = (
+    'eval "$(./inv env)" && .venv/bin/python -c'
+    " \"import os, redis; print(redis.from_url(os.environ['CELERY_RESULT_BACKEND']).{})\""
+)
 
 
 @pytest.fixture(scope="class")
@@ -24,10 +28,20 @@ def rounds(request):
         yield rounds
 
 
+class DeletedData:
+    def test_a_running_redis_keeps_its_data(self, rounds):
+        rounds.host.run(REDIS.format("set('kept', 'x' * 100_000)"), cwd=CLONE)
+        rounds.host.run("rm -r /var/lib/redis")
+        assert "its data is saved again from memory" in rounds.inv("up", seconds=SLOW).text
+        rounds.inv("restart", "redis-server", seconds=SLOW)
+        assert rounds.host.run(REDIS.format("strlen('kept')"), cwd=CLONE).out.strip() == "100000"
+        assert not rounds.findings()
+
+
 @pytest.mark.hosts
 @pytest.mark.steps
 @pytest.mark.long
-class TestDebian12WithoutInit:
+class TestDebian12WithoutInit(DeletedData):
     kind = ("bookworm", "noinit")
 
     def test_random_damage(self, rounds):
@@ -37,7 +51,7 @@ class TestDebian12WithoutInit:
 @pytest.mark.hosts
 @pytest.mark.steps
 @pytest.mark.long
-class TestDebian13:
+class TestDebian13(DeletedData):
     kind = ("trixie", "systemd")
 
     def test_random_damage(self, rounds):

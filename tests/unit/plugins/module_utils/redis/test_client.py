@@ -90,3 +90,13 @@ def test_what_waiting_does_not_cure_ends_the_wait_at_once(answer: bytes, message
 def test_a_server_that_never_comes_is_named_with_the_time_waited() -> None:
     with pytest.raises(client.NotReady, match=r"no answer from 127\.0\.0\.1:9 \(.*\) after 0\.1 s"):
         client.wait("127.0.0.1", 9, "x", 0.1)
+
+
+def test_a_snapshot_is_read_up_to_its_end_mark() -> None:
+    data, end = bytes(range(256)) * 1000, b"7" * 40
+    whole = b"\n\n$EOF:%s\r\n%s%s" % (end, data, end)
+    with server(*((*HELLO, b"+OK\r\n", sent) for sent in (whole, whole[:-1]))) as (port, _):
+        with client.Session("127.0.0.1", port, "x") as session:
+            assert b"".join(session.snapshot()) == data
+        with client.Session("127.0.0.1", port, "x") as session, pytest.raises(client.NotReady):
+            list(session.snapshot())

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import shutil
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.drift.differences import drift
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import lost_data
 
@@ -66,3 +68,21 @@ def test_data_that_was_moved_by_a_command_is_not_lost(ledger, data):
 def test_a_new_directory_has_lost_nothing(ledger, data):
     lost_data.expect(ledger, "redis-server", f"{data}-new", PATTERNS)
     assert drift(ledger.find(lost_data.KIND, "redis-server")) is None
+
+
+@pytest.mark.parametrize("is_mounted", [False, True])
+def test_data_on_a_disk_that_is_not_mounted_is_not_lost(ledger, data, monkeypatch, is_mounted):
+    fstab = data.with_name("fstab")
+    fstab.write_text(f"#/dev/a {data.parent} ext4\n/dev/b / ext4\n\n/dev/c none swap\n/dev/d\t{data} ext4\n")
+    monkeypatch.setattr(lost_data, "FSTAB", fstab)
+    monkeypatch.setattr(lost_data.trees, "is_mount", lambda point: is_mounted and point == data)
+    shutil.rmtree(data)
+    control = SimpleNamespace(states=lambda _: {"redis-server": SimpleNamespace(pid=0)})
+    arguments = ledger, control, SimpleNamespace(name="redis-server"), ""
+    if is_mounted:
+        assert "so it starts empty" in lost_data.recover(*arguments, check=False)
+        return
+    with pytest.raises(HintedError, match="which is not mounted") as refusal:
+        lost_data.recover(*arguments, check=False)
+    assert refusal.value.hint.startswith(f"sudo mount {data} ")
+    assert ledger.find(lost_data.KIND, "redis-server")["holds"]

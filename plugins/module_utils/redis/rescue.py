@@ -1,0 +1,32 @@
+"""Writes the data of a running Redis to disk again, after its files were deleted."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from pathlib import Path
+
+from .. import files
+from .client import NotReady, Refused
+from .persistence import SECONDS, Server
+
+
+def from_memory(server: Server, password: str) -> bool:
+    """Copy the memory of a Redis into the file that it reads at its next start; False if it does not answer.
+
+    Redis cannot do that itself if its directory is gone. It takes no more writes, so it must be restarted.
+    """
+    try:
+        with server.session(password) as session:
+            live = session.pairs("CONFIG", "GET", "append*") | session.pairs("CONFIG", "GET", "dbfilename")
+            # A snapshot is a valid append-only file, and Redis 7 moves such a file into its own folder.
+            name = live.get("appendfilename", "appendonly.aof") if live["appendonly"] == "yes" else ""
+            target = Path(server.data, name or live["dbfilename"])
+            session.call("CONFIG", "SET", "repl-diskless-sync", "yes")
+            session.call("CONFIG", "SET", "repl-diskless-sync-delay", "0")
+            with suppress(Refused):  # before Redis 6.2
+                session.call("CLIENT", "PAUSE", f"{SECONDS * 1000:.0f}", "WRITE")
+            files.make_directories(target.parent)
+            files.write(target, session.snapshot(), 0o640)
+    except (NotReady, Refused):
+        return False
+    return True
