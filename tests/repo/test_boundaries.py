@@ -119,6 +119,7 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
 # The only modules that start programs, and the only one that prints.
 STARTERS = {Path("rabbitry/ansible/process.py"), Path("rabbitry/controller/programs.py")}
 PRINTER = Path("rabbitry/report.py")
+FOR_UNIT_TESTS = Path("tests/unit/shared")
 # Files directly in these are used by the folders beside them, or start them: each counts by itself.
 PARTS = (Path("rabbitry"), Path("plugins/module_utils"), Path("plugins/plugin_utils"))
 HOST = Path("plugins/module_utils")
@@ -241,3 +242,29 @@ def test_no_folders_import_each_other(part: Callable[[Path], Path]) -> None:
     graph = {one: others - {one} for one, others in graph.items()}
     advice = "each is imported by the next: move the definition that closes the circle"
     assert not circle(graph), "\n".join([advice, *circle(graph)])
+
+
+def is_of_tests(name: str) -> bool:
+    """Whether a module with this name is one that pytest loads by itself."""
+    return name.startswith("test_") or name == "conftest"
+
+
+def test_no_file_imports_a_test_file_or_a_conftest() -> None:
+    modules = {path.stem for path in python_files("") if is_of_tests(path.stem)}
+    importing = [
+        f"{path}: {name}"
+        for path in python_files("")
+        for name in sorted(imports(path))
+        if modules.intersection(name.split("."))
+    ]
+    advice = f"move what they share to {FOR_UNIT_TESTS}, or for a long suite to a file beside its tests"
+    assert not importing, "\n".join([advice, *importing])
+
+
+def test_what_unit_tests_share_has_one_home() -> None:
+    misplaced = [
+        str(path)
+        for path in python_files("tests/unit/")
+        if is_of_tests(path.stem) == path.is_relative_to(FOR_UNIT_TESTS)
+    ]
+    assert misplaced == [], f"fakes and builders belong in {FOR_UNIT_TESTS}, and tests outside of it"

@@ -2,28 +2,17 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
 from tests.flow.team.laptop import Laptop, with_rabbitry
-from tests.flow.watch.ledger.situations import SITUATIONS
+from tests.flow.watch.ledger_results import LEDGER, check
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
-LEDGER = "/srv/ledger"
 PACKAGES = "'celery[redis]' gunicorn django-celery-beat"
-
-
-def check(printed: str, names: Iterable[str] = SITUATIONS) -> None:
-    print(printed)
-    rows = [json.loads(line) for line in printed.splitlines()]
-    assert {row["situation"] for row in rows} == set(names)
-    assert not [row for row in rows if not row["is_right"]]
-    broken = sum(bool(set(row["faults"]) - {"late"}) for row in rows)
-    assert min(broken, len(rows) - broken) >= len(rows) // 3
 
 
 @pytest.fixture(scope="module")

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.flow.watch.ledger.situations import SITUATIONS
-from tests.flow.watch.test_ledger import LEDGER, check
+from tests.flow.watch.ledger_results import LEDGER, check
 from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
