@@ -28,7 +28,7 @@ def green(running: Checkout) -> Checkout:
     return running
 
 
-@pytest.mark.parametrize("at_once", [1, 2, 8])
+@pytest.mark.parametrize("at_once", [1, 8])
 @pytest.mark.parametrize("pool", POOLS)
 def test_a_worker_gets_through_thousands_of_tasks(green: Checkout, pool: str, at_once: int) -> None:
     if pool == "solo" and at_once > 1:

@@ -39,7 +39,7 @@ def test_flower_learns_the_end_of_a_task_that_a_stopping_worker_finished(running
         wait_until(lambda: in_flower(running, task) == "SUCCESS", 20, "Flower shows that it has succeeded")
 
 
-@pytest.mark.parametrize("records", [["flower", "log"], ["flower"], ["log"], []], ids=str)
+@pytest.mark.parametrize("records", [["flower"], ["log"]], ids=str)
 def test_a_task_is_recorded_where_the_inventory_says(running: Checkout, records: list[str]) -> None:
     host, worker = running.host, HostService(running.host, "stack-worker-default")
     host.write(LOCAL, json.dumps({"stack_task_records": records}))

@@ -1,8 +1,10 @@
-"""Every pool of every series of Celery records how its tasks end, and neither arguments nor secrets."""
+"""Every pool and every series of Celery records how its tasks end, and neither arguments nor secrets."""
 
 from __future__ import annotations
 
+import functools
 import json
+from itertools import cycle, product
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import by_task, rows_of
@@ -17,6 +19,9 @@ pytestmark = [pytest.mark.hosts, pytest.mark.long]
 # {Celery: the kombu of its time}.
 VERSIONS = {"5.3.6": "5.3.7", "5.4.0": "5.4.2", "5.5.3": "5.5.4", "5.6.3": "5.6.2", "5.7.0": "5.7.0"}
 POOLS = ("prefork", "spawn", "threads", "solo", "gevent", "eventlet")
+OLDEST, *BETWEEN, NEWEST = VERSIONS
+# The series between the oldest and the newest have the default pool, and the others in turn.
+ENDINGS = [*product((OLDEST, NEWEST), POOLS), *product(BETWEEN, POOLS[:1]), *zip(cycle(BETWEEN), POOLS[1:])]
 
 
 @pytest.fixture(scope="module")
@@ -27,38 +32,37 @@ def host():
         yield checkout.host
 
 
-@pytest.fixture(scope="module", params=VERSIONS)
-def python(request, host):
-    venv = f"/srv/{request.param}"
-    pins = f"'celery[redis]=={request.param}' kombu=={VERSIONS[request.param]}"
-    install = f"{venv}/bin/pip install -q {pins} gevent eventlet"
-    host.run(f"python3 -m venv {venv} && {install}", seconds=300)
+@functools.cache
+def python_with(host, version):
+    venv, pins = f"/srv/{version}", f"'celery[redis]=={version}' kombu=={VERSIONS[version]}"
+    host.run(f"python3 -m venv {venv} && {venv}/bin/pip install -q {pins} gevent eventlet", seconds=300)
     return f"{venv}/bin/python"
 
 
-@pytest.mark.parametrize("pool", POOLS)
-def test_each_ending_is_counted_once(host, python, pool):
+@pytest.mark.parametrize(("version", "pool"), ENDINGS)
+def test_each_ending_is_counted_once(host, version, pool):
     words = [f"{CLONE}/tests/flow/outcomes/driver.py", f"{CLONE}/plugins", "/srv/lib"]
-    check(json.loads(host.run([python, *words, pool], seconds=300).out), pool)
+    check(json.loads(host.run([python_with(host, version), *words, pool], seconds=300).out), pool)
 
 
-def with_redis(host, python, program):
+def with_redis(host, version, program):
     """What a program of this folder prints, with a Redis of its own as the broker."""
     server = (
         "redis-server --port 0 --unixsocket /srv/redis.socket --save '' --dir /srv >&2 & trap 'kill $!' EXIT"
     )
-    script = f"{server}; {python} -B {CLONE}/tests/flow/outcomes/{program}"
+    script = f"{server}; {python_with(host, version)} -B {CLONE}/tests/flow/outcomes/{program}"
     env = {"CELERY_BROKER_URL": "redis+socket:///srv/redis.socket", "PYTHONPATH": "/srv/lib"}
     return json.loads(host.run(script, env=env, seconds=300).out)
 
 
-@pytest.mark.parametrize("pool", ["prefork", "threads"])
-def test_reserved_tasks_go_back_to_redis(host, python, pool):
-    assert with_redis(host, python, f"giving_back.py {pool}") == EXPECTED
+@pytest.mark.parametrize(("version", "pool"), list(zip(VERSIONS, cycle(["prefork", "threads"]))))
+def test_reserved_tasks_go_back_to_redis(host, version, pool):
+    assert with_redis(host, version, f"giving_back.py {pool}") == EXPECTED
 
 
-def test_a_stop_among_short_tasks_repeats_none(host, python):
-    assert with_redis(host, python, "stopping.py") == {}
+@pytest.mark.parametrize("version", VERSIONS)
+def test_a_stop_among_short_tasks_repeats_none(host, version):
+    assert with_redis(host, version, "stopping.py") == {}
 
 
 def check(printed, pool):

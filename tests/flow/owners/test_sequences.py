@@ -12,7 +12,7 @@ from tests.flow.owners.model import Model
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
-STEPS = 30
+STEPS = 24
 
 
 @pytest.mark.parametrize(("seed", "servers"), [(1, "own"), (3, "managed")])

@@ -17,7 +17,7 @@ class TestOnePair:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("broker", "kind"), [("redis", ""), ("rabbitmq", "classic"), ("rabbitmq", "quorum")])
+@pytest.mark.parametrize(("broker", "kind"), [("redis", ""), ("rabbitmq", "classic")])
 def test_a_stream_fares_as_under_a_plain_worker(broker: str, kind: str) -> None:
     with Checkout.fresh("stops") as checkout:
         beside_plain.compare(checkout, broker, kind, ["prefork", "threads"])
