@@ -1,4 +1,7 @@
-"""Examples keep in containers what they promise on hosts: the same classes of tests/examples."""
+"""Examples keep in containers what they promise on hosts: the same classes of tests/examples.
+
+These have what differs there: several workers, beat, Flower, release commands and a database.
+"""
 
 from __future__ import annotations
 
@@ -7,13 +10,9 @@ from collections.abc import Iterator
 import pytest
 
 from tests.examples.promises.canvas import Canvas
-from tests.examples.promises.celery_once import CeleryOnce
 from tests.examples.promises.django import Django
 from tests.examples.promises.django_tables import DjangoTables
-from tests.examples.promises.exchanges import Exchanges
-from tests.examples.promises.hello import HelloCelery, HelloRabbitmq
-from tests.examples.promises.once import Once
-from tests.examples.promises.signals import Signals
+from tests.examples.promises.hello import HelloCelery
 from tests.support.contained_example import ContainedExample
 from tests.support.example import Deployed
 
@@ -37,12 +36,7 @@ def contained(name: str, promises: type) -> type:
     return type(f"Test{promises.__name__}Contained", (promises, Deployed), {"name": name})
 
 
-TestHelloRabbitmqContained = contained("hello_rabbitmq", HelloRabbitmq)
 TestHelloCeleryContained = contained("hello_celery", HelloCelery)
-TestExchangesContained = contained("exchanges", Exchanges)
-TestSignalsContained = contained("signals", Signals)
 TestCanvasContained = contained("canvas", Canvas)
-TestOnceContained = contained("once", Once)
-TestCeleryOnceContained = contained("celery_once", CeleryOnce)
 TestDjangoContained = contained("django", Django)
 TestDjangoTablesContained = contained("django_tables", DjangoTables)

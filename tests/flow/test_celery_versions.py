@@ -1,6 +1,6 @@
 """One host runs an application for each series of Celery that projects pin, and none of their tasks waits.
 
-That holds on Debian 13, and on the newest RabbitMQ with the defaults of its makers.
+The broker is the newest RabbitMQ with the defaults of its makers, which deny features of older Celery.
 """
 
 from __future__ import annotations
@@ -47,11 +47,10 @@ print(json.dumps([found, answers]))
 """
 
 
-@pytest.fixture(scope="module", params=["trixie", "testing"])
-def checkout(request: pytest.FixtureRequest) -> Iterator[Checkout]:
-    with Checkout.fresh("versions", request.param) as found:
-        if request.param == "testing":
-            deny_deprecated_features(found.host)
+@pytest.fixture(scope="module")
+def checkout() -> Iterator[Checkout]:
+    with Checkout.fresh("versions", "testing") as found:
+        deny_deprecated_features(found.host)
         apps = []
         for name, pins in PINS.items():
             folder = f"/srv/apps/{name}"

@@ -67,7 +67,7 @@ CELERY = (
 REDIS = "REDISCLI_AUTH=$(cat /root/rabbitry/.state/local/secrets/redis) redis-cli"
 SECOND_BEAT = f"{CELERY} beat --detach -s /tmp/beat2 --pidfile=/tmp/beat2.pid --logfile=/tmp/beat2.log"
 
-BREAKS = [
+OF_PROCESSES = [
     stopped("rabbitmq-server", "rabbitmq"),
     stopped("redis-server", "redis"),
     stopped("stack-worker-default", "stack-worker-default"),
@@ -85,6 +85,10 @@ BREAKS = [
         signalled("stack-beat", "CONT"),
         "beat",
     ),
+    Break("a_second_beat", shell(SECOND_BEAT), shell('kill "$(cat /tmp/beat2.pid)"'), "beat"),
+]
+# What `smoke` learns from the servers, whose releases differ.
+OF_SERVERS = [
     Break(
         "a_memory_alarm",
         shell("rabbitmqctl -q set_vm_memory_high_watermark 0.0001"),
@@ -117,10 +121,10 @@ BREAKS = [
         shell("rabbitmqctl -q delete_user guest"),
         "guest",
     ),
-    Break("a_second_beat", shell(SECOND_BEAT), shell('kill "$(cat /tmp/beat2.pid)"'), "beat"),
 ]
 
 
+@pytest.mark.parametrize("running", ["trixie"], indirect=True)
 def test_threads_get_through_hundreds_of_tasks(running: Checkout) -> None:
     """They once stopped for good, and the worker said that it was fine; test_pools.py has every pool."""
     with pools.worker(running.host, pool="threads", concurrency=8):
@@ -158,8 +162,7 @@ def test_ticks_expire_without_a_trace_and_tasks_become_dead_letters(running: Che
             one.start()
 
 
-@pytest.mark.parametrize("fault", BREAKS, ids=lambda fault: fault.name)
-def test_smoke_goes_red_and_says_why(running: Checkout, fault: Break) -> None:
+def goes_red(running: Checkout, fault: Break) -> None:
     fault.do(running)
     try:
         result = running.inv("smoke", seconds=RED_WITHIN, check=False)
@@ -168,6 +171,17 @@ def test_smoke_goes_red_and_says_why(running: Checkout, fault: Break) -> None:
     assert result.rc not in (0, 124), result
     assert fault.says in result.text.lower(), result
     assert "Traceback" not in result.text, result
+
+
+@pytest.mark.parametrize("fault", OF_PROCESSES, ids=lambda fault: fault.name)
+@pytest.mark.parametrize("running", ["trixie"], indirect=True)
+def test_smoke_names_a_broken_process(running: Checkout, fault: Break) -> None:
+    goes_red(running, fault)
+
+
+@pytest.mark.parametrize("fault", OF_SERVERS, ids=lambda fault: fault.name)
+def test_smoke_names_a_fault_in_a_server(running: Checkout, fault: Break) -> None:
+    goes_red(running, fault)
 
 
 def test_smoke_is_green_when_all_is_fixed(running: Checkout) -> None:

@@ -1,4 +1,4 @@
-"""The whole life of a stack on one machine, from a fresh clone to destroy, on each kind of host."""
+"""The whole life of a stack on one machine, from a fresh clone to destroy, with and without systemd."""
 
 from __future__ import annotations
 
@@ -102,8 +102,8 @@ def alike(line: str) -> str:
     return "".join(re.sub(r"[\d.]+ s\b", "", line).split())
 
 
-class Steps:
-    """The steps, in their order; each class below takes them on a host of its own."""
+class Life:
+    """The steps that depend on the kind of host, in their order."""
 
     kind: ClassVar[tuple[Suite, Boot]]
     bare: ClassVar[bool] = False
@@ -216,6 +216,10 @@ class Steps:
         assert keepsake.find(flow.host) == keepsake.ALL_THERE
         flow.checkout.inv("smoke", seconds=SMOKE)
 
+
+class Busy(Life):
+    """The commands behind a backlog, which follow them."""
+
     def test_up_changes_the_workers_of_a_busy_stack(self, flow: Flow) -> None:
         flow.send("slow", 0.5, queue="default", count=3000)
         flow.host.write(TASKS, flow.host.read(TASKS) + LONG_TASK)
@@ -248,6 +252,10 @@ class Steps:
             worker.signal("CONT")
         assert said.rc == 1 and "x Test tasks" in said.text and "error: stack-worker-long" in said.err
 
+
+class End:
+    """The last step; pytest takes the tests of the first base class last."""
+
     def test_destroy_leaves_nothing(self, flow: Flow) -> None:
         flow.checkout.inv("destroy", "--yes", seconds=180)
         assert flow.host.run("ls -d /var/lib/rabbitry /var/backups/rabbitry*", check=False).out == ""
@@ -256,14 +264,14 @@ class Steps:
 @pytest.mark.hosts
 @pytest.mark.steps
 @pytest.mark.long
-class TestDebian12(Steps):
-    kind = ("bookworm", "systemd")
+class TestDebian12WithoutInit(End, Life):
+    kind = ("bookworm", "noinit")
     bare = True  # without neighbours, nothing at all may stay after `destroy`
 
 
 @pytest.mark.hosts
 @pytest.mark.steps
-class TestDebian13(Steps):
+class TestDebian13(End, Busy):
     kind = ("trixie", "systemd")
 
 
@@ -281,10 +289,3 @@ class TestCeilings:
         )
         uses = json.loads(flow.checkout.inv("deploy", "--json", "--env", "far").out)["uses"]
         assert [use["by"] for use in uses if not use["failed"]][:3] == ["deploy", "deploy", "up"]
-
-
-@pytest.mark.hosts
-@pytest.mark.steps
-@pytest.mark.long
-class TestDebian13WithoutInit(Steps):
-    kind = ("trixie", "noinit")

@@ -173,8 +173,8 @@ def site(request: pytest.FixtureRequest) -> Iterator[Site]:
         host.remove()
 
 
-class Steps:
-    """The steps, in their order; each class below takes them on a host of its own."""
+class Repairs:
+    """The steps that depend on the kind of host, in their order."""
 
     kind: ClassVar[tuple[Suite, Boot]]
 
@@ -199,21 +199,6 @@ class Steps:
         site.checkout.inv("up", seconds=QUICK)
         assert site.checkout.changed() == 0
 
-    def test_fix_permissions_fixes_it_too(self, site: Site) -> None:
-        site.break_everything()
-        plan = site.checkout.inv("fix", "permissions", "--check", seconds=QUICK).text
-        assert f"{REDIS}: root:root 0750 -> redis:redis 0750" in plan
-        assert site.owner(REDIS) == "root:root 750"
-        done = site.checkout.inv("fix", "permissions", "--yes", seconds=UP).text
-        assert "Redis at 127.0.0.1:6379: cannot save -> saved" in done
-        site.assert_mended()
-        assert (
-            "localhost: nothing put right"
-            in site.checkout.inv("fix", "permissions", "--yes", seconds=UP).text
-        )
-        site.checkout.inv("up", seconds=QUICK)
-        assert site.checkout.changed() == 0
-
     def test_daemons_that_root_runs_by_hand_are_named_and_not_killed(self, site: Site) -> None:
         site.service("redis-server").stop()
         site.service("stack-beat").stop()
@@ -228,6 +213,28 @@ class Steps:
         site.end_root("redis.conf")
         site.checkout.inv("up", seconds=UP)
         site.assert_mended()
+
+
+@pytest.mark.hosts
+@pytest.mark.steps
+@pytest.mark.long
+class TestDebian13(Repairs):
+    kind = ("trixie", "systemd")
+
+    def test_fix_permissions_fixes_it_too(self, site: Site) -> None:
+        site.break_everything()
+        plan = site.checkout.inv("fix", "permissions", "--check", seconds=QUICK).text
+        assert f"{REDIS}: root:root 0750 -> redis:redis 0750" in plan
+        assert site.owner(REDIS) == "root:root 750"
+        done = site.checkout.inv("fix", "permissions", "--yes", seconds=UP).text
+        assert "Redis at 127.0.0.1:6379: cannot save -> saved" in done
+        site.assert_mended()
+        assert (
+            "localhost: nothing put right"
+            in site.checkout.inv("fix", "permissions", "--yes", seconds=UP).text
+        )
+        site.checkout.inv("up", seconds=QUICK)
+        assert site.checkout.changed() == 0
 
     def test_planted_links_are_told_and_nothing_of_their_services_is_touched(self, site: Site) -> None:
         shadow = site.owner("/etc/shadow")
@@ -266,12 +273,5 @@ class Steps:
 @pytest.mark.hosts
 @pytest.mark.steps
 @pytest.mark.long
-class TestDebian13(Steps):
-    kind = ("trixie", "systemd")
-
-
-@pytest.mark.hosts
-@pytest.mark.steps
-@pytest.mark.long
-class TestDebian12WithoutInit(Steps):
+class TestDebian12WithoutInit(Repairs):
     kind = ("bookworm", "noinit")

@@ -23,40 +23,37 @@ CALL = (
     'invoke run --env mine -- python -c "import celery; from tasks import add;'
     " print('Celery', celery.__version__, 'says', add.delay(2, 3).get(timeout=60))\""
 )
-# The inventory's lines for the sample; Celery 5.7 is the default.
-CHOICE = {"5.6": "{stack_celery_set: '5.6'}", "5.7": ""}
+# test_readme_lines.py has the default Celery.
+CELERY = "5.6"
 UP = 600
 
 
 @pytest.fixture
 def mac() -> Iterator[Mac]:
-    """Each case begins on a new Mac."""
     with Mac.fresh() as started:
         yield started
 
 
 @pytest.mark.hosts
 @pytest.mark.long
-@pytest.mark.parametrize("celery", CHOICE)
-def test_from_pip_install_invoke_to_destroy(mac: Mac, celery: str) -> None:
+def test_from_pip_install_invoke_to_destroy(mac: Mac) -> None:
     mac.host.write(f"{HOME}/mine/tasks.py", TASKS)
-    mac.host.write(f"{HOME}/mine/requirements.txt", f"celery[redis]=={celery}.*\n")
+    mac.host.write(f"{HOME}/mine/requirements.txt", f"celery[redis]=={CELERY}.*\n")
     mac.host.run(["chown", "-R", "dev:dev", f"{HOME}/mine"])
     with Shell.of(mac.host, "dev") as shell:
         shell.type(f"export PATH={mac.environment['PATH']}")
         shell.type("python3 -m venv ~/tools && . ~/tools/bin/activate && pip install -q invoke", seconds=UP)
         shell.type("cd ~/rabbitry")
-        if CHOICE[celery]:
-            shell.type(f'echo "{CHOICE[celery]}" >inventory/group_vars/local.yml')
+        shell.type(f"echo \"stack_celery_set: '{CELERY}'\" >inventory/group_vars/local.yml")
         shell.type("invoke up", seconds=UP)
         shell.type("invoke smoke", seconds=UP)
-        assert f"\n{celery}." in shell.type("invoke run -- celery --version").text
+        assert f"\n{CELERY}." in shell.type("invoke run -- celery --version").text
         shell.type("invoke destroy", answers=["y"], seconds=UP)
 
         shell.type("invoke new app mine --source ~/mine")
         shell.type("invoke up --env mine", seconds=UP)
         said = shell.type(CALL).text
-        assert f"Celery {celery}." in said and "says 5\n" in said
+        assert f"Celery {CELERY}." in said and "says 5\n" in said
 
         shell.type("sed -i 's/x + y/x * y/' ~/mine/tasks.py")
         shell.type("invoke deploy --env mine", seconds=UP)

@@ -31,6 +31,8 @@ app.conf.worker_max_tasks_per_child = 3
 @worker_process_init.connect
 def load_model(**_): threading.Event().wait(6)
 """
+# For a test whose subject does not depend on the supervisor.
+on_one_host = pytest.mark.parametrize("shop", ["systemd"], indirect=True)
 
 
 @pytest.fixture(scope="module", params=["systemd", "noinit"])
@@ -130,6 +132,7 @@ def test_a_deployment_that_is_interrupted_is_finished_by_the_workers(shop: Check
     assert shop.inv("doctor").rc == 0
 
 
+@on_one_host
 def test_without_long_tasks_an_interrupted_deployment_is_taken_back(shop: Checkout) -> None:
     def in_use() -> str:
         return shop.host.run(["readlink", "/opt/rabbitry/current"]).out
@@ -144,6 +147,7 @@ def test_without_long_tasks_an_interrupted_deployment_is_taken_back(shop: Checko
     assert python(shop, "shop.version.delay().get(60)") == version and in_use() == release
 
 
+@on_one_host
 def test_what_cannot_work_is_named_by_deploy_and_by_doctor(shop: Checkout) -> None:
     edit(shop, FAULTS)
     for said in (shop.inv("deploy", seconds=LONG).text, shop.inv("doctor", check=False).text):
@@ -165,6 +169,7 @@ def test_a_task_that_is_killed_is_named_with_an_exit_code(shop: Checkout) -> Non
     end(shop, "killed")
 
 
+@on_one_host
 def test_children_that_start_slowly_are_not_blamed_on_memory(shop: Checkout) -> None:
     edit(shop, SLOW_CHILDREN)
     shop.inv("up", seconds=LONG, check=False)

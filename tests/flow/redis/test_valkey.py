@@ -1,4 +1,4 @@
-"""Valkey in the place of Redis, for results and as the only server."""
+"""Valkey in the place of Redis, as the broker and for results."""
 
 from __future__ import annotations
 
@@ -12,10 +12,9 @@ pytestmark = [pytest.mark.hosts, pytest.mark.long]
 UP, SMOKE = 450, 180
 
 
-@pytest.mark.parametrize("broker", ["rabbitmq", "redis"])
-def test_a_stack_with_valkey_is_whole_and_leaves_nothing(broker: str) -> None:
+def test_a_stack_with_valkey_is_whole_and_leaves_nothing() -> None:
     with Checkout.fresh("valkey") as stack:
-        decisions = {"stack_redis_package": "valkey", "stack_broker": broker}
+        decisions = {"stack_redis_package": "valkey", "stack_broker": "redis"}
         stack.host.write(f"{CLONE}/inventory/group_vars/local.yml", yaml.safe_dump(decisions))
         stack.inv("up", seconds=UP)
         stack.host.run("dpkg-query --status valkey-server")
