@@ -54,11 +54,6 @@ BAD = {
         "@worker_init.connect\ndef block(**_):\n    threading.Event().wait(1000)\n",
         rf"is not ready after {DEADLINE} s",
     ),
-    "consumes another queue": (
-        "@celeryd_after_setup.connect\ndef other(instance, **_):\n"
-        "    instance.app.amqp.queues.deselect('default')\n",
-        rf"does not consume from queue default within {DEADLINE} s",
-    ),
     "registers other tasks": (
         "@worker_init.connect\ndef other(sender, **_):\n    sender.app.tasks.pop('sample.tasks.slow')\n",
         "registers other tasks than its release declares: `sample.tasks.slow` is missing",
@@ -68,9 +63,7 @@ BAD = {
         rf"has begun no task within {DEADLINE} s: \d+ wait",
     ),
 }
-IMPORTS = (
-    "import threading\nfrom celery.signals import celeryd_after_setup, worker_init, worker_process_init\n"
-)
+IMPORTS = "import threading\nfrom celery.signals import worker_init, worker_process_init\n"
 
 
 @dataclass

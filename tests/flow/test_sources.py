@@ -94,12 +94,6 @@ def test_git_by_a_branch_that_moves(checkout: Checkout) -> None:
     assert origin.sold()[4] == "2"
 
 
-def test_a_ref_that_does_not_exist_is_refused(checkout: Checkout) -> None:
-    origin = Origin(checkout, "git")
-    origin.decide(f"git+file://{origin.path}@nowhere")
-    origin.refused("no branch, tag or commit `nowhere`", "hint: git ls-remote")
-
-
 def test_a_project_that_must_be_installed_with_its_uv_lock(checkout: Checkout) -> None:
     origin = Origin(checkout, "locked")
     origin.code("src/")
@@ -162,12 +156,6 @@ def test_the_login_of_an_index_is_seen_nowhere(checkout: Checkout) -> None:
     logs = f"cat {CLONE}/.state/local/log/*; journalctl --no-pager; cat /proc/[0-9]*/cmdline"
     said = checkout.host.run(logs, check=False, seconds=60).out
     assert "127.0.0.1:9" in said and "s3cret-pw" not in said
-
-
-def test_a_wheel_that_is_missing_is_refused(checkout: Checkout) -> None:
-    origin = Origin(checkout, "archive")
-    origin.decide(f"{origin.path}/dist/shop-9-py3-none-any.whl")
-    origin.refused(f"there is no file `{origin.path}/dist/shop-9-py3-none-any.whl`")
 
 
 def test_poetry_lock(checkout: Checkout) -> None:

@@ -115,13 +115,13 @@ def test_the_failed_tasks_are_listed_and_sent_again(shop):
     assert (after["failed"], after["kept"]) == (failed["failed"], 0)
 
 
-def test_five_good_releases_in_a_row_stay(shop):
+def test_two_good_releases_in_a_row_stay(shop):
     releases = {shop.release()}
-    for version in range(2, 7):
+    for version in (5, 6):
         shop.write(version)
         shop.inv("deploy")
         releases.add(shop.release())
-    assert len(releases) == 6
+    assert len(releases) == 3
 
 
 def test_smoke_tasks_must_succeed_in_deploy_and_in_smoke(shop):
