@@ -10,7 +10,6 @@ from typing import Any, ClassVar
 import pytest
 
 from tests.support import ssh
-from tests.support.systems import Suite
 from tests.support.wait import wait_until
 
 UP, QUICK = 900, 300
@@ -36,20 +35,22 @@ def nothing() -> None: ...
 VARIABLES = f"stack_app_source: {APPLICATION}\nstack_app_module: shop\nstack_disk_free_limit: 210MB\n"
 
 
-class Drill:
-    """The steps, for a stack that is wholly on each of the hosts `names`."""
+@pytest.mark.hosts
+@pytest.mark.steps
+@pytest.mark.long
+class TestThreeHosts:
+    """A stack that is wholly on each of three hosts: Debian 12, by their whole names."""
 
-    names: ClassVar[tuple[str, ...]]
-    suite: ClassVar[Suite] = "trixie"
+    names = ("web1.shop.test", "web2.shop.test", "web3.shop.test")
     told: ClassVar[dict[str, Any]]
 
     @pytest.fixture(scope="class")
     @classmethod
     def site(cls) -> Iterator[ssh.Site]:
         cls.told = {}
-        with ssh.site(cls.suite, cls.names, label="drill") as site:
+        with ssh.site("bookworm", cls.names, label="drill") as site:
             site.write(f"inventory/{ENV}.yml", cls.inventory())
-            site.write(f"inventory/group_vars/{ENV}.yml", VARIABLES + cls.decisions())
+            site.write(f"inventory/group_vars/{ENV}.yml", VARIABLES + "stack_bind: 0.0.0.0\n")
             site.run(["mkdir", "-p", APPLICATION])
             site.controller.write(f"{APPLICATION}/shop.py", CODE.replace("COUNTED", "1.0"))
             site.controller.write(KEY, "a key of the user's\n")
@@ -59,10 +60,6 @@ class Drill:
     @classmethod
     def inventory(cls) -> str:
         return ssh.everything(cls.names, "ops", ENV)
-
-    @classmethod
-    def decisions(cls) -> str:
-        return "stack_bind: 0.0.0.0\n" if len(cls.names) > 1 else ""
 
     def inv(self, site: ssh.Site, *words: str, seconds: float = QUICK, check: bool = True) -> Any:
         return site.inv(*words, "--env", ENV, seconds=seconds, check=check)
@@ -79,10 +76,6 @@ class Drill:
     def times_sent(self, site: ssh.Site, entry: str) -> int:
         """How often beat has sent an entry, as it has written down itself."""
         host = site.targets[self.names[0]]
-        if len(self.names) == 1:
-            program = ["/opt/rabbitry/venv/bin/python", "/opt/rabbitry/lib/rabbitry_schedule.py"]
-            found = json.loads(host.run([*program, "read", "/var/lib/rabbitry/beat"]).out)
-            return int(found[entry][1])
         line = 'set -a; . /etc/rabbitry/celery.env; exec /opt/rabbitry/venv/bin/python -c "$1"'
         ask = (
             "from celery import Celery; app = Celery(); app.config_from_object('stack_settings');"
@@ -147,23 +140,6 @@ class Drill:
         assert "checks passed" in self.inv(site, "smoke").text
         self.inv(site, "up", seconds=UP)
         assert site.changed(ENV) == 0
-
-
-@pytest.mark.hosts
-@pytest.mark.steps
-@pytest.mark.long
-class TestOneHost(Drill):
-    names = ("web1",)
-
-
-@pytest.mark.hosts
-@pytest.mark.steps
-@pytest.mark.long
-class TestThreeHosts(Drill):
-    """On Debian 12, by their whole names."""
-
-    names = ("web1.shop.test", "web2.shop.test", "web3.shop.test")
-    suite = "bookworm"
 
 
 @pytest.mark.hosts

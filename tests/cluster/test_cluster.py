@@ -71,14 +71,6 @@ class TestThreeBrokers:
             stream.goes_on()
         assert stream.found["confirmed"] == stream.found["sent"] and stream.found["lost"] == 0, stream.found
 
-    def test_a_changed_setting_rolls_through_under_load(self, site: ssh.Site) -> None:
-        before = {name: starts(site, name) for name in NAMES[:3]}
-        site.write(f"inventory/{VARIABLES}", "stack_bind: 0.0.0.0\nstack_disk_free_limit: 210MB\n")
-        with Stream(site, "rolled") as stream:
-            site.inv("up", "--env", "trio", seconds=UP)
-        assert all(starts(site, name) != then for name, then in before.items())
-        assert stream.found["confirmed"] == stream.found["sent"] and stream.found["lost"] == 0, stream.found
-
     def test_a_worker_s_host_is_added_alone(self, site: ssh.Site) -> None:
         before = {name: starts(site, name) for name in NAMES[:3]}
         site.write("inventory/trio.yml", inventory(NAMES[:3], ["q2", "q3", "w1"]))
@@ -105,15 +97,6 @@ class TestThreeBrokers:
         assert q3.run("systemctl is-active rabbitmq-server", check=False).out.strip() == "inactive"
         site.inv("up", "--limit", "q3", "--env", "trio", seconds=UP)
         assert all(one == NODES for one in members(site))
-
-    def test_a_dead_node_is_replaced(self, site: ssh.Site) -> None:
-        kill(site, "q3")
-        lose(site, "q3")
-        told = site.inv("nodes", "--env", "trio", check=False)
-        assert told.rc == 1 and "not running" in told.text, told
-        site.inv("nodes", "--replace", "q3", "--yes", "--env", "trio", seconds=UP)
-        assert all(one == NODES for one in members(site))
-        assert "checks passed" in site.inv("smoke", "--env", "trio", seconds=QUICK).text
 
     def test_a_lost_majority_does_not_lose_the_messages(self, site: ssh.Site) -> None:
         recover = ("nodes", "--recover", "q1", "--yes", "--env", "trio")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Callable, Iterator
 from itertools import pairwise
@@ -16,6 +17,17 @@ from tests.support.wait import pause, wait_until
 
 UP = 900
 Record = Callable[[str, object], None]
+# What else is found for the same reason.
+WITH = {
+    "redis/sentinel_quorum": {"redis/sentinel_down"},
+    "redis/masters": {"redis/sentinel_down", "redis/sentinel_quorum"},
+    "beat/two_active": {"beat/double"},
+}
+# The known problems that need several hosts.
+PROBLEMS = (
+    "redis/sentinel_down", "redis/sentinel_quorum", "redis/replica_link", "redis/masters",
+    "beat/none_active", "beat/two_active",
+)  # fmt: skip
 
 
 @pytest.fixture(scope="module")
@@ -150,6 +162,29 @@ class TestThreeHosts:
         assert "checks passed" in three.inv("smoke").text
         # The tests above may have ended the same beat twice, which counts as crashing for a short time.
         wait_until(lambda: "no problem found" in three.inv("doctor").text, 60, "doctor finds nothing")
+
+    @pytest.mark.parametrize("slug", PROBLEMS)
+    def test_a_problem_is_named_and_fixed(self, three: Three, slug: str) -> None:
+        wait_until(lambda: named(three) == set(), 60, "all is well to begin with")
+        play(three, slug, "break")
+        wait_until(lambda: named(three) == {slug} | WITH.get(slug, set()), 60, f"doctor names {slug} alone")
+        play(three, slug, "fix")
+        wait_until(lambda: named(three) == set(), 90, "doctor is silent again")
+        assert "checks passed" in three.inv("smoke").text
+
+
+def named(three: Three) -> set[str]:
+    """The slugs of what doctor finds."""
+    said = three.inv("doctor", check=False).text
+    assert "checks on 3 hosts" in said or "no problem found" in said, said
+    return set(re.findall(r"^x (\S+/\S+)", said, re.M))
+
+
+def play(three: Three, slug: str, what: str) -> None:
+    """Run an entry's playbook."""
+    book = f"troubleshooting/{slug}/{what}.yml"
+    line = f"RABBITRY_ENV={ENV} .venv/bin/ansible-playbook -i inventory/{ENV}.yml {book}"
+    three.site.run(line, seconds=180)
 
 
 def figures(told: dict[str, Any], seconds: float) -> tuple[str, ...]:

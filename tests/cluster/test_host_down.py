@@ -124,25 +124,6 @@ def test_a_new_controller_sees_and_changes_the_stack(three: Three) -> None:
     wait_until(lambda: three.inv("nodes", check=False).rc == 0, 120, "the queue has all members", every=10)
 
 
-def test_a_host_that_has_left_the_inventory_is_named_and_cleaned(three: Three) -> None:
-    site, path = three.site, f"inventory/{ENV}.yml"
-    extra, before = ssh.add(site, "extra"), site.run(["cat", path]).out
-    inventory = json.loads(before)
-    inventory["all"]["children"][ENV]["children"]["workers"]["hosts"]["extra"] = None
-    site.write(path, json.dumps(inventory))
-    three.inv("up", "--limit", "extra", seconds=CHANGE)
-    site.write(path, before)
-    hint = f"./inv destroy --env {ENV} --host extra"
-    said = three.inv("up", seconds=CHANGE)
-    assert "host extra has left the inventory" in said.err and f"hint: {hint}\n" in said.err, said
-    worker = HostService(extra, "stack-worker-default")
-    assert site.run(hint, check=False, seconds=CHANGE).rc == 1 and worker.pid()
-    site.run(f"{hint} --yes", seconds=CHANGE)
-    assert extra.run("pgrep -f 'celery [-]A'", check=False).rc == 1 and not extra.exists("/var/lib/rabbitry")
-    status = three.inv("status")
-    assert "extra" not in status.text, status
-
-
 def test_a_stack_is_changed_stopped_and_removed_without_a_host(three: Three) -> None:
     workers = {name: HostService(three.site.targets[name], "stack-worker-default") for name in NAMES}
     for name in NAMES:

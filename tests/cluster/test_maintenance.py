@@ -12,6 +12,7 @@ from tests.cluster import orders, reboots
 from tests.interrupted.interruptions import Case
 from tests.support import ssh
 from tests.support.failover.three_hosts import ENV, NAMES, Three
+from tests.support.service import HostService
 from tests.support.wait import wait_until
 
 pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
@@ -81,3 +82,22 @@ def test_all_hosts_are_rebooted_in_turn_also_after_a_kill(three: Three) -> None:
     assert all(after[name] != before[name] for name in NAMES) and after[FIRST] == halfway[FIRST]
     assert figures.lost == 0 and figures.twice <= RESENT * len(NAMES), figures
     assert not findings(three) and not alerts(three)
+
+
+def test_a_host_that_has_left_the_inventory_is_named_and_cleaned(three: Three) -> None:
+    site, path = three.site, f"inventory/{ENV}.yml"
+    extra, before = ssh.add(site, "extra"), site.run(["cat", path]).out
+    inventory = json.loads(before)
+    inventory["all"]["children"][ENV]["children"]["workers"]["hosts"]["extra"] = None
+    site.write(path, json.dumps(inventory))
+    three.inv("up", "--limit", "extra", seconds=900)
+    site.write(path, before)
+    hint = f"./inv destroy --env {ENV} --host extra"
+    said = three.inv("up", seconds=900)
+    assert "host extra has left the inventory" in said.err and f"hint: {hint}\n" in said.err, said
+    worker = HostService(extra, "stack-worker-default")
+    assert site.run(hint, check=False, seconds=900).rc == 1 and worker.pid()
+    site.run(f"{hint} --yes", seconds=900)
+    assert extra.run("pgrep -f 'celery [-]A'", check=False).rc == 1 and not extra.exists("/var/lib/rabbitry")
+    status = three.inv("status")
+    assert "extra" not in status.text, status

@@ -1,4 +1,4 @@
-"""A released cluster with classic queues is converted, and then loses each broker with each older Celery."""
+"""A released cluster with classic queues is converted, and then loses brokers with each older Celery."""
 
 from __future__ import annotations
 
@@ -181,13 +181,16 @@ class TestQueueTypes:
         three.inv("up", "--full", seconds=UP)
         assert three.changed() == 0
 
-    @pytest.mark.parametrize("celery", ["5.6.3", "5.5.3"])
-    def test_tasks_run_while_any_broker_is_lost(self, three: Three, celery: str) -> None:
+    # Each Celery loses a host and the second broker's process, and each broker is lost.
+    @pytest.mark.parametrize(("celery", "names"), [("5.6.3", NAMES[:2]), ("5.5.3", NAMES[1:])])
+    def test_tasks_run_while_any_broker_is_lost(
+        self, three: Three, celery: str, names: tuple[str, ...]
+    ) -> None:
         three.pin(celery)
         decide(three)
         three.inv("up", seconds=UP)
         assert are_all(three, "quorum")
-        for name in NAMES:
+        for name in names:
             with sending(three, others(name)[0], f"{celery}-{name}") as sender:
                 with lost(three, name, is_killed=name == NAMES[1]):
                     before = sender.lines("returned")

@@ -63,14 +63,48 @@ def figures(record_property: Record, what: str, told: dict[str, Any]) -> None:
     record_property("failover", (what, str(told["sent"]), str(len(told["lost"])), str(told["gap"]), "-"))
 
 
+def change(three: Three, tls: str, ports: set[int], record_property: Record) -> None:
+    """Give `stack_tls` another value under a stream of tasks, of which none may be lost."""
+    host = three.site.targets[NAMES[0]]
+
+    def goes_on() -> None:
+        enough = len(entries(host, ledger, "confirmed")) + PACE
+        wait_until(lambda: len(entries(host, ledger, "confirmed")) > enough, 60, "the stream goes on")
+
+    three.decide(f"stack_tls: '{tls}'\nstack_cluster_tls: true\n")
+    with program(host, "publisher", PUBLISHER, "celery") as ledger:
+        goes_on()
+        three.inv("up", seconds=UP)
+        goes_on()
+    three.tls = tls == "only"
+    assert listening(three) == ports
+    wait_until(three.whole, 60, "all replicas follow")
+    sent = entries(host, ledger, "confirmed")
+    left: list[str] = []
+
+    def all_ended() -> bool:
+        left[:] = application.unfinished(host, sent)
+        return not left
+
+    try:
+        wait_until(all_ended, 90, f"{len(sent)} tasks have left a result")
+    finally:
+        (gap,) = entries(host, ledger, "gap")
+        figures(record_property, f"TLS: to `{tls}`", {"sent": len(sent), "lost": left, "gap": gap})
+
+
 class TestTls:
     """One class, since the changes need the stack of the first test and a parallel run separates classes."""
 
-    def test_up_smoke_doctor_and_nothing_left_to_do(self, three: Three) -> None:
-        three.tls = True
-        three.decide("stack_tls: only\nstack_cluster_tls: true\n")
+    def test_the_first_up_opens_both_kinds_of_ports(self, three: Three) -> None:
+        three.decide("stack_tls: both\nstack_cluster_tls: true\n")
         assert "1 of 1 queues carried a task" in three.inv("up", seconds=UP).text
-        assert listening(three) == {*ENCRYPTED}
+        assert listening(three) == {*PLAIN, *ENCRYPTED}
+
+    def test_the_change_to_tls_alone_loses_no_task(self, three: Three, record_property: Record) -> None:
+        change(three, "only", {*ENCRYPTED}, record_property)
+
+    def test_smoke_doctor_and_nothing_left_to_do(self, three: Three) -> None:
         for name, host in three.site.targets.items():
             assert refused(host, ENCRYPTED) == {}
             # A node wants a certificate from everybody, and listens at its host's address only.
@@ -102,39 +136,8 @@ class TestTls:
         figures(record_property, "TLS: master of Redis lost", told)
         assert told["lost"] == [] and told["refused"] == 0, told
 
-    @pytest.mark.parametrize(
-        ("tls", "ports"), [("both", {*PLAIN, *ENCRYPTED}), ("only", {*ENCRYPTED}), ("off", {*PLAIN})]
-    )
-    def test_a_change_loses_no_task(
-        self, three: Three, tls: str, ports: set[int], record_property: Record
-    ) -> None:
-        """The stack speaks without TLS too, then with it alone, then without, under a stream of tasks."""
-        host = three.site.targets[NAMES[0]]
-
-        def goes_on() -> None:
-            enough = len(entries(host, ledger, "confirmed")) + PACE
-            wait_until(lambda: len(entries(host, ledger, "confirmed")) > enough, 60, "the stream goes on")
-
-        three.decide(f"stack_tls: '{tls}'\nstack_cluster_tls: true\n")
-        with program(host, "publisher", PUBLISHER, "celery") as ledger:
-            goes_on()
-            three.inv("up", seconds=UP)
-            goes_on()
-        three.tls = tls == "only"
-        assert listening(three) == ports
-        wait_until(three.whole, 60, "all replicas follow")
-        sent = entries(host, ledger, "confirmed")
-        left: list[str] = []
-
-        def all_ended() -> bool:
-            left[:] = application.unfinished(host, sent)
-            return not left
-
-        try:
-            wait_until(all_ended, 90, f"{len(sent)} tasks have left a result")
-        finally:
-            (gap,) = entries(host, ledger, "gap")
-            figures(record_property, f"TLS: to `{tls}`", {"sent": len(sent), "lost": left, "gap": gap})
+    def test_turning_it_off_loses_no_task(self, three: Three, record_property: Record) -> None:
+        change(three, "off", {*PLAIN}, record_property)
 
     def test_all_is_in_order(self, three: Three) -> None:
         assert "checks passed" in three.inv("smoke").text

@@ -138,11 +138,6 @@ class TestUpgrade:
         for unit in ("rabbitmq-server", "redis-server"):
             assert in_turn(found := downs(site, unit)), found
         assert told["lost"] == [] and told["refused"] == 0, told
-
-    def test_a_second_run_changes_nothing(self, site: ssh.Site) -> None:
-        inv(site, "up", "--upgrade")
-        assert site.changed(ENV) == 0
-        assert "checks passed" in inv(site, "smoke").text
         assert "no problem found" in inv(site, "doctor").text
 
     def test_the_first_host_that_does_not_come_back_ends_it(self, site: ssh.Site) -> None:

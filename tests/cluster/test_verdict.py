@@ -115,10 +115,6 @@ def shop():
         yield shop
 
 
-def test_a_release_whose_tasks_fail_is_taken_back(shop):
-    assert re.search(r"`shop.order` failed in .* on w1 .* with KeyError", shop.is_taken_back(BROKEN_ON=NAMES))
-
-
 def test_a_release_whose_tasks_hang_is_taken_back(shop):
     said = shop.is_taken_back(SECONDS=100_000)
     assert "`shop.order` did not end within" in said and "that did not end" in said
@@ -126,7 +122,9 @@ def test_a_release_whose_tasks_hang_is_taken_back(shop):
 
 def test_a_release_that_fails_on_the_last_host_only_is_taken_back(shop):
     said = shop.is_taken_back(BROKEN_ON=["w3"])
-    assert re.search(r"`shop.order` failed in .* on w3 ", said) and "runs on w1, w2, w3" in said
+    assert (
+        re.search(r"`shop.order` failed in .* on w3 .* with KeyError", said) and "runs on w1, w2, w3" in said
+    )
 
 
 def test_a_slower_release_stays_with_a_warning_and_a_rollback_fits_the_stack_without_the_source(shop):
