@@ -30,6 +30,6 @@ def laptop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Laptop]:
 
 def test_status_has_a_finding_exactly_when_the_work_does_not_flow(laptop: Laptop) -> None:
     laptop.host.run(f"sh {LEDGER}/servers.sh", seconds=300)
-    # An even seed gives each situation the other broker.
-    judge = ["/home/dev/venv/bin/python", "-B", f"{LEDGER}/judge.py", "dev", "1"]
+    # An odd seed gives each situation the other broker. With this one RabbitMQ blocks the senders.
+    judge = ["/home/dev/venv/bin/python", "-B", f"{LEDGER}/judge.py", "dev", "2"]
     check(laptop.host.run(judge, user="dev", cwd="/home/dev", seconds=1800).out)

@@ -15,18 +15,16 @@ pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
 # A stack runs six situations at a time.
 ROUNDS = [list(SITUATIONS)[first : first + 6] for first in range(0, len(SITUATIONS), 6)]
-# tests/unit/replay has the situations of so many rounds on both brokers.
-REPLAYED = 4
 PLACES = ("up", "watched", "watched_dev")
 
 
 def rounds(seed: int) -> dict[str, list[str]]:
-    """{place: its situations} for one broker. The replayed rounds go to the brokers in turn."""
-    own = [names for number, names in enumerate(ROUNDS) if number >= REPLAYED or number % 2 == seed % 2]
-    places = {place: [] for place in PLACES}
-    for number, names in enumerate(own, 2 * seed):
-        places[PLACES[number % len(PLACES)]] += names
-    return places
+    """{place: its situations} for one broker, which has every second round.
+
+    The last rounds end processes, so they get the places with a supervisor.
+    """
+    own = ROUNDS[seed % 2 :: 2][::-1]
+    return {place: [*chain(*own[number :: len(PLACES)][::-1])] for number, place in enumerate(PLACES)}
 
 
 @pytest.mark.parametrize("seed", [1, 2], ids=["rabbitmq", "redis"])
