@@ -10,7 +10,7 @@ from xdist.scheduler import LoadScopeScheduling  # type: ignore[import-untyped]
 from rabbitry.contributing.shards import DURATIONS, GUESS
 from tests.support.repository import text
 
-EXAMPLES = "tests/examples/"
+EXAMPLES, TOGETHER = "tests/examples/", "tests/examples/test_together.py"
 # Each of these tests has hosts of its own.
 ALONE = (
     "tests/interrupted/test_power_cut.py",
@@ -22,7 +22,7 @@ APPLICATIONS = "tests/celery/test_applications.py::"
 
 
 def group_of(nodeid: str) -> str:
-    """A test's file or class; all examples are one group, a scenario is alone, and entries go by part."""
+    """A test's file or class; the examples are two groups, a scenario is alone, and entries go by part."""
     if "::test_scenario[" in nodeid or nodeid.startswith(ALONE):
         return nodeid
     if "::test_entry[" in nodeid:
@@ -30,7 +30,7 @@ def group_of(nodeid: str) -> str:
     if nodeid.startswith(APPLICATIONS):
         return APPLICATIONS + nodeid.partition("[")[2].partition(":")[0]
     if nodeid.startswith(EXAMPLES):
-        return EXAMPLES
+        return TOGETHER if nodeid.startswith(TOGETHER) else EXAMPLES
     return nodeid.partition("[")[0].rsplit("::", 1)[0]
 
 
