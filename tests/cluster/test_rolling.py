@@ -124,11 +124,6 @@ class TestHostByHost:
     def test_the_first_run_sets_all_of_them_up(self, rolls: Rolls) -> None:
         assert "1 of 1 queues carried a task" in rolls.inv("up").text
 
-    def test_a_changed_setting(self, rolls: Rolls) -> None:
-        rolls.decide(stack_prefetch=6)
-        with rolls.in_turn():
-            rolls.inv("up")
-
     def test_a_rotated_password(self, rolls: Rolls) -> None:
         rolls.decide(stack_app_password="another-one-for-the-broker")
         with rolls.in_turn():

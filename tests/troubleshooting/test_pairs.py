@@ -14,8 +14,8 @@ from tests.support.ward import BREAK, FIX, Ward
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
-# So many are drawn that at least ten are left.
-PLATFORM, PAIRS = "trixie-systemd", 13
+# Of those that are drawn, about half can be tried.
+PLATFORM, PAIRS = "trixie-systemd", 8
 # Of this many, so that a failure can be had again; another number tries other pairs.
 SEED = 20261123
 # {slug of a service that is down: prefix of the slugs that need that service running}

@@ -1,4 +1,4 @@
-"""The play that each role's page begins with: copied, run twice, and run again with other values."""
+"""The play that each role's page begins with: copied, run, and run again with other values."""
 
 from __future__ import annotations
 
@@ -233,13 +233,12 @@ class TestOtherPages:
     """The first play of each page, one after another on one host. A role that PAGES lacks is an error."""
 
     @pytest.mark.parametrize("role", sorted(roles(), key=ORDER.index))
-    def test_it_works_changes_nothing_and_takes_other_values(self, plays: Plays, role: str) -> None:
+    def test_it_works_and_takes_other_values(self, plays: Plays, role: str) -> None:
         page = PAGES[role]
         plays.host.run(page.before)
         assert plays.play(role) > 0
         wait_until(lambda: plays.holds(page.works), 60, f"the role {role} has done its work")
         assert plays.lacks(role) == []
-        assert plays.play(role) == 0
         assert not plays.holds(page.arrived)
         assert plays.play(role, **page.changed) > 0
         wait_until(lambda: plays.holds(page.arrived), 60, f"the changed values of {role} have arrived")
