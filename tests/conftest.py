@@ -41,7 +41,8 @@ pytest.register_assert_rewrite(
     "tests.unit.shared", "tests.examples.promises", "tests.support.celery_faults.each_patch"
 )
 
-from rabbitry.contributing.test import PLAIN, STACK  # noqa: E402 - it is importable only from here on
+from rabbitry.contributing.shards import PLAIN  # noqa: E402 - it is importable only from here on
+from rabbitry.contributing.test import STACK  # noqa: E402 - the same
 from rabbitry.report import complete_commands  # noqa: E402 - the same
 from tests.support import evidence, images  # noqa: E402 - the same
 from tests.support.hosts import Host  # noqa: E402 - the same

@@ -25,7 +25,7 @@ jobs:
   shard:
     needs: list
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 75  # a group takes at most 30 on the recorded machine, and a runner may be half as fast
     strategy:
       fail-fast: false
       matrix:

@@ -11,12 +11,15 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from rabbitry import report
+from rabbitry.contributing.durations import renewed
 from rabbitry.errors import StackError
 
-# {group of tests: its seconds on two cores}; `--shard all` renews it. Shorter groups are left out, and
-# one that has never passed has a guess.
+# Suites that need only Python; the others start test hosts.
+PLAIN = ("unit", "repo")
+# {group of the other suites: its seconds on the recorded machine}; `--shard all` renews it. A group that has
+# never passed has a guess.
 DURATIONS = "tests/durations.json"
-SHORTEST, GUESS = 10, 300
+GUESS = 300
 # Seconds that a shard takes at most, if none of its groups takes longer.
 LIMIT = 20 * 60
 # A group of these suites has several hosts, which leave no processor for a second group.
@@ -128,12 +131,13 @@ class Shards:
         return durations
 
     def _write_durations(self, groups: Iterable[str]) -> None:
-        """Note the seconds of those `groups` that have passed; other suites keep theirs."""
+        """Renew the seconds of those `groups` that have passed; other suites keep theirs."""
         before = self._durations()
         measured = {name: run.seconds for name, run in self._last_runs().items() if run.passed}
-        own = {name: measured.get(name, before.get(name, GUESS)) for name in groups}
+        after = before | renewed(before, measured)
+        own = {name: after.get(name, GUESS) for name in groups if suite_of(name) not in PLAIN}
         others = {name: before[name] for name in before if suite_of(name) not in map(suite_of, own)}
-        kept = {name: seconds for name, seconds in sorted((others | own).items()) if seconds >= SHORTEST}
+        kept = dict(sorted((others | own).items()))
         (self.root / DURATIONS).write_text(json.dumps(kept, indent=1) + "\n", encoding="utf-8")
         report.line(f"written: {DURATIONS}")
 

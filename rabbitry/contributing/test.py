@@ -7,13 +7,12 @@ import sys
 
 from rabbitry import report
 from rabbitry.contributing import shards
+from rabbitry.contributing.shards import PLAIN
 from rabbitry.controller import programs
 from rabbitry.errors import StackError, listed
 from rabbitry.installation import version
 from rabbitry.stack.environment import ROOT
 
-# Suites that need only Python; the others start test hosts.
-PLAIN = ("unit", "repo")
 # The one file with a test host that the default run has. All other hosts are in the shard `ci`, or long.
 STACK = "flow/team/test_ordinary_user.py"
 NO_TESTS_RAN = 5

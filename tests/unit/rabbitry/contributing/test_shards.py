@@ -72,6 +72,25 @@ def test_a_shard_runs_whole_and_a_failure_is_not_repeated(tmp_path: Path) -> Non
     assert {run["group"][-1]: run["passed"] for run in runs} == {"A": False, "B": True, "C": True}
 
 
+def test_a_slower_machine_records_only_what_has_grown_or_is_new(tmp_path: Path) -> None:
+    recorded = {f"tests/flow/{number}": 100 for number in range(20)}
+    took = dict.fromkeys(recorded, 300) | {"tests/flow/0": 900, "tests/flow/new": 600, "tests/unit/a": 60}
+
+    def collect(suite: str, further: list[str]) -> int:
+        groups = [group for group in took if shards.suite_of(group) == suite]
+        Path(further[-1].removeprefix("--groups-to=")).write_text("\n".join(groups))
+        return 0
+
+    path, record = tmp_path / shards.DURATIONS, tmp_path / "record.jsonl"
+    path.parent.mkdir()
+    path.write_text(json.dumps(recorded | {"tests/flow/gone": 100, "tests/faults/other": 100}))
+    runs = ({"group": group, "passed": True, "seconds": took[group], "commit": "abc"} for group in took)
+    record.write_text("\n".join(map(json.dumps, runs)))
+    assert shards.Shards(tmp_path, record, "abc", collect).run_all(["unit", "flow"]) == 0
+    changed = {"tests/flow/0": 300, "tests/flow/new": 200, "tests/faults/other": 100}
+    assert json.loads(path.read_text()) == recorded | changed
+
+
 def test_shards_are_even_and_each_group_is_in_one() -> None:
     minutes = {"a": 15, "b": 12, "c": 9, "d": 6, "e": 3}
     durations = {f"tests/cluster/{name}": 60 * value for name, value in minutes.items()} | {
