@@ -10,17 +10,18 @@ from rabbitry.servers.check_result import Broken
 from rabbitry.servers.clients import Clients
 from rabbitry.servers.http import Refused
 from rabbitry.servers.wait import Deadline, until
-from rabbitry.smoke.probe_tasks import PROBE
+from rabbitry.smoke.probe_tasks import PROBE, SentTask
 from rabbitry.smoke.sent_tasks import SmokeTasks
 from rabbitry.stack.model import Stack
 
-# Longer than a plain task may take, so that a blocked task cannot finish in time by chance.
-COUNTDOWN = 6
+# A plain task that is back before a countdown ends has overtaken it. `smoke` waits for its countdowns, so the
+# first try has short ones. Only the second can fail: its countdowns are longer than a plain task may take.
+SHORT_COUNTDOWN, COUNTDOWN = 2, 6
 PLAIN_TIMEOUT = 3.0
 MOST_TASKS = 400
 
 
-@pytest.mark.smoke_check(deadline=18.0, needs=("broker", "publishing", "redis"))
+@pytest.mark.smoke_check(deadline=24.0, needs=("broker", "publishing", "redis"))
 def test_a_plain_task_overtakes_a_backlog_of_countdown_tasks(
     clients: Clients, stack: Stack, smoke_tasks: SmokeTasks
 ) -> None:
@@ -29,41 +30,12 @@ def test_a_plain_task_overtakes_a_backlog_of_countdown_tasks(
     The countdown tasks are callbacks, so that a worker publishes them with the application's settings.
     """
     smoke_tasks.need_free(*smoke_tasks.queues)
-    probe_tasks, slack = smoke_tasks.probe_tasks, round(smoke_tasks.slack)
-    heads = {}
-    for queue in smoke_tasks.queues:
-        countdown_task = clients.celery.signature(
-            PROBE + "add",
-            (0, 0),
-            immutable=True,
-            countdown=COUNTDOWN + slack,
-            queue=queue,
-            ignore_result=True,
-        )
-        size = _more_than_workers_fetch(clients, stack, queue)
-        heads[queue] = probe_tasks.send(
-            "add", 1, 1, queue=queue, link=[countdown_task.clone() for _ in range(size)]
-        )
-    for head in heads.values():
-        # Celery publishes the callbacks before it stores the result, so they are in the queue now.
-        # The tasks of the other checks come first.
-        probe_tasks.answer(head, seconds=smoke_tasks.timeout + slack)
-    plain = {queue: probe_tasks.send("add", 2, 3, queue=queue) for queue in smoke_tasks.queues}
-    # These come after the callbacks, which store no result, and so tell `smoke` when all have run.
-    for queue in smoke_tasks.queues:
-        probe_tasks.send("add", 0, 0, queue=queue, countdown=COUNTDOWN + slack)
-    smoke_tasks.last_due = time.monotonic() + COUNTDOWN + slack
-    waiting = dict(plain)
-
-    def all_back() -> bool:
-        for queue in [queue for queue, task in waiting.items() if probe_tasks.peek(task)]:
-            probe_tasks.answer(waiting.pop(queue))
-        return not waiting
-
-    until(all_back, Deadline(PLAIN_TIMEOUT + slack))
-    late = [*waiting]
-    # The following checks shall not fail for the same reason.
-    until(all_back, Deadline(COUNTDOWN))
+    sizes = {queue: _more_than_workers_fetch(clients, stack, queue) for queue in smoke_tasks.queues}
+    first_due, slack = Deadline(SHORT_COUNTDOWN), round(smoke_tasks.slack)
+    late = _late(smoke_tasks, _send(clients, smoke_tasks, sizes, SHORT_COUNTDOWN), first_due)
+    if late:
+        plain = _send(clients, smoke_tasks, sizes, COUNTDOWN + slack)
+        late = _late(smoke_tasks, plain, Deadline(PLAIN_TIMEOUT + slack))
     smoke_tasks.drained = smoke_tasks.age if smoke_tasks.sent else 0.0
     if late:
         queue = late[0]
@@ -74,6 +46,44 @@ def test_a_plain_task_overtakes_a_backlog_of_countdown_tasks(
             service=services[0],
             hint="./inv up",
         )
+
+
+def _send(clients: Clients, smoke_tasks: SmokeTasks, sizes: dict[str, int], countdown: int) -> list[SentTask]:
+    """Fill each queue with its number of countdown tasks; returns the plain tasks that follow them."""
+    probe_tasks, heads = smoke_tasks.probe_tasks, []
+    for queue, size in sizes.items():
+        countdown_task = clients.celery.signature(
+            PROBE + "add", (0, 0), immutable=True, countdown=countdown, queue=queue, ignore_result=True
+        )
+        callbacks = [countdown_task.clone() for _ in range(size)]
+        heads.append(probe_tasks.send("add", 1, 1, queue=queue, link=callbacks))
+    for head in heads:
+        # Celery publishes the callbacks before it stores the result, so they are in the queue now.
+        # The tasks of the other checks come first.
+        probe_tasks.answer(head, seconds=smoke_tasks.timeout + round(smoke_tasks.slack))
+    plain = [probe_tasks.send("add", 2, 3, queue=queue) for queue in sizes]
+    # These come after the callbacks, which store no result, and so tell `smoke` when all have run.
+    for queue in sizes:
+        probe_tasks.send("add", 0, 0, queue=queue, countdown=countdown)
+    smoke_tasks.last_due = time.monotonic() + countdown
+    return plain
+
+
+def _late(smoke_tasks: SmokeTasks, plain: list[SentTask], deadline: Deadline) -> list[str]:
+    """The queues whose `plain` task was not seen back before the `deadline`."""
+    waiting, late = [*plain], {task.queue: None for task in plain}
+
+    def all_back() -> bool:
+        for task in [*filter(smoke_tasks.probe_tasks.peek, waiting)]:
+            if deadline.left:
+                del late[task.queue]
+            smoke_tasks.probe_tasks.answer(task)
+            waiting.remove(task)
+        return not waiting
+
+    # What follows shall not wait behind the countdowns.
+    until(all_back, Deadline(deadline.left + COUNTDOWN))
+    return [*late]
 
 
 def _more_than_workers_fetch(clients: Clients, stack: Stack, queue: str) -> int:
