@@ -8,7 +8,8 @@ import os
 import stat
 import time
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from functools import lru_cache
 from pathlib import Path
 from typing import NamedTuple
 
@@ -81,14 +82,13 @@ class Manifest:
     def read(cls, folder: Path) -> Manifest | None:
         """The manifest that was saved in `folder`; None when it is missing or damaged."""
         try:
-            document = json.loads((folder / NAME).read_bytes())
-            items = {name: Item._make(item) for name, item in document["items"].items()}
-            manifest = cls(items, float(document["verified"]), bool(document["only_code"]))
-            manifest.closed = set(document.get("closed", ()))
-            manifest.relinked = status.st_mtime if (status := files.status(folder / RELINKED)) else 0.0
+            saved = _parsed((folder / NAME).read_bytes())
+            relinked = status.st_mtime if (status := files.status(folder / RELINKED)) else 0.0
         except (OSError, ValueError, KeyError, TypeError, AttributeError):
             return None
-        return manifest if document.get("schema") == SCHEMA else None
+        return saved and replace(
+            saved, items={**saved.items}, closed={*saved.closed}, relinked=relinked, contents={}
+        )
 
     def save(self, folder: Path) -> None:
         """Write the manifest for its owner alone: it has checksums of files such as `.env`."""
@@ -138,6 +138,16 @@ class Manifest:
         return (status.st_mtime if is_relinked else status.st_ctime) < self.verified - LAG
 
 
+# A check of a host reads the manifests of the release and of the environment in use several times.
+@lru_cache(maxsize=4)
+def _parsed(content: bytes) -> Manifest | None:
+    document = json.loads(content)
+    items = dict(zip(document["items"], map(Item._make, document["items"].values()), strict=True))
+    closed = set(document.get("closed", ()))
+    manifest = Manifest(items, float(document["verified"]), bool(document["only_code"]), closed)
+    return manifest if document.get("schema") == SCHEMA else None
+
+
 def mode_of(*, is_executable: bool, is_closed: bool) -> int:
     """The mode of a file or folder in a release."""
     return (0o755 if is_executable else 0o644) & (0o750 if is_closed else 0o755)
@@ -155,13 +165,15 @@ def item_at(path: Path) -> Item:
     return Item(PROGRAM if status.st_mode & stat.S_IXUSR else FILE, status.st_size, checksum)
 
 
-def _paths(directory: Path, above: str = "") -> Iterator[tuple[str, os.stat_result]]:
+def _paths(directory: Path) -> Iterator[tuple[str, os.stat_result]]:
     """Yield each path below a directory with its status, except for bytecode and `.rabbitry.json`."""
-    for inner, status in files.statuses(directory / above).items():
-        if inner != "__pycache__" and (name := above + inner) != NOTE:
-            yield name, status
-            if stat.S_ISDIR(status.st_mode):
-                yield from _paths(directory, f"{name}/")
+    folders = [""]
+    for above in folders:
+        for inner, status in files.statuses(directory / above).items():
+            if inner != "__pycache__" and (name := above + inner) != NOTE:
+                yield name, status
+                if stat.S_ISDIR(status.st_mode):
+                    folders.append(f"{name}/")
 
 
 def sentence(directory: Path, differences: list[Difference]) -> str:
