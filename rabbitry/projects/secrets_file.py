@@ -5,17 +5,18 @@ from __future__ import annotations
 import textwrap
 from collections.abc import Iterator, Sequence
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.projects import SECRET_ENVIRONMENT
 
-from rabbitry.detect.decisions import entry_line
-from rabbitry.detect.summary import asked_values
-from rabbitry.detect.values import Entry
 from rabbitry.errors import StackError
 from rabbitry.installation import for_this_installation
 from rabbitry.stack import user_files
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.variable_files import from_here
+
+if TYPE_CHECKING:
+    from rabbitry.detect.values import Entry
 
 DATABASE = "stack_app_database_url"
 # The first line, by which the file is known while it has no secret yet.
@@ -39,6 +40,10 @@ def prepare(environment: Environment, entries: Sequence[Entry], scheme: str) -> 
 
     `entries` are the secret environment variables, and `scheme` is that of a database. Raises OSError.
     """
+    # Every command imports this module, and only `init` may pay for these.
+    from rabbitry.detect.decisions import entry_line
+    from rabbitry.detect.summary import asked_values
+
     path, shown = path_of(environment), from_here(path_of(environment))
     if path.exists() or path.is_symlink():
         yield "exists", shown

@@ -261,6 +261,17 @@ def test_a_command_that_is_not_named_is_not_imported() -> None:
     assert [name for name in done.stderr.split() if name.startswith("rabbitry.commands")] == []
 
 
+def test_the_commands_of_a_running_stack_do_not_import_the_readers_of_projects() -> None:
+    """These take a fifth of the time of `status`."""
+    modules = "projects.from_hosts commands.diagnosis.status commands.diagnosis.doctor commands.setup.smoke"
+    imports = "".join(f", rabbitry.{name}" for name in modules.split())
+    script = f"import sys, tasks{imports}; print(*sys.modules)"
+    done = subprocess.run(
+        [sys.executable, "-c", script], cwd=ROOT, capture_output=True, text=True, check=True
+    )
+    assert not {"rabbitry.detect.project", "tree_sitter"} & set(done.stdout.split())
+
+
 def test_options_reach_the_function(monkeypatch: pytest.MonkeyPatch) -> None:
     from rabbitry import tasks
     from rabbitry.commands.diagnosis import status
