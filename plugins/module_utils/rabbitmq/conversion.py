@@ -63,7 +63,7 @@ class Conversion:
             possible = self._lengths().keys() - with_other_consumers(broker, in_doubt=False)
             is_cluster = len(broker.get(NODES)) > 1
             self.changes = [change for change in self.changes if is_cluster and change.identity in possible]
-        self._existing = set(actual)
+        self._existing, self._exported = set(actual), exported
         self._interrupted = [key for key in wanted if known and (key[0], temporary_name(key[1])) in actual]
 
     @property
@@ -197,11 +197,12 @@ class Conversion:
         ]
 
     def _admit_clients(self, vhost: str) -> None:
-        """Give a virtual host its declared limit of connections, or none."""
-        path = _limit_path(vhost)
-        limits = objects(self._document)["parameters"].get((vhost, LIMITS, "limits"), {}).get("value", {})
-        if LIMIT in limits:
-            self._broker.put(path, {"value": limits[LIMIT]})
+        """Give a virtual host its declared limit of connections, or else the one that it had."""
+        path, limit = _limit_path(vhost), _limit(self._document, vhost)
+        # An interrupted run leaves the limit 0.
+        limit = (_limit(self._exported, vhost) or None) if limit is None else limit
+        if limit is not None:
+            self._broker.put(path, {"value": limit})
         else:
             self._broker.delete(path)
 
@@ -218,6 +219,12 @@ class Conversion:
         password = administrator_password(self._declared, user)
         context = tls.context() if url.scheme == "https" else None
         return amqp.Connection(url.hostname or "", port, user, password, vhost, PATIENCE, context)
+
+
+def _limit(definitions: Fields, vhost: str) -> int | None:
+    limits = objects(definitions)["parameters"].get((vhost, LIMITS, "limits"), {})
+    limit: int | None = limits.get("value", {}).get(LIMIT)
+    return limit
 
 
 def _type(queue: Fields) -> str:

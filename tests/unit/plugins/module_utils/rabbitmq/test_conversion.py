@@ -203,3 +203,12 @@ def test_after_an_error_in_any_request_the_next_run_has_every_task():
             break
         assert_converted(cluster)
     assert number > 20
+
+
+@pytest.mark.parametrize(("before", "after"), [(50, 50), (0, None)])
+def test_a_limit_of_connections_that_was_set_by_hand_stays(before, after):
+    cluster = Cluster()
+    limit = {"vhost": "app", "component": "vhost-limits", "name": "limits"}
+    cluster.exported["parameters"] = [{**limit, "value": {"max-connections": before}}]
+    found(cluster).carry_out(5672, [])
+    assert cluster.limit == after
