@@ -6,6 +6,7 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
+from .. import layout
 from ..releases.error import DeploymentError
 from . import requirements, uv
 
@@ -38,7 +39,8 @@ def prune(old: Path, new: Path, program: uv.Uv) -> None:
 
     `uv cache prune` would keep old versions. This removes the new one too, which the next build downloads.
     """
-    if names := outdated(old, new):
+    # On a Mac the cache is the user's own, and serves other projects too.
+    if not layout.HERE.user and (names := outdated(old, new)):
         with suppress(DeploymentError):
             impatient = replace(program, environment={**program.environment, "UV_LOCK_TIMEOUT": "2"})
             impatient.run("cache", "clean", "--quiet", *names)

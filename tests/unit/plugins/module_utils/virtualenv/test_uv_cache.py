@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
+import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import uv_cache
 
 
@@ -35,3 +38,14 @@ def test_nothing_leaves_a_cache_that_an_environment_links_to(tmp_path):
     file.unlink()
     file.symlink_to(__file__)
     assert outdated(tmp_path) == []
+
+
+@pytest.mark.parametrize(("user", "calls"), [("", [("cache", "clean", "--quiet", "pillow")]), ("dev", [])])
+def test_the_cache_of_a_macs_user_is_left_alone(tmp_path, monkeypatch, user, calls):
+    environment(tmp_path / "old", "pillow-11.0")
+    ran = []
+    monkeypatch.setattr(uv_cache.layout, "HERE", SimpleNamespace(user=user))
+    monkeypatch.setattr(uv_cache, "replace", lambda program, **_: program)
+    program = SimpleNamespace(environment={}, run=lambda *words: ran.append(words))
+    uv_cache.prune(tmp_path / "old", tmp_path / "new", program)
+    assert ran == calls
