@@ -10,6 +10,7 @@ from ..layout import HERE, Owner
 from ..ledger_entry import StandardOptions, TreeOptions
 from .description import LAUNCH, LOGS, RUN, Service
 from .started_with import STARTED
+from .supervisord import RUNTIME_FILES
 
 PROGRAMS: StandardOptions = {
     "directory_mode": "0755",
@@ -32,17 +33,20 @@ def shared_directories(
         "user": owner["user"],
         "group": owner["group"],
     }
-    names = (".", seal.name_file(ledgers).name, seal.roster_file(ledgers).name)
-    items: list[TreeOptions] = [
-        # The other paths there have rules of their own.
-        {
-            "path": str(ledgers.parent),
+
+    def with_public(path: str, *names: str) -> TreeOptions:
+        """A folder that has these public files. The other paths in it have rules of their own."""
+        return {
+            "path": path,
             "directory_mode": "0775",
             "file_mode": "0775",
-            "rules": [{**public, "name": name} for name in names],
+            "rules": [{**public, "name": name} for name in (".", *names)],
             "guarded": False,
             "depth": 1,
-        },
+        }
+
+    items: list[TreeOptions] = [
+        with_public(str(ledgers.parent), seal.name_file(ledgers).name, seal.roster_file(ledgers).name),
         # Ledgers have backups of the host's earlier files, which may be secret.
         {"path": str(ledgers), "directory_mode": "0700", "file_mode": "0600", **owned},
         {"path": str(ledgers.parent / "packages"), "directory_mode": "0700", "file_mode": "0644", **owned},
@@ -50,7 +54,7 @@ def shared_directories(
         # supervisord, which runs as root, starts what the files here say; each file's group can read secrets
         # in it.
         {"path": HERE.configuration, "directory_mode": "0755", "file_mode": "0644", **owned, "group": ""},
-        {"path": RUN, "directory_mode": "0755", "directory_least": "0755", "depth": 0, **owned},
+        with_public(RUN, *(Path(file).name for file in RUNTIME_FILES)),
         {"path": str(STARTED), "directory_mode": "0755", "file_mode": "0600", **owned},
     ]
     if LOGS in directories:

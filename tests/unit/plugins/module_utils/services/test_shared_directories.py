@@ -38,7 +38,9 @@ def test_every_tree_is_one_and_programs_can_be_run_by_all() -> None:
     assert trees[str(LEDGERS)].standard.mode(0o644, directory=False) == 0o600
     assert trees[HERE.libexec].standard.mode(0o777, directory=False) == 0o755
     assert trees[HERE.configuration].standard.mode(0o777, directory=True) == 0o755
-    assert trees[RUN].depth == 0
+    run = trees[RUN]
+    owners = [run.of(name, run.standard).user for name in (".", "supervisor.lock", "probe")]
+    assert owners == [HERE.owner["user"], HERE.owner["user"], ""]
     own = trees[f"{RUN}/probe"]
     assert (own.standard.user, own.guarded) == ("app", True)
     assert own.standard.mode(0o777, directory=True) == 0o755
