@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import stat
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
@@ -24,7 +25,7 @@ from . import closed_folders, intrusion, root_daemons
 from .differences import drift
 from .findings import Finding
 
-# Of a tree or a package, so many differences are reported.
+# Of a tree or of each package, so many differences are reported.
 MOST = 5
 Found = TypeVar("Found", bound="Deviation | Loss")
 
@@ -166,9 +167,11 @@ def finding_of(sign: Sign) -> Finding:
 def _outermost(found: Iterable[Found]) -> list[Found]:
     """The first differences that lie below no other one of their kind; parents come first in `found`."""
     kept: list[Found] = []
+    counts = Counter[str]()
     for one in found:
-        if not any(one.path.startswith(f"{above.path}/") and type(one) is type(above) for above in kept):
+        source = one.package if isinstance(one, Loss) else ""
+        above = (other for other in kept if type(one) is type(other))
+        if counts[source] < MOST and not any(one.path.startswith(f"{other.path}/") for other in above):
             kept.append(one)
-            if len(kept) == MOST:
-                break
+            counts[source] += 1
     return kept

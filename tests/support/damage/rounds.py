@@ -123,11 +123,17 @@ class Rounds:
             print(self.inv("up", seconds=SLOW).text)
         repaired = self.survey()
         # What `doctor` has not named must be harmless: it is still there while the stack is tried.
-        missed = [str(one) for one in unnamed if _was_repaired(one, damaged, repaired)]
-        assert not missed, f"`doctor` has not named {missed}"
+        missed = [one for one in unnamed if _was_repaired(one, damaged, repaired)]
+        missed = [one for one in missed if f"of the package `{self._package_of(one.path)}`" not in said]
+        assert not missed, f"`doctor` has not named {[*map(str, missed)]}"
         self.assert_as_new(fresh, has_earlier=not any(_reaches_releases(one) for one in damages))
         # The system's folders and the administrator's files were not Rabbitry's to restore.
         self._put_back(fresh)
+
+    def _package_of(self, path: str) -> str:
+        """The package that has brought a path. On Debian 12, dpkg knows some paths without their /usr."""
+        search = self.host.run(["dpkg", "--search", path, path.removeprefix("/usr")], check=False)
+        return search.out.partition(":")[0]
 
     def assert_as_new(self, fresh: Paths | None, *, has_earlier: bool = True) -> None:
         """`doctor` is content, the services survive a restart, and a task runs, also after `rollback`."""
@@ -180,7 +186,8 @@ class Rounds:
 def _is_named(damage: Damage, said: str) -> bool:
     """Whether `doctor` has named the path or one in it, also by the links `current` and `venv`."""
     path = re.sub(r"/releases/\w+/", "/current/", re.sub(r"/venvs/\w+/", "/venv/", damage.path))
-    return any(is_below(named, one) for named in PATH.findall(said) for one in (path, damage.path))
+    names = path, damage.path, path.removeprefix("/usr") or path
+    return any(is_below(named, one) for named in PATH.findall(said) for one in names)
 
 
 def _was_repaired(damage: Damage, damaged: Paths, repaired: Paths) -> bool:
