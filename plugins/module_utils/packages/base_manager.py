@@ -83,7 +83,7 @@ class Manager:
         return self.owned_paths(name)
 
     def overridden(self) -> set[str]:
-        """Paths for which an administrator has told the package manager another owner or mode."""
+        """Paths that an administrator has told the package manager to treat otherwise."""
         return set()
 
     def programs(self, name: str) -> set[str]:

@@ -86,14 +86,15 @@ class Contents:
         if ledger.owner not in PACKAGES or not (entry := ledger.find("file", str(found.file))):
             return found
         manager = managers.manager_or_none()
-        installed = manager.installed() if manager else {}
+        installed, overridden = (manager.installed(), manager.overridden()) if manager else ({}, set())
         with suppress(OSError):
             content = found.file.read_bytes()
             for name, package in json.loads(
                 content if files.digest(content) == entry["sha256"] else "{}"
             ).items():
                 if name in installed:
-                    paths = {path: Recorded(*facts) for path, facts in package["paths"].items()}
+                    listed = package["paths"]
+                    paths = {path: Recorded(*listed[path]) for path in listed.keys() - overridden}
                     is_same = installed[name] == package["version"]
                     found.paths[name] = paths if is_same else _directories_outside(paths)
         return found

@@ -146,7 +146,20 @@ class Homebrew(Manager):
 
     def files(self, name: str) -> set[str]:
         keg = self.cellar.keg(name).resolve()
-        return {str(path) for path in (keg, *keg.rglob("*"))} | self.owned_paths(name)
+        paths = {str(path) for path in (self.prefix / "opt" / name, keg, *keg.rglob("*"))}
+        return paths | self._links(name) | self.owned_paths(name)
+
+    def overridden(self) -> set[str]:
+        """The links to the programs of formulae that are not linked, as after `brew unlink`."""
+        linked = self.prefix / "var/homebrew/linked"
+        return {
+            path for name in self.installed() if not (linked / name).exists() for path in self._links(name)
+        }
+
+    def _links(self, name: str) -> set[str]:
+        """The paths by which `brew link` puts a formula's programs on PATH."""
+        programs = (self.prefix / "Cellar" / name).glob("*/*bin/*")
+        return {str(self.prefix / program.parent.name / program.name) for program in programs}
 
     def programs(self, name: str) -> set[str]:
         folders = ("bin", "sbin", "lib/erlang/erts-*/bin")

@@ -16,6 +16,7 @@ from typing import Any
 PREFIX = Path(sys.argv[0]).resolve().parent.parent
 CELLAR, OPT = PREFIX / "Cellar", PREFIX / "opt"
 ETC, VAR = PREFIX / "etc", PREFIX / "var"
+LINKED = VAR / "homebrew/linked"
 RELEASE = PREFIX / "Library/version"
 # A link to the servers from conda-forge; without it the kegs are made of Debian's packages.
 CONDA = Path("/usr/local/libexec/standins/servers")
@@ -73,6 +74,11 @@ def installed() -> list[str]:
     return sorted(path.name for path in CELLAR.iterdir()) if CELLAR.is_dir() else []
 
 
+def keg_of(name: str) -> Path:
+    """The newest keg of an installed formula, whether its link in opt is there or not."""
+    return max((CELLAR / name).iterdir())
+
+
 def pour(name: str, on_request: bool, revision: int = 0) -> None:
     for one in NEEDS[name]:
         if one not in installed():
@@ -85,6 +91,8 @@ def pour(name: str, on_request: bool, revision: int = 0) -> None:
     receipt = {"time": int(time.time()), "installed_on_request": on_request, "runtime_dependencies": needed}
     (keg / "INSTALL_RECEIPT.json").write_text(json.dumps(receipt))
     relink(OPT / name, keg)
+    if name not in KEG_ONLY:
+        relink(LINKED / name, keg)
     for folder in () if name in KEG_ONLY else ("bin", "sbin"):
         for program in sorted((keg / folder).glob("*")):
             relink(PREFIX / folder / program.name, program)

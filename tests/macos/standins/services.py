@@ -13,9 +13,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from tests.macos.standins.kegs import OPT, Refusal, installed, labels
+    from tests.macos.standins.kegs import OPT, Refusal, installed, keg_of, labels
 else:
-    from kegs import OPT, Refusal, installed, labels
+    from kegs import OPT, Refusal, installed, keg_of, labels
 
 AGENTS = Path.home() / "Library" / "LaunchAgents"
 
@@ -58,7 +58,7 @@ def fact(text: str, key: str) -> str:
 
 def in_keg(name: str) -> Path:
     """The keg's property list, which keeps the label of the time when the keg was poured."""
-    return next((OPT / name).glob("*.plist"))
+    return OPT / name / next(keg_of(name).glob("*.plist")).name
 
 
 def remove_files(name: str) -> None:
@@ -112,7 +112,7 @@ def stop(name: str) -> None:
 def info(name: str) -> dict[str, Any]:
     label, text = active(name)
     pid, code = fact(text, "pid"), fact(text, "last exit code")
-    job = plistlib.loads(in_keg(name).read_bytes())
+    job = plistlib.loads((keg_of(name) / in_keg(name).name).read_bytes())
     files = [path for one in (label, *labels(name)) if (path := AGENTS / f"{one}.plist").exists()]
     return {
         "name": name,

@@ -18,7 +18,7 @@ from pathlib import Path
 NAMES = re.compile(r"^(rabbit|redis|erl$|erlang|erlc$|erl_|epmd|escript$|stack-|sh\.brew\.)")
 # The package manager's and systemd's own records, and what only people read.
 SKIPPED = re.compile(
-    r"/(share|dpkg|apt/lists|cache|rc.\.d|lib/systemd/deb-.*|[\w-]+\.target\.wants|python3.*)$|^/run/systemd$"
+    r"/(share|dpkg|var/homebrew|apt/lists|cache|rc.\.d|lib/systemd/deb-.*|[\w-]+\.target\.wants|python3.*)$|^/run/systemd$"
 )
 
 

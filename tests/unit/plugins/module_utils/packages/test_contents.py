@@ -96,7 +96,6 @@ def test_a_folder_is_made_again_and_a_file_is_left_to_its_package(machine):
 
 def test_what_belongs_to_others_or_was_chosen_is_left_alone(machine):
     machine.overrides = {f"{machine.root}/usr/redis/module.so"}
-    machine.record()
     for name in ("usr", "usr/bin", "usr/bin/ls", "usr/redis/module.so"):
         (machine.root / name).chmod(0o700)
     shutil.rmtree(machine.root / "usr/share")

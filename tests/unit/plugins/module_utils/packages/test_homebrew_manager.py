@@ -212,3 +212,14 @@ def test_after_an_upgrade_the_first_installation_says_whose_the_cookie_is(
     answers(monkeypatch)
     homebrew.purge(["rabbitmq"])
     assert cookie.exists() is stays
+
+
+def test_a_formulas_links_count_unless_it_was_unlinked(homebrew: Homebrew) -> None:
+    program, prefix = homebrew.cellar.keg("rabbitmq") / "sbin/rabbitmqctl", homebrew.prefix
+    program.parent.mkdir()
+    program.touch()
+    assert {f"{prefix}/opt/rabbitmq", f"{prefix}/sbin/rabbitmqctl"} <= homebrew.files("rabbitmq")
+    assert homebrew.overridden() == {f"{prefix}/sbin/rabbitmqctl"}
+    (prefix / "var/homebrew/linked").mkdir(parents=True)
+    (prefix / "var/homebrew/linked/rabbitmq").symlink_to(program.parents[1])
+    assert homebrew.overridden() == set()
