@@ -35,8 +35,9 @@ def remember(ledger: Ledger, service: str) -> None:
     """Record the files of a service that is ready; its data is lost when all of them are gone.
 
     Where the data is a folder, the files in it count: a running server makes the folder itself again.
+    A server may be ready without its files, and a loss stays recorded until `recover`.
     """
-    if entry := ledger.find(KIND, service):
+    if (entry := ledger.find(KIND, service)) and not sentence(entry):
         top = Path(entry["path"])
         names = content(top, entry["patterns"])
         inner = (path for name in names for path in (top / name).glob("*") if path.is_file())

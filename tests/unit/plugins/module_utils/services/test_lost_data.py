@@ -47,9 +47,15 @@ def test_a_folder_that_the_running_server_has_made_again_is_no_data(ledger, data
     assert "is lost" in drift(ledger.find(lost_data.KIND, "redis-server"))
 
 
+def test_a_server_that_is_ready_without_its_files_has_still_lost_them(ledger, data):
+    shutil.rmtree(data)
+    lost_data.remember(ledger, "redis-server")
+    assert "is lost" in drift(ledger.find(lost_data.KIND, "redis-server"))
+
+
 def test_new_files_after_a_restart_leave_the_host_set_up(ledger, data):
     seal.seal("local", "digest", ledger.root)
-    (data / "appendonlydir/1.aof").rename(data / "appendonlydir/2.aof")
+    (data / "appendonlydir/2.aof").touch()
     lost_data.remember(ledger, "redis-server")
     assert drift(ledger.find(lost_data.KIND, "redis-server")) is None and seal.current(ledger.root)
 
