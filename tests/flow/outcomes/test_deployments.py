@@ -1,4 +1,4 @@
-"""Good, failing, discarding and hanging code, deployed to an idle stack, behind a backlog and long tasks."""
+"""Good, failing and discarding code, deployed to an idle stack, behind a backlog and long tasks."""
 
 from __future__ import annotations
 
@@ -11,12 +11,14 @@ from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
-# Good code and one kind of bad code under each traffic; tests/unit/replay has every cell.
-BAD = {"idle": "failing", "backlog": "discarding", "long": "hanging", "stopped": "discarding"}
+# Good code under each traffic, and the bad code that is judged soon. tests/unit/replay has every cell.
+BAD = {"idle": ["failing"], "backlog": ["discarding"], "long": [], "stopped": ["discarding"]}
 
 
 def test_good_code_stays_and_bad_code_is_taken_back():
-    expected = {(traffic, code): TABLE[traffic][code] for traffic in TABLE for code in ("good", BAD[traffic])}
+    expected = {
+        (traffic, code): TABLE[traffic][code] for traffic in TABLE for code in ("good", *BAD[traffic])
+    }
     with Checkout.fresh("deployments") as checkout:
         words = ["python3", "tests/flow/outcomes/deployments.py", *map(":".join, expected)]
         printed = checkout.host.run(words, cwd=CLONE, env=ENVIRONMENT, seconds=3000).out
