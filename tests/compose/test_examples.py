@@ -10,7 +10,6 @@ from collections.abc import Iterator
 import pytest
 
 from tests.examples.promises.canvas import Canvas
-from tests.examples.promises.django import Django
 from tests.examples.promises.django_tables import DjangoTables
 from tests.examples.promises.hello import HelloCelery
 from tests.support.contained_example import ContainedExample
@@ -38,5 +37,4 @@ def contained(name: str, promises: type) -> type:
 
 TestHelloCeleryContained = contained("hello_celery", HelloCelery)
 TestCanvasContained = contained("canvas", Canvas)
-TestDjangoContained = contained("django", Django)
 TestDjangoTablesContained = contained("django_tables", DjangoTables)

@@ -56,7 +56,9 @@ def remove(three: Three) -> Case:
     words = ["nodes", "--remove", LAST, "--yes"]
     # The inventory still has the broker.
     stays = ("rabbitmq/node_down", "rabbitmq/member_missing", "host/service_down")
-    return Case(three.site.run, words, lambda: three.inv("up", seconds=900), is_gone, OPTIONS, stays)
+    # `replace` has the phase between these.
+    only = "Leave|Delete"
+    return Case(three.site.run, words, lambda: three.inv("up", seconds=900), is_gone, OPTIONS, stays, only)
 
 
 @pytest.mark.steps

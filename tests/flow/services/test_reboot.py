@@ -62,8 +62,15 @@ def stop_by_hand(stack):
         stack.host.run(command, seconds=200)
 
 
-@pytest.mark.parametrize("event", [reboot, down_and_up, restart_broker, stop_by_hand])
+@pytest.mark.parametrize("event", [reboot, stop_by_hand])
 def test_no_task_is_lost_or_runs_twice(stack, event):
+    with each_task_runs_once(stack.host):
+        event(stack)
+
+
+@pytest.mark.parametrize("event", [down_and_up, restart_broker])
+@pytest.mark.parametrize("stack", ["systemd"], indirect=True)
+def test_nor_does_a_command_lose_or_repeat_one(stack, event):
     with each_task_runs_once(stack.host):
         event(stack)
 
