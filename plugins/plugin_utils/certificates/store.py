@@ -1,7 +1,7 @@
 """The certificates of an environment: a CA and a pair for each host, among its other secrets.
 
-`./inv certificates` writes here too. What is over, or is to be made anew, it empties: a missing file would be
-taken over from the hosts, as passwords are. By WANTED in `next-ca.key` it asks for a new CA.
+What is over, or is to be made anew, is emptied: a missing file would be taken over from the hosts, as
+passwords are. WANTED in `next-ca.key` asks the next run for a new CA.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from .authority import Pair
 CA, NEXT, FORMER = "ca", "next-ca", "former-ca"
 HOSTS = "hosts"
 WANTED = b"wanted"
+EMPTY = Pair("", "")
 
 
 @dataclass(frozen=True)
@@ -54,6 +55,33 @@ class Store:
                     self._write(NEXT, authority.new_ca())
         return "".join(pair.certificate for name in (CA, NEXT, FORMER) if (pair := self._read(name)))
 
+    def certificate(self, name: str) -> str:
+        """The certificate of the CA `name`; "" if there is no such CA."""
+        return (files.read(self.folder / f"{name}.crt") or b"").decode()
+
+    def renew(self) -> None:
+        """Let the next run issue a new certificate for each host."""
+        for path in (self.folder / HOSTS).glob("*.crt"):
+            path.write_text("")
+
+    def ask_for_next(self) -> None:
+        """The first step to a new CA: the next run makes one, and clients trust it too."""
+        self._write(NEXT, Pair("", WANTED.decode()))
+
+    def sign_with_next(self) -> None:
+        """The second step: the new CA signs, and the former one stays trusted. It may be repeated."""
+        if not self.certificate(FORMER):
+            self._write(FORMER, self._whole(CA))
+        self._write(CA, self._whole(NEXT))
+        self._write(NEXT, EMPTY)
+
+    def drop_former(self) -> None:
+        """The third step: clients trust only the new CA."""
+        self._write(FORMER, EMPTY)
+
+    def _whole(self, name: str) -> Pair:
+        return Pair(self.certificate(name), (self.folder / f"{name}.key").read_text(encoding="ascii"))
+
     def _ca(self) -> Pair:
         """Return the CA that signs, and create it if there is none. Raises ValueError when only its key is
         missing: clients trust that CA, so it is not replaced silently.
@@ -71,7 +99,9 @@ class Store:
         return Pair(certificate.decode(), key.decode()) if certificate and key else None
 
     def _write(self, name: str, pair: Pair) -> None:
-        for ending, text in (("key", pair.key), ("crt", pair.certificate)):
+        # The certificate says that the pair exists, so it is written last and emptied first.
+        texts = [("key", pair.key), ("crt", pair.certificate)]
+        for ending, text in texts if pair.certificate else reversed(texts):
             path = self.folder / f"{name}.{ending}"
             path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             files.write(path, text.encode(), 0o600)

@@ -6,9 +6,7 @@ import time
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
-from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.certificates import time_left
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import store
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates.store import CA, FORMER, NEXT
@@ -49,21 +47,20 @@ def certificates(
     if ca:
         report.line(stack.tls.trusted.rstrip())
         return 0
-    folder = store.of(str(environment.state / "secrets")).folder
-    if new_ca and not _is_there(folder, CA):
+    kept = store.of(str(environment.state / "secrets"))
+    if new_ca and not kept.certificate(CA):
         raise StackError(
             f"the certificates of `{environment.name}` come from `stack_tls_source`: renew them there",
             "./inv certificates --renew   # brings renewed ones to the hosts",
         )
     if renew:
-        for path in (folder / store.HOSTS).glob("*.crt"):
-            path.write_text("")
+        kept.renew()
         up_without_code(environment)
         stack = current(environment)
-        if not _is_there(folder, CA):
+        if not kept.certificate(CA):
             report.note("The hosts have the present files of `stack_tls_source`; renew those at their CA.")
     if new_ca:
-        _next_step(environment, stack, folder)
+        _next_step(environment, stack, kept)
         stack = current(environment)
     with reach.opened(environment, stack) as there:
         found = list(served(there.stack, there.addresses))
@@ -105,56 +102,31 @@ def _as_dict(one: Served) -> dict[str, object]:
     }
 
 
-def _next_step(environment: Environment, stack: Stack, folder: Path) -> None:
+def _next_step(environment: Environment, stack: Stack, kept: store.Store) -> None:
     """Take the next of the three steps that replace the CA: trust the new one, sign with it, distrust the
     former one. Raises StackError when the step before has not reached every host.
     """
     again = "./inv certificates --new-ca"
     # Both exist only after an interrupted second step.
-    if _is_there(folder, FORMER) and not _is_there(folder, NEXT):
-        _refuse_former(environment, stack, Encryption(_read(folder, CA)[0], ()), again)
-        _write(folder, FORMER, "", "")
+    if kept.certificate(FORMER) and not kept.certificate(NEXT):
+        _refuse_former(environment, stack, Encryption(kept.certificate(CA), ()), again)
+        kept.drop_former()
         up_without_code(environment)
         report.line("\nStep 3 of 3: the former CA is no longer trusted.\n")
-    elif _is_there(folder, NEXT):
-        if stack.tls is None or _read(folder, NEXT)[0] not in stack.tls.trusted:
+    elif kept.certificate(NEXT):
+        if stack.tls is None or kept.certificate(NEXT) not in stack.tls.trusted:
             raise StackError("not every host trusts the new CA yet", "./inv up")
-        if not _is_there(folder, FORMER):
-            _write(folder, FORMER, *_read(folder, CA))
-        _write(folder, CA, *_read(folder, NEXT))
-        _write(folder, NEXT, "", "")
+        kept.sign_with_next()
         up_without_code(environment)
         report.line(f"\nStep 2 of 3: the new CA has signed all certificates. In a few minutes: {again}\n")
     else:
-        _write(folder, NEXT, "", store.WANTED.decode())
+        kept.ask_for_next()
         up_without_code(environment)
         report.line(
             "\nStep 1 of 3: every client of the stack trusts the former and the new CA.\n"
             f"Clients elsewhere need both as well: ./inv certificates --ca > ca.crt\n"
             f"When all have them: {again}\n"
         )
-
-
-def _is_there(folder: Path, name: str) -> bool:
-    """Whether the CA `name` exists in `folder`; a CA that was removed leaves an empty file."""
-    path = folder / f"{name}.crt"
-    return path.exists() and path.stat().st_size > 0
-
-
-def _read(folder: Path, name: str) -> tuple[str, str]:
-    """The certificate of a CA and its key."""
-    certificate, key = (
-        (folder / f"{name}.{ending}").read_text(encoding="ascii") for ending in ("crt", "key")
-    )
-    return certificate, key
-
-
-def _write(folder: Path, name: str, certificate: str, key: str) -> None:
-    """Replace a CA's certificate and key, for nobody else to read."""
-    # The certificate says that the CA exists, so it is written last and emptied first.
-    texts = [("key", key), ("crt", certificate)]
-    for ending, text in texts if certificate else reversed(texts):
-        files.write(folder / f"{name}.{ending}", text.encode(), 0o600)
 
 
 def _refuse_former(environment: Environment, stack: Stack, signer: Encryption, again: str) -> None:
