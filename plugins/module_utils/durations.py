@@ -1,6 +1,11 @@
-"""Writes durations for people."""
+"""Works out durations, and writes them for people."""
 
 from __future__ import annotations
+
+
+def running_for(since: float, now: float) -> float:
+    """The seconds for which a process has run. One that is gone has the start time 0, and is not old."""
+    return now - since if since else 0.0
 
 
 def age(seconds: float) -> str:

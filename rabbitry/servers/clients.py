@@ -31,7 +31,7 @@ PUBLISH_TIMEOUT = 15.0
 # Seconds after which a client of Redis puts tasks back that workers hold: ours never does.
 NEVER = 10 * 365 * 24 * 3600
 
-# Their tracebacks of lost connections are not needed: `blame.explain` says the cause in one sentence.
+# Their tracebacks of lost connections are not needed: `failure_cause.explain` says the cause.
 for _name in ("pika", "amqp", "kombu", "celery"):
     logging.getLogger(_name).setLevel(logging.CRITICAL)
 
@@ -161,7 +161,7 @@ class Clients:
         return self.redis(decode_responses=False)
 
     def redis(self, **overrides: Any) -> redis.Redis:
-        # During an alarm the broker stops reading: without this a publisher waits for ever.
+        """A client for the application's database in Redis; `overrides` are arguments of redis-py."""
         import redis
         from redis.backoff import NoBackoff
         from redis.retry import Retry

@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field, replace
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.durations import running_for
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
@@ -111,7 +112,7 @@ class Watch:
         state, page = evidence.service(name), evidence.status["attempts"].get(f"page {name}")
         if not state["running"]:
             return PAUSE
-        age = evidence.time - (state["since"] or evidence.time)
+        age = running_for(state["since"], evidence.time)
         if state["restarts"] and age < SHORT_LIFE:
             return PAUSE
         ports = {one.port for app in self.stack.apps for one in app.programs if one.service == name}

@@ -8,6 +8,7 @@ from dataclasses import KW_ONLY, dataclass, field, replace
 from functools import cached_property
 from typing import cast
 
+from ..durations import running_for
 from ..in_application.fact_types import AppFacts
 from ..model import App, Stack
 from ..services import out_of_service, resting
@@ -316,7 +317,7 @@ class Evidence:
     def crashes(self, service: str) -> bool:
         """Whether the service ends soon after each start; true also while its process runs for a moment."""
         state = self.service(service)
-        is_young = self.time - (state["since"] or self.time) < SHORT_LIFE
+        is_young = running_for(state["since"], self.time) < SHORT_LIFE
         is_started = state["state"] in ("running", "starting", "crashing")
         return is_started and is_young and state["restarts"] >= CRASHES
 

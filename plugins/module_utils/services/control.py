@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from .. import programs
+from ..durations import running_for
 from ..errors import HintedError
 from ..host import processes
 from ..layout import SUDO
@@ -50,8 +51,7 @@ class State:
 
     def has_run(self, seconds: float) -> bool:
         """Whether its process has run this long; not if the process ended after the supervisor's answer."""
-        has_ended = self.pid and not self.since
-        return not has_ended and time.time() - self.since >= seconds
+        return running_for(self.since, time.time()) >= seconds or not (self.pid or self.since)
 
     def public(self) -> PublicState:
         """The state as a dictionary for modules' results."""
