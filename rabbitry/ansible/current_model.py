@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import functools
 import os
+from pathlib import Path
 
 from rabbitry import report
 from rabbitry.ansible import playbooks, run_log
@@ -21,7 +23,7 @@ def current(environment: Environment) -> Stack:
     failed = last_up.faults(environment)
     if failed:
         more = f" (and {len(failed) - 1} more)" if len(failed) > 1 else ""
-        report.note(report.block(Fault(failed[0].message + more, failed[0].hint), "warning") + "\n")
+        _warn_once(environment.state, Fault(failed[0].message + more, failed[0].hint))
     if not environment.stack.exists() and not failed:
         raise NoStack(
             f"there is no stack `{environment.name}` yet: `{environment.stack}` is missing", "./inv up"
@@ -29,6 +31,12 @@ def current(environment: Environment) -> Stack:
     if not environment.is_described:
         _describe(environment)
     return Stack.load(environment.stack)
+
+
+@functools.cache
+def _warn_once(state: Path, fault: Fault) -> None:
+    """Print a stack's warning once, also for a command that loads the model again."""
+    report.note(report.block(fault, "warning") + "\n")
 
 
 def _describe(environment: Environment) -> None:

@@ -86,3 +86,6 @@ def test_after_a_first_up_that_failed_commands_read_the_inventory(
     assert "port 5672 is taken on localhost" in said.err and "hint: sudo ss -ltnp" in said.err
     assert said.err.startswith("warning: ") and "(and 1 more)" in said.err and "no space" not in said.err
     assert said.out == ""
+    # As `status` does when it looks for a cause.
+    current(environment)
+    assert capsys.readouterr().err == ""
