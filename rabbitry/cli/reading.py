@@ -25,7 +25,7 @@ def print_page(typed: Sequence[str], commands: Container[str]) -> bool:
     options, words = parser.parse_known_args(typed)
     name = words[-1] if words else ""
     if name.endswith(".md") and f"{FOLDER}/" not in name:
-        report.foreign(help_text.page(name))
+        report.foreign(pages.without_comments(help_text.page(name)))
     elif "/" in name or ("_" in name and name.replace("_", "-") not in commands):
         env = "" if options.env == pages.PLACEHOLDER else options.env
         with wrong_turns.explained("help", {"env": env}):
