@@ -40,6 +40,8 @@ value is invalid, `up` stops before it changes anything. The last column names t
 | environment | under `vars` in `.rabbitry/ENV.yml`, or for `local` in [that stack's folder]({SHARED}) |
 | vault | in the environment's [encrypted vault file](../tls.md#keep-your-own-secrets) |
 
+In the vault file, `secret_environment` adds secret variables to `stack_app_environment`.
+
 If you use a [team's folder](../team.md), set all variables in `inventory/group_vars/` instead.
 
 A row that begins with a dot describes an option inside the variable above it. Options in bold are required.
