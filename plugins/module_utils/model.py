@@ -10,9 +10,9 @@ from dataclasses import dataclass, field
 from typing import Self
 from urllib.parse import quote
 
-from .alert_limits import AlertLimits
+from . import abilities
 from .from_json import ONLY_IF_SET, build
-from .model_settings import PLAIN, Change, Client, SmokeTask
+from .model_settings import PLAIN, AlertLimits, Change, Client, SmokeTask
 
 
 @dataclass(frozen=True)
@@ -57,7 +57,7 @@ class Endpoints:
 class BrokerKind:
     """The kind of broker, RabbitMQ or Redis: its name for messages, and the service that runs it.
 
-    `lacks` has by the name of an ability a sentence why this broker is without it.
+    `lacks` tells readers of stack.json its rows in the table of abilities; our own code asks `Stack.can`.
     """
 
     name: str
@@ -236,34 +236,6 @@ class Host:
 
 
 @dataclass(frozen=True)
-class Abilities:
-    """What a stack can do where it runs. Commands ask this, and not whether the stack is in containers."""
-
-    watcher: bool
-    fixes: bool
-    releases: bool
-    drain: bool
-    rebuild: bool
-    backups_on_hosts: bool
-    package_upgrades: bool
-    mounted_code: bool
-
-    @classmethod
-    def of(cls, runs_on: str) -> Abilities:
-        on_hosts = runs_on != COMPOSE
-        return cls(
-            watcher=on_hosts,
-            fixes=on_hosts,
-            releases=on_hosts,
-            drain=on_hosts,
-            rebuild=on_hosts,
-            backups_on_hosts=on_hosts,
-            package_upgrades=on_hosts,
-            mounted_code=not on_hosts,
-        )
-
-
-@dataclass(frozen=True)
 class Encryption:
     """A stack's TLS settings: the trusted CAs as PEM text, and the plain addresses that must be `closed`."""
 
@@ -303,8 +275,18 @@ class Stack:
     """Whether `dev` found the managed servers; without a Redis its port is 0."""
 
     @property
-    def abilities(self) -> Abilities:
-        return Abilities.of(self.runs_on)
+    def kinds(self) -> list[abilities.Kind]:
+        """The stack's kinds in the table of abilities; of several refusals, that of the first one counts."""
+        service = self.broker.service
+        kinds: list[abilities.Kind] = ["found servers"] if self.found else []
+        kinds.append(abilities.place_kind(self.runs_on))
+        kinds += abilities.broker_kinds(is_redis=service == BACKEND, is_managed=service in self.managed)
+        if self.apps and all(app.servers_only for app in self.apps):
+            kinds.append("servers only")
+        return kinds
+
+    def can(self, ability: abilities.Ability) -> bool:
+        return abilities.refusal(self.kinds, ability) is None
 
     @property
     def has_amqp(self) -> bool:

@@ -18,8 +18,9 @@ from rabbitry.ansible.inventory_files import check_files
 from rabbitry.controller import programs
 from rabbitry.errors import StackError
 from rabbitry.installation import COLLECTIONS, DEFAULTS, IS_INSTALLED, product
+from rabbitry.stack.abilities import runs_on
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.model import COMPOSE, Abilities, Stack
+from rabbitry.stack.model import COMPOSE, Stack
 
 # The groups of the stack; an inventory may have others.
 GROUPS = STACK_GROUPS
@@ -106,28 +107,9 @@ def source_files(environment: Environment) -> list[Path]:
     return [Path(option.partition("=")[2]) for option in sources(environment)]
 
 
-def runs_on(environment: Environment) -> str:
-    """Return where the stack runs, `hosts` or `compose`: from the command line, else from the stack's saved
-    model; "" if neither says it.
-    """
-    if environment.on or not environment.stack.exists():
-        return environment.on
-    try:
-        return Stack.load(environment.stack).runs_on
-    except StackError:
-        return ""
-
-
 def is_in_containers(environment: Environment) -> bool:
     """Whether the stack runs in containers instead of on hosts; used to word messages."""
     return runs_on(environment) == COMPOSE
-
-
-def abilities(environment: Environment) -> Abilities:
-    """Return the features that the stack has on hosts or in containers, whichever it runs on. This also works
-    before the stack's model exists.
-    """
-    return Abilities.of(runs_on(environment))
 
 
 def command_line_variables(environment: Environment) -> dict[str, str]:

@@ -15,9 +15,10 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive im
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import reads
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.reads import Read
 
-from rabbitry.ansible.inventory import runs_on, source_files, variables
+from rabbitry.ansible.inventory import source_files, variables
 from rabbitry.ansible.inventory_files import LOADER
 from rabbitry.ansible.yaml_limits import first_excess
+from rabbitry.stack.abilities import runs_on
 from rabbitry.stack.environment import Environment
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from rabbitry.ansible import host_lock, logins, process, run_log, ssh_access, ssh_login
-from rabbitry.ansible.inventory import is_local, runs_on, without_hosts
+from rabbitry.ansible.inventory import is_local, without_hosts
 from rabbitry.ansible.inventory_files import check_files
 from rabbitry.ansible.process import INTERRUPTED as INTERRUPTED
 from rabbitry.ansible.process import Request
@@ -18,6 +18,7 @@ from rabbitry.controller import sudo
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Answers, Event, Logins, Play, Result, Waiting, notes
 from rabbitry.stack import absent
+from rabbitry.stack.abilities import runs_on
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import COMPOSE
 

@@ -107,7 +107,7 @@ def with_backups(stack: Stack) -> list[Host]:
     """Return the hosts that may have backups: those that make daily backups, or else the broker's host, which
     may have kept older ones.
     """
-    if not stack.abilities.backups_on_hosts:
+    if not stack.can("backups on hosts"):
         return []
     return with_service(stack) or [stack.host(stack.broker_endpoint.on)]
 

@@ -58,7 +58,7 @@ def of(environment: Environment, stack: Stack) -> list[Folder]:
         if any(service.name in app.services for service in connection.host.services)
     ]
     # Only a stack on this machine has projects.
-    for app in stack.apps if stack.abilities.backups_on_hosts else ():
+    for app in stack.apps if stack.can("backups on hosts") else ():
         if app.servers_only and (path := environment.state / "client" / app.name / "data").is_dir():
             folders.append(Folder(connections[0], str(path.absolute()), app))
     return folders

@@ -87,7 +87,7 @@ def services_rest(connection: Connection, log: Log) -> Iterator[int]:
         raise StackError("the process that starts the stack's services again was killed", "./inv up")
     if faults:
         raise StackError.of(map(Fault.from_dict, faults))
-    command = "deploy" if connection.stack.abilities.releases else "up"
+    command = "deploy" if connection.stack.can("releases") else "up"
     log.say(
         f"the stack's services are back, with the code that they had; `./inv {command}` deploys your changes"
     )

@@ -31,7 +31,7 @@ def refuse_beside_dev(environment: Environment, command: str, *, builds: bool) -
     for app in stack.apps if stack else ():
         gets_services = builds and app.servers_only and environment.app() in ("", app.name)
         # Compose would start the containers that rest.
-        if gets_services or (stack and stack.abilities.mounted_code and app.services):
+        if gets_services or (stack and stack.can("mounted code") and app.services):
             dev_lock.refuse(environment, command, app.name)
 
 

@@ -166,11 +166,5 @@ def as_used(environment: Environment, stack: Stack) -> Stack:
     """Return a stack of one application with the broker that its workers really use, which may be the
     project's own choice if it has only the servers.
     """
-    if not stack.app.servers_only:
-        return stack
-    reason = (
-        f"`{stack.app.name}` has only the servers: it declares its own queues, which keep no dead letters"
-    )
-    stack = replace(stack, broker=replace(stack.broker, lacks={**stack.broker.lacks, "dead letters": reason}))
-    found = read(environment, stack.app.name)
+    found = read(environment, stack.app.name) if stack.app.servers_only else None
     return found.applied_to(stack) if found else stack

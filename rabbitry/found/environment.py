@@ -19,14 +19,13 @@ from rabbitry.dev_shared import dev_lock, dev_state
 from rabbitry.dev_shared.dev_watch import DevWatch
 from rabbitry.errors import Fault, StackError
 from rabbitry.installation import OWN, for_this_installation, project_around, read_link
-from rabbitry.stack import machine, project_folder
+from rabbitry.stack import abilities, machine, project_folder
 from rabbitry.stack.environment import DEFAULT, Environment
 from rabbitry.stack.model import Stack
 from rabbitry.stack.project_folder import SETTINGS, Project
 
 # These work before `dev` knows the project's addresses; `call` waits for that.
 WITHOUT_SERVERS = ("dev", "call", "destroy")
-COMMANDS = (*WITHOUT_SERVERS, "env", "schedule", "tasks", "status", "doctor")
 # Only the playbook `client` reads it, for a project's settings and its lists of packages.
 INVENTORY = """\
 local:
@@ -47,6 +46,7 @@ RESTART = re.compile(r"\./inv restart\b.*$", re.M)
 class FoundEnvironment(Environment):
     """The environment of one project on found servers. `dev` writes its model, and no playbook does."""
 
+    is_found = True
     is_agreed: bool = False
     """Whether `--yes` has answered the question before a server's first use."""
 
@@ -123,7 +123,8 @@ def for_command(command: str, options: Mapping[str, object]) -> FoundEnvironment
         DevWatch(found, found.app()).prepared()
     if not (found and os.path.isfile(found.stack)) or is_in_stack(found.folder):  # noqa: PTH113 - never raises
         return None
-    if command in COMMANDS:
+    needed = abilities.needed_by(command)
+    if abilities.can(found, needed):
         is_for_others = options.get("all") or options.get("app") not in (None, "", found.app())
         if is_for_others and machine_stack(found.folder):
             return None
@@ -131,11 +132,9 @@ def for_command(command: str, options: Mapping[str, object]) -> FoundEnvironment
             unknown = Fault(f"`dev` has not found the servers of `{found.app()}` yet", "./inv dev")
             raise StackError.of(dev_state.faults(found, found.app()) or [unknown])
         return found
-    if read_link(found.folder) or options.get("servers_only"):
-        return None
-    typed = command.replace("_", "-")
-    message = f"`{found.app()}` runs on servers that `dev` has found, and `{typed}` needs a stack"
-    raise StackError(message, "./inv init && ./inv up")
+    if not (read_link(found.folder) or options.get("servers_only")):
+        abilities.require(found, needed, command=command)
+    return None
 
 
 def machine_stack(folder: Path, *, asks_docker: bool = False) -> Stack | None:

@@ -11,16 +11,14 @@ import json
 import shlex
 
 from rabbitry.ansible import playbooks
-from rabbitry.ansible.inventory import is_local, runs_on
+from rabbitry.ansible.inventory import is_local
 from rabbitry.connections import connect
 from rabbitry.errors import NoStack, StackError, listed
-from rabbitry.installation import IS_INSTALLED
-from rabbitry.stack import machine, project_folder
+from rabbitry.stack import abilities, machine, project_folder
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import COMPOSE, Stack
 
 PLAYBOOK_FILE = playbooks.GUARD
-FOR_RELEASES = ("deploy", "rollback", "run", "smoke")
 
 
 def check(environment: Environment, command: str) -> None:
@@ -39,13 +37,7 @@ def check(environment: Environment, command: str) -> None:
     name = environment.app()
     if name and command not in ("dev", "destroy") and name not in {app.name for app in stack.apps}:
         raise NoStack(f"the project `{name}` is not in the stack of this machine", "./inv up")
-    meant = [app for app in stack.apps if name in ("", app.name)]
-    if command in FOR_RELEASES and all(app.servers_only for app in meant):
-        message = f"`{command}` needs a release, and {listed(app.name for app in meant)} has only the servers"
-        if command == "run":
-            raise NoStack(message, 'eval "$(./inv env)"   # then type your command without `run`')
-        hint = "./inv init && ./inv up" if environment.project and IS_INSTALLED else "./inv up"
-        raise NoStack(message, f"{hint}   # runs it as in production")
+    abilities.require(environment, abilities.needed_by(command), stack, command=command)
     if command == "env":
         return  # it reaches no host, and must not ask for root
     connections = connect.to_all(environment, stack)
@@ -68,7 +60,7 @@ def _refuse_projects_of_another_folder(environment: Environment) -> None:
     names = [project.name for project in project_folder.installed(other)] if other else []
     if not other or not (names or environment.project):
         return
-    if runs_on(environment) == COMPOSE or not is_local(environment):
+    if abilities.runs_on(environment) == COMPOSE or not is_local(environment):
         return
     stack, root = f"the stack `{environment.name}` of this machine", other.parents[1]
     if environment.project:

@@ -28,6 +28,7 @@ from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import proofs
 from rabbitry.hosts.ask import host_states
 from rabbitry.report import Progress
+from rabbitry.stack import abilities
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
@@ -133,12 +134,7 @@ def choose(environment: Environment, wanted: str) -> Stack:
     StackError for a stack in containers, where `up` builds an image instead of a release.
     """
     stack = current(environment).only(environment.app(wanted))
-    if not stack.abilities.releases:
-        raise StackError(
-            f"the stack `{environment.name}` runs in containers, which have no releases: `up` builds an image"
-            " from the current source and replaces the containers",
-            "./inv up   # to go back, restore the old source first",
-        )
+    abilities.require(environment, "releases", stack)
     return stack
 
 

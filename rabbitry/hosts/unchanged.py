@@ -21,13 +21,13 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.run_record import H
 
 from rabbitry import report
 from rabbitry.ansible import inventory_digest, run_log
-from rabbitry.ansible.inventory import runs_on
 from rabbitry.connections import connect
 from rabbitry.connections.connection import Connection
 from rabbitry.errors import Fault, StackError
 from rabbitry.installation import PRODUCT
 from rabbitry.report import Progress
 from rabbitry.stack import absent
+from rabbitry.stack.abilities import runs_on
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import COMPOSE, Stack
 

@@ -155,14 +155,6 @@ class Turn:
         )
 
 
-def refuse_containers(stack: Stack) -> None:
-    """StackError for a stack that has no hosts of its own."""
-    if not stack.abilities.drain:
-        raise StackError(
-            "a stack in containers has no host to take out", "./inv down   # `./inv up` starts it again"
-        )
-
-
 def costs(stack: Stack, host: str, stops: Sequence[str], gone: Collection[str]) -> list[str]:
     """Return sentences for the user about what will not work while `host` is in maintenance; `stops` are from
     `Turn.check`.

@@ -180,9 +180,7 @@ class DeadLetters:
 
 def with_dead_letter_queue(applications: Iterable[Clients]) -> list[Clients]:
     """Those of these applications that have a queue of dead letters."""
-    return [
-        application for application in applications if "dead letters" not in application.stack.broker.lacks
-    ]
+    return [application for application in applications if application.stack.can("dead letters")]
 
 
 @contextlib.contextmanager

@@ -48,7 +48,7 @@ def read_without_root(environment: Environment, stack: Stack) -> dict[str, Absen
     """Return the hosts in maintenance as `read` does, but without root access, which not every command has.
     Hosts that only Ansible can log in to are not asked.
     """
-    connections = connect.to_all(environment, stack, stack.hosts) if stack.abilities.drain else []
+    connections = connect.to_all(environment, stack, stack.hosts) if stack.can("maintenance") else []
     texts = zip(
         connections,
         connect.at_once(connections, lambda connection: connection.run_as_user(PRINT)),

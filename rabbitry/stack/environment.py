@@ -10,6 +10,7 @@ import re
 import shlex
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import ClassVar
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files, hints, projects
 
@@ -53,6 +54,8 @@ class Environment:
     """The project that the command is for, of those that share the stack."""
     adds_rabbitmq: bool = False
     """Whether the user has just agreed to RabbitMQ for a stack that has only Redis."""
+    is_found: ClassVar[bool] = False
+    """Whether this is a project on servers that `dev` has found, which has no stack."""
 
     def app(self, named: str = "") -> str:
         """Return the name of the application that a command is for: `named`, else that of the command's

@@ -18,7 +18,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.model import (
     RABBITMQ,
     SCHEMA,
     WATCHER,
-    Abilities,
     Account,
     App,
     Beat,
@@ -52,7 +51,6 @@ __all__ = [
     "SCHEMA",
     "TRANSPORT_OPTIONS",
     "WATCHER",
-    "Abilities",
     "Account",
     "App",
     "Beat",
@@ -111,13 +109,6 @@ class Stack(model.Stack):
     def has_records_in_files(self) -> bool:
         """Whether no Redis takes Rabbitry's records, as on found servers; outcomes are not recorded then."""
         return self.found and not self.app.task_outcomes
-
-    def must_have(self, ability: str) -> None:
-        """Raise StackError, with the reason, if the broker lacks a feature; `ability` is its key in
-        `BrokerKind.lacks`.
-        """
-        if reason := self.broker.lacks.get(ability):
-            raise StackError(reason, "./inv status")
 
     def only(self, name: str) -> Self:
         """The stack with only the application `name`, which may be "" if the stack has only one."""

@@ -91,7 +91,7 @@ class Page:
 
     def _advice(self) -> str:
         stack = self.overview.stack
-        if not stack.abilities.watcher:
+        if not stack.can("watcher"):
             return "The queues have no charts: a stack in containers has no watcher."
         advice = "For charts of the queues, write `stack_watch: true` in your group_vars and run `./inv up`."
         return "" if stack.watched else report.completed(advice)

@@ -70,7 +70,7 @@ def test_a_question_for_the_kind_is_found(source: str) -> None:
 def test_no_command_asks_which_kind_of_connection_it_has() -> None:
     found = [f"{path}:{line}" for path in VERBS for line in questions(text(path))]
     found += [f"{path} imports {name}" for path in VERBS for name in sorted(imports(path) & OF_KINDS)]
-    assert not found, "\n".join(["use a method of the connection, or `stack.abilities`", *found])
+    assert not found, "\n".join(["use a method of the connection, or `stack.can`", *found])
 
 
 def test_no_source_is_cut_out_of_a_file_to_be_sent() -> None:

@@ -191,7 +191,7 @@ class Judge:
 
     def _remedy(self, problem: Problem, host: str) -> str:
         """The command that fixes the problem; for containers that is `up`, which does the work of a fix."""
-        if not self.stack.abilities.fixes and problem.fix != "by hand":
+        if not self.stack.can("fixes") and problem.fix != "by hand":
             return "./inv up"
         for group, name, service in (("rabbitmq/", "RabbitMQ", BROKER), ("redis/", "Redis", BACKEND)):
             if problem.slug.startswith(group) and service in self.stack.managed:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ...module_utils.abilities import Ability
 from ..fault import Fault
 from ..schema.app_types import App
 from ..schema.stack_types import StackVariables
@@ -13,7 +14,7 @@ from ..stack import brokers
 # {variable: the abilities of a broker that it needs}, and the values that need none.
 OBJECTS = ("exchanges", "extra_queues", "bindings", "policies")
 ACCOUNTS = ("vhosts", "users", "operator_policies", "parameters", "prune")
-NEEDS: dict[str, tuple[str, ...]] = {
+NEEDS: dict[str, tuple[Ability, ...]] = {
     **{f"stack_{name}": ("objects",) for name in OBJECTS},
     **{f"stack_{name}": ("objects", "accounts") for name in ACCOUNTS},
     "stack_broker_nodes": ("nodes",),

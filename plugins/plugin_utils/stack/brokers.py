@@ -1,10 +1,11 @@
-"""What each kind of broker is, and what it lacks: the one place that tells them apart."""
+"""What each kind of broker is: its name, its service and its group of hosts."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any, TypedDict
 
+from ...module_utils import abilities
 from ...module_utils.redis.databases import LAST_DATABASE as LAST_DATABASE
 from ..schema.broker import RABBITMQ as RABBITMQ
 from ..schema.broker import REDIS as REDIS
@@ -14,25 +15,22 @@ from .managed_addresses import GROUPS
 class BrokerTraits(TypedDict):
     """The properties of one kind of broker, RabbitMQ or Redis: the inventory `group` of its hosts, its
     `service`, and in `unpromised` a warning about what it does not guarantee.
-
-    `lacks` has by the name of an ability a sentence why the broker is without it; what needs the ability asks
-    for it by that name.
     """
 
     name: str
     service: str
     group: str
     unpromised: str
-    lacks: dict[str, str]
 
 
 class BrokerKind(BrokerTraits):
     """The properties of a stack's broker, with its `kind`, `rabbitmq` or `redis`, and whether it is `managed`
-    by others.
+    by others. `lacks` has the reason for each ability that the broker is without.
     """
 
     kind: str
     managed: bool
+    lacks: dict[str, str]
 
 
 BROKERS: dict[str, BrokerTraits] = {
@@ -41,7 +39,6 @@ BROKERS: dict[str, BrokerTraits] = {
         "service": "rabbitmq-server",
         "group": "brokers",
         "unpromised": "",
-        "lacks": {},
     },
     REDIS: {
         "name": "Redis",
@@ -52,20 +49,7 @@ BROKERS: dict[str, BrokerTraits] = {
             "wait for the visibility timeout, a crash or a restart of Redis can cost the task that a worker "
             "is receiving, and a power failure the last second (docs/reference/redis-as-broker.md)"
         ),
-        "lacks": {
-            "objects": "Redis carries the tasks, and has no virtual hosts, accounts, exchanges or policies",
-            "reset": "Redis carries the tasks, and has no objects to declare again",
-            "dead letters": "Redis carries the tasks, and keeps none that a worker refused for good",
-            "nodes": "Redis carries the tasks, and there is no cluster of brokers",
-        },
     },
-}
-# What a broker lacks for this stack when it is managed, whatever its kind.
-MANAGED = {
-    "accounts": "the broker is managed, so its operator sets virtual hosts, accounts and limits",
-    "drain": "the broker is managed, and does not report the tasks that workers still hold",
-    "reset": "the broker is managed, and Rabbitry empties nothing in it",
-    "nodes": "the broker is managed, so its operator adds and removes nodes",
 }
 
 
@@ -77,7 +61,12 @@ def broker_kind(kind: str, managed: Collection[str] = ()) -> BrokerKind:
     """
     broker = BROKERS[kind]
     is_managed = broker["group"] in managed
-    lacks = {**(MANAGED if is_managed else {}), **broker["lacks"]}
+    kinds = abilities.broker_kinds(is_redis=kind == REDIS, is_managed=is_managed)
+    lacks: dict[str, str] = {
+        ability: refusal.reason
+        for one in reversed(kinds)
+        for ability, refusal in abilities.REFUSALS[one].items()
+    }
     return {"kind": kind, **broker, "managed": is_managed, "lacks": lacks}
 
 

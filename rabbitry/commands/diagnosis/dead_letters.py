@@ -30,6 +30,7 @@ from rabbitry.messages.dead_letters import (
 from rabbitry.messages.signals import signals_deferred
 from rabbitry.messages.spool import Spool, spool
 from rabbitry.messages.task_message import plain
+from rabbitry.stack import abilities
 from rabbitry.stack.environment import Environment
 
 HEAD = ("application", "id", "task", "reason", "queue", "age")
@@ -97,11 +98,9 @@ def dead_letters(
     choice = Choice(tuple(id.split()), task, all, app)
     _check(choice, show=show, send=send, drop=drop)
     stack = current(environment)
-    stack.must_have("dead letters")
+    abilities.require(environment, "dead letters", stack, app=app)
     with ExitStack() as held:
         applications = held.enter_context(open_clients(environment, stack, app))
-        if not with_dead_letter_queue(applications):
-            applications[0].stack.must_have("dead letters")
         places = {
             one.stack.app.name: held.enter_context(open_dead_letters(one))
             for one in with_dead_letter_queue(applications)

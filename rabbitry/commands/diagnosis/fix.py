@@ -17,7 +17,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shor
 
 from rabbitry import report
 from rabbitry.ansible import playbooks
-from rabbitry.ansible.inventory import abilities
 from rabbitry.commands.diagnosis import doctor
 from rabbitry.connections import connect
 from rabbitry.doctor import collect, pages
@@ -27,6 +26,7 @@ from rabbitry.hosts.planned_stops import alerts_silenced
 from rabbitry.installation import PRODUCT
 from rabbitry.report import Progress
 from rabbitry.smoke.proof import prove
+from rabbitry.stack import abilities
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
@@ -208,8 +208,7 @@ def fix(
     --check: only show what would be done
     --yes: do not ask for confirmation
     """
-    if not abilities(environment).fixes:
-        raise StackError("`fix` works on hosts only: in containers `up` fixes problems", "./inv up")
+    abilities.require(environment, "fixes")
     if all:
         return fix_all(environment, host=host, check=check, yes=yes)
     if name in entries():

@@ -16,8 +16,8 @@ from rabbitry import report
 from rabbitry.ansible.current_model import current
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import ask
+from rabbitry.stack import abilities
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.model import Stack
 
 # How many of the last messages of each host are printed.
 SHOWN = 5
@@ -32,7 +32,10 @@ def watch(environment: Environment, *, test: bool = False, as_json: bool = False
     --json: print each host's report as JSON
     """
     stack = current(environment)
-    refuse_without(stack)
+    abilities.require(environment, "watcher", stack)
+    if not stack.watched:
+        hint = './inv up   # after `stack_watch_notify: ["mailto:you@example.org"]` in your group_vars'
+        raise StackError("no host of this stack has a watcher, so no alerts are sent", hint)
     module = "watch.trial" if test else "watch.report"
     answers, unreachable = ask.all_hosts(environment, stack, module, ())
     reports = {} if test else {host: NO_REPORT | answer for host, answer in answers.items()}
@@ -49,15 +52,6 @@ def watch(environment: Environment, *, test: bool = False, as_json: bool = False
     for fault in faults:
         report.note("\n" + report.block(fault))
     return 1 if faults else 0
-
-
-def refuse_without(stack: Stack) -> None:
-    """Raise StackError when no host of the stack has a watcher, the service that sends alerts."""
-    if not stack.abilities.watcher:
-        raise StackError("containers have no watcher", "./inv doctor")
-    if not stack.watched:
-        hint = './inv up   # after `stack_watch_notify: ["mailto:you@example.org"]` in your group_vars'
-        raise StackError("no host of this stack has a watcher, so no alerts are sent", hint)
 
 
 def _faults(answers: Mapping[str, Report]) -> Iterator[Fault]:

@@ -14,6 +14,7 @@ from rabbitry.maintenance import turn
 from rabbitry.maintenance.turn import Turn
 from rabbitry.roster import marks, record
 from rabbitry.roster.around import around
+from rabbitry.stack import abilities
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
@@ -29,7 +30,7 @@ def maintenance(environment: Environment, host: str = "", *, end: bool = False, 
     --yes: do not ask for confirmation, even if tasks will have to wait
     """
     stack = Stack.load(environment.stack)
-    turn.refuse_containers(stack)
+    abilities.require(environment, "maintenance", stack)
     chosen = marks.host_named(stack, host) if host else None
     out = marks.read(environment, stack)
     if end and not chosen and len(out) == 1:

@@ -14,7 +14,7 @@ from rabbitry.errors import StackError, listed
 from rabbitry.roster import marks
 from rabbitry.servers import reach
 from rabbitry.servers.http import Refused
-from rabbitry.stack import secrets, unfinished
+from rabbitry.stack import abilities, secrets, unfinished
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Broker, Stack
 
@@ -48,7 +48,7 @@ def nodes(
     """
     # With lost hosts the model cannot be updated, so use the last one.
     stack = Stack.load(environment.stack) if recover else current(environment)
-    stack.must_have("nodes")
+    abilities.require(environment, "nodes", stack)
     if sum(map(bool, (remove, replace, recover))) > 1:
         raise StackError("`nodes` takes only one of `--remove`, `--replace` and `--recover`", "./inv nodes")
     if recover:

@@ -16,6 +16,7 @@ from rabbitry.errors import StackError
 from rabbitry.maintenance import reboots, turn
 from rabbitry.maintenance.turn import Turn
 from rabbitry.roster import marks
+from rabbitry.stack import abilities
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
@@ -32,7 +33,7 @@ def reboot(environment: Environment, hosts: str = "", *, yes: bool = False) -> N
     --yes: do not ask for confirmation
     """
     stack = Stack.load(environment.stack)
-    turn.refuse_containers(stack)
+    abilities.require(environment, "maintenance", stack)
     named = [marks.host_named(stack, name).name for name in dict.fromkeys(hosts.replace(",", " ").split())]
     out = marks.read(environment, stack)
     due = _due(named or [host.name for host in stack.hosts], out)

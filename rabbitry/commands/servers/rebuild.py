@@ -16,7 +16,7 @@ from rabbitry.ansible.current_model import current
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.ask import host_states
 from rabbitry.smoke.proof import prove
-from rabbitry.stack import last_up
+from rabbitry.stack import abilities, last_up
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 from rabbitry.status import contents
@@ -82,11 +82,8 @@ def rebuild(
     --yes: do not ask for confirmation
     """
     stack = current(environment)
-    stack.must_have("nodes")
-    if not stack.abilities.rebuild:
-        way = "./inv backup && ./inv destroy && ./inv up --on compose && ./inv restore"
-        message = "`rebuild` is for brokers on hosts; in containers restore a backup to a new stack"
-        raise StackError(message, way)
+    abilities.require(environment, "nodes", stack)
+    abilities.require(environment, "rebuild", stack)
     given = _file(definitions, environment.state / "backup")
     note = environment.state / NOTE
     interrupted = InterruptedRebuild.read(note)

@@ -9,6 +9,7 @@ from rabbitry.errors import StackError, listed
 from rabbitry.hosts.ask import host_states
 from rabbitry.projects import scope
 from rabbitry.smoke.proof import prove
+from rabbitry.stack import abilities
 from rabbitry.stack.environment import Environment
 from rabbitry.status import contents
 from rabbitry.status.health import Overview
@@ -22,7 +23,7 @@ def reset(environment: Environment, *, yes: bool = False) -> None:
     --yes: do not ask for confirmation
     """
     stack = current(environment)
-    stack.must_have("reset")
+    abilities.require(environment, "reset", stack)
     scope.refuse_beside_others(environment, stack, "reset", "empty the broker")
     overview = Overview(stack, host_states(environment, stack))
     report.line(f"This empties {contents.broker_of(stack)}.")

@@ -176,7 +176,7 @@ def _local_directory(environment: Environment, stack: Stack, source: str, scratc
     if not (named := _on_host(source)):
         return Path(source)
     host = next((host for host in stack.hosts if host.name == named["host"]), None)
-    if host is None or not stack.abilities.backups_on_hosts:
+    if host is None or not stack.can("backups on hosts"):
         raise StackError(f"the stack has no host `{named['host']}` with backups", "./inv backup --list")
     connection = connect.to(environment, stack, host)
     connection.enter()

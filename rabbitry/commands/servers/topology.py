@@ -18,7 +18,7 @@ from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import unchanged
 from rabbitry.report import Progress
 from rabbitry.servers import broker_effect, reach
-from rabbitry.stack import secrets
+from rabbitry.stack import abilities, secrets
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import BROKER, Stack
 
@@ -99,7 +99,7 @@ def topology(environment: Environment, *, plan: bool = False, as_json: bool = Fa
     """
     if environment.stack.exists():
         stack = Stack.load(environment.stack)
-        stack.must_have("objects")
+        abilities.require(environment, "objects", stack)
         connect.leave_out_unreachable(
             environment, stack, () if plan else [broker.amqp.on for broker in stack.brokers]
         )

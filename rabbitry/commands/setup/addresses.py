@@ -130,7 +130,7 @@ def show(environment: Environment, stack: Stack, log: Path | None = None, *, ver
         ("logs", "./inv logs [service] [-f]" + (f"; this run: {log}" if log else "")),
     ]
     steps = "./inv smoke, ./inv status" if released else "./inv dev, or your own `celery worker`"
-    if stack.abilities.watcher:
+    if stack.can("watcher"):
         steps += (
             ", ./inv watch" if stack.watched else "; alerts are off until `stack_watch_notify` has an address"
         )

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from rabbitry import report
 from rabbitry.ansible import playbooks
-from rabbitry.ansible.inventory import abilities
 from rabbitry.connections import connect
 from rabbitry.dev_shared import dev_lock
-from rabbitry.errors import StackError, listed
+from rabbitry.errors import listed
 from rabbitry.projects import membership, scope
+from rabbitry.stack import abilities
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
@@ -24,10 +24,8 @@ def down(environment: Environment, *, drain: int = 0) -> None:
             scope.refuse_beside_others(environment, stack, f"down --drain {drain}", "wait for the queues")
         _stop_project(environment, stack)
         return
-    if drain and not abilities(environment).drain:
-        raise StackError("`--drain` is for a stack on hosts", "./inv down")
-    if drain and environment.stack.exists():
-        Stack.load(environment.stack).must_have("drain")
+    if drain:
+        abilities.require(environment, "drain")
     with report.progress() as progress:
         playbooks.run("down", environment, extra={"rabbitry_drain": drain}, listen=progress.hear)
     report.line("stopped, data kept; start again: ./inv up")

@@ -13,7 +13,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding impo
 
 from rabbitry import report
 from rabbitry.ansible import playbooks
-from rabbitry.ansible.inventory import abilities
 from rabbitry.commands.setup import addresses
 from rabbitry.connections import connect
 from rabbitry.controller import own_shell
@@ -30,7 +29,7 @@ from rabbitry.report import Progress
 from rabbitry.servers.clients import import_meanwhile
 from rabbitry.smoke import programs
 from rabbitry.smoke.proof import prove
-from rabbitry.stack import last_up, secrets
+from rabbitry.stack import abilities, last_up, secrets
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
@@ -72,8 +71,11 @@ def up(
     """
     logins = _choose_logins(on=default_logins, off=no_default_logins)
     servers_only = servers_only or _falls_back_to_servers(environment)
-    mounts_code = watch and abilities(environment).mounted_code and not servers_only
-    _refuse_options(environment, runs_dev=watch and not mounts_code, upgrade=upgrade)
+    mounts_code = watch and abilities.can(environment, "mounted code") and not servers_only
+    if watch and not mounts_code:
+        refuse_other_hosts(environment)
+    if upgrade:
+        abilities.require(environment, "package upgrades")
     adds_rabbitmq = not servers_only and _must_add_rabbitmq(environment)
     extra = _given(
         rabbitry_full=full,
@@ -241,16 +243,6 @@ def _describes_no_release(environment: Environment) -> bool:
     from rabbitry.detect import own_settings
 
     return not own_settings.describes_release(project.settings_file)
-
-
-def _refuse_options(environment: Environment, *, runs_dev: bool, upgrade: bool) -> None:
-    """Raise StackError for an option that this kind of stack cannot carry out."""
-    if runs_dev:
-        refuse_other_hosts(environment)
-    if upgrade and not abilities(environment).package_upgrades:
-        raise StackError(
-            "`--upgrade` is for packages of hosts, not for images", "./inv up --on hosts --upgrade"
-        )
 
 
 def _must_add_rabbitmq(environment: Environment) -> bool:

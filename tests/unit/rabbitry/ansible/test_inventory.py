@@ -8,10 +8,11 @@ from typing import Any, cast
 
 import pytest
 
-from rabbitry.ansible.inventory import command_line_variables, listed, runs_on, sources, variables
+from rabbitry.ansible.inventory import command_line_variables, listed, sources, variables
 from rabbitry.containers import docker
 from rabbitry.controller import programs
 from rabbitry.errors import StackError
+from rabbitry.stack.abilities import runs_on
 from rabbitry.stack.environment import Environment, find
 from tests.unit.shared.stack.stack_document import document
 

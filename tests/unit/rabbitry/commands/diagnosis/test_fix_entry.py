@@ -297,7 +297,7 @@ def test_a_page_that_cannot_be_read_is_named(tmp_path: Path) -> None:
 
 
 def test_in_containers_up_fixes(site: Any, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("rabbitry.ansible.inventory.runs_on", lambda environment: "compose")
+    monkeypatch.setattr("rabbitry.stack.abilities.runs_on", lambda environment: "compose")
     with pytest.raises(StackError, match="in containers `up` fixes problems"):
         fix.fix(Environment("local", Path("local.yml")), "redis/asked")
 

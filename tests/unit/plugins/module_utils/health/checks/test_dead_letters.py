@@ -5,8 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.alert_limits import AlertLimits
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.celery_dead_letters import SLUG
+from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import AlertLimits
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import service
 
 from rabbitry.commands.diagnosis import doctor
