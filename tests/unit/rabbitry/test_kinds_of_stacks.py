@@ -28,6 +28,8 @@ from rabbitry.found import environment as found_environment
 from rabbitry.found import model as found_model
 from rabbitry.stack import abilities, machine
 from rabbitry.stack.environment import Environment, find
+from rabbitry.stack.model import Stack
+from tests.support.repository import ROOT
 from tests.unit.shared.stack.stack_document import SECRETS, application, document
 
 FOUND = {"found servers": "runs on servers that `dev` has found, and `{}` needs a stack"}
@@ -220,3 +222,17 @@ def test_a_damaged_model_stops_only_what_depends_on_its_broker(tmp_path, monkeyp
     assert "cannot be used" in answer("down --drain 5", monkeypatch, capsys)[1]
     for typed in ("down", "up --upgrade"):
         assert answer(typed, monkeypatch, capsys)[0] == "begun"
+
+
+@pytest.mark.parametrize(
+    "path", sorted(ROOT.glob("tests/released/*/stack_json.json")), ids=lambda path: path.parent.name
+)
+def test_the_model_of_a_release_opens_and_lacks_what_that_release_wrote_down(path):
+    """Each file has what `describe` of its release has written, by the kind of the stack."""
+    for kind, written in json.loads(path.read_bytes()).items():
+        stack = Stack.from_data(written)
+        assert set(stack.kinds) == {"hosts", kind}
+        assert {one for one in get_args(Ability) if not stack.can(one)} == {
+            "mounted code",
+            *stack.broker.lacks,
+        }
