@@ -8,13 +8,15 @@ from __future__ import annotations
 import errno
 import fcntl
 import hashlib
+import json
 import os
 import shutil
 import stat
 import sys
-from collections.abc import Iterable, Mapping
-from contextlib import suppress
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager, suppress
 from pathlib import Path
+from typing import Any
 
 from .errors import HintedError
 
@@ -65,6 +67,23 @@ def read(path: Path) -> bytes | None:
     descriptor = os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_CLOEXEC)
     with os.fdopen(descriptor, "rb") as stream:
         return stream.read()
+
+
+def text_or_empty(path: Path) -> str:
+    """The text of a file in UTF-8, with a mark for each invalid byte; "" if it cannot be read. A link is
+    followed.
+    """
+    with suppress(OSError):
+        return path.read_text(encoding="utf-8", errors="replace")
+    return ""
+
+
+def json_or_empty(path: Path) -> dict[str, Any]:
+    """The JSON object in a file; {} if the file cannot be read or has anything else. A link is followed."""
+    with suppress(OSError, ValueError):
+        if isinstance(document := json.loads(path.read_bytes()), dict):
+            return document
+    return {}
 
 
 def statuses(folder: Path) -> dict[str, os.stat_result]:
@@ -251,3 +270,26 @@ def unshare(path: Path) -> bool:
     os.utime(own, ns=(status.st_atime_ns, status.st_mtime_ns))
     own.replace(path)
     return True
+
+
+def checksum(path: Path) -> str:
+    """SHA-256 of a file, in hex."""
+    total = hashlib.sha256()  # Python 3.9 has no `file_digest`
+    with path.open("rb") as stream:
+        while chunk := stream.read(2**18):
+            total.update(chunk)
+    return total.hexdigest()
+
+
+@contextmanager
+def locked(path: Path, flags: int = os.O_DIRECTORY, *, waits: bool = True) -> Iterator[None]:
+    """Hold the exclusive lock of a folder, or with other `flags` for `os.open` of a file.
+
+    Unless it `waits`, raises BlockingIOError while another process has the lock.
+    """
+    descriptor = os.open(path, flags, 0o600)
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX | (0 if waits else fcntl.LOCK_NB))
+        yield
+    finally:
+        os.close(descriptor)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import fcntl
 import json
 import os
 import re
@@ -155,12 +154,8 @@ def locked(root: Path = ROOT) -> Iterator[list[Path]]:
     created = files.make_directories(root)
     if created:
         root.chmod(0o700)
-    descriptor = os.open(root / ".lock", os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
-    try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX)
+    with files.locked(root / ".lock", os.O_RDWR | os.O_CREAT):
         yield created
-    finally:
-        os.close(descriptor)
 
 
 def unseal(root: Path = ROOT) -> None:

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal, TypedDict
+from typing import TYPE_CHECKING, Any, Literal, TypedDict, cast
 
 from ..module_utils import files
 
@@ -78,11 +77,8 @@ class RunRecord(TypedDict, total=False):
 
 def read(state: Path) -> RunRecord:
     """The record in the state folder; {} if there is none that this version has written."""
-    with suppress(OSError, ValueError, AttributeError):
-        record: RunRecord = json.loads((state / NAME).read_bytes())
-        if record.get("schema") == SCHEMA:
-            return record
-    return {}
+    record = cast(RunRecord, files.json_or_empty(state / NAME))
+    return record if record.get("schema") == SCHEMA else {}
 
 
 def write(state: Path, record: RunRecord) -> None:

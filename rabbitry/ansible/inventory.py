@@ -119,10 +119,13 @@ def command_line_variables(environment: Environment) -> dict[str, str]:
 
 def is_local(environment: Environment) -> bool:
     """Whether the stack only runs on this machine, so that Ansible needs the sudo password of this user."""
-    if environment.is_described and environment.state not in _added:
-        # A model from another version cannot be read: use the inventory then.
-        with contextlib.suppress(StackError):
-            return Stack.load(environment.stack).is_local
+    # A model from another version cannot be read: use the inventory then.
+    if (
+        environment.is_described
+        and environment.state not in _added
+        and (stack := Stack.saved(environment.stack))
+    ):
+        return stack.is_local
     listing = listed(environment)
     variables = listing["_meta"]["hostvars"]
     # An inventory without the stack's groups: use all of its hosts.

@@ -16,9 +16,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.backup.archive impo
     MANIFEST,
     PROOF,
     SCHEMA,
-    checksum,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup.shapes import Manifest
+from ansible_collections.rabbitry.stack.plugins.module_utils.files import checksum
 
 from rabbitry.backup import keys
 from rabbitry.errors import StackError

@@ -5,8 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 from collections.abc import Iterable
-from pathlib import Path
-from typing import Any, Literal
+from typing import Literal
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
 
@@ -23,7 +22,10 @@ def known(environment: Environment, kind: Kind) -> dict[str, list[str]]:
     """Return each application's known task names or schedule entries, from files on this machine: those of
     its release, and those that `call` or `schedule` saw last.
     """
-    seen, reports = _read(environment.state / SEEN), _read(environment.state / REPORTS)
+    seen, reports = (
+        files.json_or_empty(environment.state / SEEN),
+        files.json_or_empty(environment.state / REPORTS),
+    )
     return {
         app: sorted({*seen.get(app, {}).get(kind, ()), *reports.get(app, {}).get("report", {}).get(kind, ())})
         for app in {**reports, **seen}
@@ -31,7 +33,7 @@ def known(environment: Environment, kind: Kind) -> dict[str, list[str]]:
 
 
 def remember(environment: Environment, app: str, kind: Kind, names: Iterable[str]) -> None:
-    before = _read(environment.state / SEEN)
+    before = files.json_or_empty(environment.state / SEEN)
     now = before | {app: before.get(app, {}) | {kind: sorted(names)}}
     if now != before:
         with contextlib.suppress(OSError):
@@ -52,9 +54,3 @@ def nearest(name: str, names: Iterable[str]) -> str:
 
     best = max(sorted(names), key=likeness, default="")
     return best if best and likeness(best) >= 0.5 else ""
-
-
-def _read(path: Path) -> dict[str, Any]:
-    with contextlib.suppress(OSError, ValueError, TypeError):
-        return dict(json.loads(path.read_text(encoding="utf-8")))
-    return {}

@@ -9,9 +9,9 @@ from pathlib import Path
 from ansible_collections.rabbitry.stack.plugins.module_utils import files
 
 from rabbitry.detect import own_settings
-from rabbitry.projects import membership
 from rabbitry.stack import user_files
 from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
 
 LINE = "stack_broker: redis  # until `up`, or a project that needs RabbitMQ, removes this line\n"
 
@@ -43,6 +43,6 @@ def allow_rabbitmq(environment: Environment, *, when: bool) -> Iterator[None]:
     try:
         yield
     except BaseException:
-        if not ((stack := membership.model(environment)) and stack.has_amqp):
+        if not ((stack := Stack.saved(environment.stack)) and stack.has_amqp):
             user_files.write(path(environment), before)
         raise

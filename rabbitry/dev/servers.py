@@ -18,6 +18,7 @@ from rabbitry.servers.clients import import_meanwhile
 from rabbitry.smoke.proof import prove
 from rabbitry.stack import last_up
 from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
 
 # The variable by which the playbook `site` builds no release, and leaves each one as it is.
 SERVERS_ONLY = "rabbitry_servers_only"
@@ -27,7 +28,7 @@ def refuse_beside_dev(environment: Environment, command: str, *, builds: bool) -
     """Raise StackError if the playbook `site` would start an application's workers while `dev` runs that
     application. `builds` says whether the playbook will build releases.
     """
-    stack = membership.model(environment)
+    stack = Stack.saved(environment.stack)
     for app in stack.apps if stack else ():
         gets_services = builds and app.servers_only and environment.app() in ("", app.name)
         # Compose would start the containers that rest.
@@ -79,7 +80,7 @@ def _default_login_in_project(environment: Environment) -> str:
     """Return the place where a newly added project's files use a default login of RabbitMQ or Redis; "" if
     there is none, or if the user cannot be offered to turn these logins on.
     """
-    project, stack = environment.project, membership.model(environment)
+    project, stack = environment.project, Stack.saved(environment.stack)
     if not (project and project.folder and report.can_confirm()) or project.copy(environment.state).exists():
         return ""
     if stack and (stack.default_logins or not default_logins.are_possible(stack)):

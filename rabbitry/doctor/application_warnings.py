@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator, Mapping
-from contextlib import suppress
-from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.health import cluster
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import application, celery_queues
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
@@ -27,9 +25,7 @@ def warnings(environment: Environment, stack: Stack, only: str = "") -> list[Fau
     """Return warnings about what cannot work in the stack's applications, or in the one named `only`, from
     the facts that `up` or `deploy` saved when it imported them.
     """
-    facts: dict[str, Any] = {}
-    with suppress(OSError, ValueError):
-        facts = json.loads((environment.state / "applications.json").read_text(encoding="utf-8"))
+    facts = files.json_or_empty(environment.state / "applications.json")
     # The command of a project has only its part of the stack.
     whole = Stack.load(environment.stack) if environment.project else stack
     return [

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import json
 from collections.abc import Collection, Sequence
-from contextlib import suppress
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Chosen
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import Status
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
@@ -97,7 +97,5 @@ def host_states(environment: Environment, stack: Stack, *, servers: bool = True)
 
 def import_seconds(environment: Environment) -> float:
     """The seconds of the slowest trial import of an application; 0 if none is recorded."""
-    with suppress(OSError, ValueError):
-        facts = json.loads((environment.state / "applications.json").read_bytes())
-        return float(max(app.get("import_seconds", 0) for app in facts.values()))
-    return 0
+    facts = files.json_or_empty(environment.state / "applications.json")
+    return float(max((app.get("import_seconds", 0) for app in facts.values()), default=0))

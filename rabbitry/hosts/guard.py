@@ -30,9 +30,7 @@ def check(environment: Environment, command: str) -> None:
     # `up` follows the inventory and not the model. Its short way compares the host's seal.
     if command == "up":
         return
-    try:
-        stack = Stack.load(environment.stack)
-    except StackError:
+    if not (stack := Stack.saved(environment.stack)):
         return  # without a model only playbooks reach a host
     name = environment.app()
     if name and command not in ("dev", "destroy") and name not in {app.name for app in stack.apps}:

@@ -15,10 +15,7 @@ NAME, KEPT = "proofs.json", 50
 
 def read(environment: Environment) -> dict[str, str]:
     """Return {deployment: PROVEN or NOT_PROVEN}, oldest first."""
-    try:
-        return dict(json.loads((environment.state / NAME).read_bytes()))
-    except (OSError, ValueError, TypeError):
-        return {}
+    return files.json_or_empty(environment.state / NAME)
 
 
 def remember(environment: Environment, run: str, *, is_proven: bool) -> None:

@@ -150,9 +150,7 @@ def notes_if_as_recorded(environment: Environment, part: Part, space: int = 0) -
     """Compare the hosts or the broker (`part`) with the records of the last successful run. Returns the
     warnings about them if they are unchanged and have `space` bytes for a release, else None.
     """
-    try:
-        stack = Stack.load(environment.stack)
-    except StackError:
+    if not (stack := Stack.saved(environment.stack)):
         return None
     records = run_record.read(environment.state)["hosts"]
     if records.keys() != {host.name for host in stack.hosts}:

@@ -83,10 +83,8 @@ def explain_refusals(environment: Environment) -> Iterator[None]:
         yield
     except StackError as error:
         text = "\n".join(line for fault in error.faults for line in (fault.message, *fault.log))
-        try:
-            fault = refusal(Stack.load(environment.stack), text, "up")
-        except StackError:
-            fault = None
+        stack = Stack.saved(environment.stack)
+        fault = refusal(stack, text, "up") if stack else None
         if not fault:
             raise
         raise StackError.of([*error.faults, fault], error.exit_code) from error

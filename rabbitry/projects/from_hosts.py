@@ -22,10 +22,11 @@ from rabbitry.connections import connect
 from rabbitry.connections.connection import WHOSE_STACK, Connection
 from rabbitry.controller import programs
 from rabbitry.errors import StackError
-from rabbitry.projects import membership, secrets_file, sharing
+from rabbitry.projects import secrets_file, sharing
 from rabbitry.stack import absent, user_files
 from rabbitry.stack.at_work import SHOWING
 from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
 from rabbitry.stack.variable_files import from_here
 
 # The commands that begin with the inventory, and need no model.
@@ -90,7 +91,7 @@ def kept_in_step(environment: Environment, command: str, options: Mapping[str, o
 
 
 def _connections(environment: Environment) -> list[Connection]:
-    stack = membership.model(environment)
+    stack = Stack.saved(environment.stack)
     return connect.to_all(environment, stack) if stack else []
 
 

@@ -29,13 +29,6 @@ RESERVED = {"app", "admin", "guest", "monitor"}
 PORT = re.compile(r"^[^#\n]*\bport: *(\d+)", re.M)
 
 
-def model(environment: Environment) -> Stack | None:
-    """The environment's stack, if it was set up."""
-    with contextlib.suppress(StackError):
-        return Stack.load(environment.stack)
-    return None
-
-
 def own_part(environment: Environment) -> Stack:
     """The stack with only the command's project, or with all applications if the command has none."""
     stack = Stack.load(environment.stack)
@@ -69,7 +62,7 @@ def _names_in_broker(environment: Environment) -> set[str]:
     from rabbitry.backup import definitions
     from rabbitry.messages.access import open_servers
 
-    stack = model(environment)
+    stack = Stack.saved(environment.stack)
     if stack and stack.has_amqp and BROKER not in stack.managed:
         with contextlib.suppress(StackError), open_servers(environment, stack) as clients:
             there = definitions.read(clients)
@@ -84,7 +77,7 @@ def new_project_record(
     `text`. Raises StackError when Redis has no database left.
     """
     project = Project(name, folder, str(settings), 0, ports_for(environment, text))
-    return databases.chosen_for(environment, model(environment), project)
+    return databases.chosen_for(environment, Stack.saved(environment.stack), project)
 
 
 def ports_for(environment: Environment, text: str) -> dict[str, int]:
@@ -121,7 +114,7 @@ def _answers(port: int) -> bool:
 
 
 def _apps(environment: Environment) -> tuple[App, ...]:
-    stack = model(environment)
+    stack = Stack.saved(environment.stack)
     return stack.apps if stack else ()
 
 
@@ -184,7 +177,7 @@ def settle(environment: Environment) -> None:
         with contextlib.suppress(OSError):
             link = Link(Path(project.folder), environment.root, environment.name, project.name)
             project_folder.write_link(link)
-    if stack := model(environment):
+    if stack := Stack.saved(environment.stack):
         report.warnings(databases.warnings(environment, stack, project))
     if (
         stack
@@ -204,5 +197,7 @@ def running_here(root: Path) -> dict[str, Environment]:
     return {
         environment.name: environment
         for environment in environments
-        if os.access(environment.in_use, os.R_OK) and (stack := model(environment)) and stack.is_local
+        if os.access(environment.in_use, os.R_OK)
+        and (stack := Stack.saved(environment.stack))
+        and stack.is_local
     }

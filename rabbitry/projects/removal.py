@@ -28,7 +28,7 @@ from rabbitry.containers import docker
 from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError, listed
 from rabbitry.messages.access import open_servers
-from rabbitry.projects import leftovers, membership, uses
+from rabbitry.projects import leftovers, uses
 from rabbitry.servers.clients import Clients
 from rabbitry.stack import last_up, owners, project_folder
 from rabbitry.stack.environment import Environment
@@ -119,7 +119,7 @@ def _rows_of_data(environment: Environment, stack: Stack | None, own: Owner) -> 
 def _delete_data(environment: Environment, project: Project) -> dict[Part, str]:
     """Delete a project's data and its record; returns {part of the servers that stays: why}."""
     own, staying = owners.of_project(project), {}
-    if stack := membership.model(environment):
+    if stack := Stack.saved(environment.stack):
         # The question for a password comes before anything is deleted.
         connect.enter(connect.to_all(environment, stack))
         staying = _delete_in_servers(environment, stack, own)
@@ -145,7 +145,7 @@ def _run_without(environment: Environment, copy: Path, aside: Path, *, is_last: 
             playbooks.run("site", environment, extra=extra, listen=progress.hear)
     except StackError:
         # After a refusal the project runs on. A run that got further has written the model without it.
-        stack = membership.model(environment)
+        stack = Stack.saved(environment.stack)
         if aside.exists() and (not stack or environment.app() in {app.name for app in stack.apps}):
             aside.rename(copy)
         raise

@@ -15,7 +15,7 @@ from rabbitry.controller import programs
 from rabbitry.dev_shared import dev_lock
 from rabbitry.dev_shared.own_broker import REDIS, Address
 from rabbitry.errors import Fault, StackError, listed
-from rabbitry.projects import databases, membership, uses
+from rabbitry.projects import databases, uses
 from rabbitry.projects.default_logins import VARIABLE
 from rabbitry.report import Progress
 from rabbitry.stack import unfinished
@@ -38,7 +38,7 @@ def changing(environment: Environment, progress: Progress) -> Iterator[None]:
 
     StackError names the applications that are locked out. A change of the default logins is undone first.
     """
-    stack = membership.model(environment)
+    stack = Stack.saved(environment.stack)
     databases.choose_again(environment, stack)
     if not stack or not (now := _logins(environment, stack)):
         unfinished.forget(environment, STEP)

@@ -76,11 +76,8 @@ def _names(text: str) -> list[str]:
 
 def _model(environment: Environment) -> Stack | None:
     """Load the stack's model; None if there is none, or if the stack only ever ran on this machine."""
-    try:
-        stack = Stack.load(environment.stack)
-    except StackError:
-        return None
-    return None if stack.is_local and not record.own_copy(environment).exists() else stack
+    stack = Stack.saved(environment.stack)
+    return stack if stack and (not stack.is_local or record.own_copy(environment).exists()) else None
 
 
 def _refuse_wrong_use(

@@ -92,9 +92,7 @@ def left_out(environment: Environment, command: str, *, needs_all: bool) -> list
     """
     if command not in (*LEAVING_OUT, *NEEDING_ALL):
         return []
-    try:
-        stack = Stack.load(environment.stack)
-    except StackError:
+    if not (stack := Stack.saved(environment.stack)):
         return []
     out = {
         name: absence

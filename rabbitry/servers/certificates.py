@@ -9,7 +9,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 
-from cryptography import x509
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import reading
 
 from rabbitry.stack.model import Encryption, Endpoint, Stack
 
@@ -57,17 +57,10 @@ def _look(name: str, endpoint: Endpoint, place: tuple[str, int], encryption: Enc
     anything = encryption.context(checks_name=False)
     anything.verify_mode = ssl.CERT_NONE
     try:
-        shown = x509.load_der_x509_certificate(_handshake(place, endpoint.host, anything))
+        shown = reading.read(ssl.DER_cert_to_PEM_cert(_handshake(place, endpoint.host, anything)))
     except OSError as error:
         return Served(name, endpoint, f"no answer with TLS ({error.strerror or error})")
-    return Served(
-        name,
-        endpoint,
-        fault,
-        end=shown.not_valid_after_utc,
-        names=_names(shown),
-        issuer=_common_name(shown.issuer),
-    )
+    return Served(name, endpoint, fault, end=shown.end, names=shown.names, issuer=shown.issuer)
 
 
 def _handshake(place: tuple[str, int], name: str, context: ssl.SSLContext) -> bytes:
@@ -81,19 +74,6 @@ def _handshake(place: tuple[str, int], name: str, context: ssl.SSLContext) -> by
         with suppress(OSError):
             connection.unwrap()
     return shown
-
-
-def _names(certificate: x509.Certificate) -> tuple[str, ...]:
-    try:
-        found = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
-    except x509.ExtensionNotFound:
-        return ()
-    return tuple(str(alternative.value) for alternative in found)
-
-
-def _common_name(name: x509.Name) -> str:
-    common = name.get_attributes_for_oid(x509.NameOID.COMMON_NAME)
-    return str(common[0].value) if common else name.rfc4514_string()
 
 
 def open_plain_ports(stack: Stack) -> list[Endpoint]:

@@ -5,8 +5,9 @@ from __future__ import annotations
 import base64
 import json
 import ssl
-from http.client import HTTPConnection, HTTPSConnection
 from typing import Any, NamedTuple
+
+from ansible_collections.rabbitry.stack.plugins.module_utils import tls
 
 from rabbitry.stack.model import Endpoint
 
@@ -32,13 +33,6 @@ class Refused(Exception):
         self.service, self.status, self.username = service, status, username
 
 
-def connect(host: str, port: int, timeout: float, context: ssl.SSLContext | None) -> HTTPConnection:
-    """A connection to an HTTP server, with TLS if there is a context."""
-    if context:
-        return HTTPSConnection(host, port, timeout=timeout, context=context)
-    return HTTPConnection(host, port, timeout=timeout)
-
-
 def get(
     endpoint: Endpoint,
     path: str,
@@ -50,7 +44,7 @@ def get(
     headers = {}
     if username:
         headers["Authorization"] = "Basic " + base64.b64encode(f"{username}:{password}".encode()).decode()
-    connection = connect(endpoint.host, endpoint.port, ANSWER_TIMEOUT, context)
+    connection = tls.http(endpoint.host, endpoint.port, ANSWER_TIMEOUT, context)
     try:
         connection.request("GET", path, headers=headers)
         answer = connection.getresponse()

@@ -72,9 +72,5 @@ def runs_on(environment: Environment) -> str:
     """Return where the stack runs, `hosts` or `compose`: from the command line, else from the stack's saved
     model; "" if neither says it.
     """
-    if environment.on or not environment.stack.exists():
-        return environment.on
-    try:
-        return Stack.load(environment.stack).runs_on
-    except StackError:
-        return ""
+    stack = None if environment.on else Stack.saved(environment.stack)
+    return stack.runs_on if stack else environment.on

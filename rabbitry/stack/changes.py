@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import cast
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
 from ansible_collections.rabbitry.stack.plugins.module_utils.layout import SAMPLE_MODULE
@@ -53,10 +54,7 @@ def show_new(environment: Environment, stack: Stack, *, verbose: bool = False) -
     With `verbose` each changed setting is a row of a table; without it the sample is left out.
     """
     path = environment.stack.with_name(SHOWN)
-    try:
-        before = dict(json.loads(path.read_text(encoding="utf-8")))
-    except (OSError, TypeError, ValueError):
-        before = {}
+    before = files.json_or_empty(path)
     apps = [app for app in stack.apps if verbose or app.module != SAMPLE_MODULE]
     now = before | {
         app.name: [[change.setting, change.ours, change.why] for change in app.changes] for app in apps

@@ -4,71 +4,37 @@ from __future__ import annotations
 
 import json
 from collections.abc import Collection
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Self
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import model
-from ansible_collections.rabbitry.stack.plugins.module_utils.model import (
+from ansible_collections.rabbitry.stack.plugins.module_utils.model import (  # noqa: F401 - for the commands
     ACCOUNTS,
     BACKEND,
     BROKER,
     COMPOSE,
     EPMD,
-    RABBITMQ,
-    SCHEMA,
     WATCHER,
     Account,
     App,
-    Beat,
     Broker,
-    BrokerKind,
     Encryption,
     Endpoint,
     Endpoints,
-    FlowerEndpoint,
     Host,
     Program,
-    Replication,
     Service,
     Worker,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import (
+from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import (  # noqa: F401 - the same
     TRANSPORT_OPTIONS,
     Change,
     Client,
 )
 
 from rabbitry.errors import NoStack, StackError, listed
-
-__all__ = [
-    "ACCOUNTS",
-    "BACKEND",
-    "BROKER",
-    "COMPOSE",
-    "EPMD",
-    "RABBITMQ",
-    "SCHEMA",
-    "TRANSPORT_OPTIONS",
-    "WATCHER",
-    "Account",
-    "App",
-    "Beat",
-    "Broker",
-    "BrokerKind",
-    "Change",
-    "Client",
-    "Encryption",
-    "Endpoint",
-    "Endpoints",
-    "FlowerEndpoint",
-    "Host",
-    "Program",
-    "Replication",
-    "Service",
-    "Stack",
-    "Worker",
-]
 
 
 @dataclass(frozen=True)
@@ -89,6 +55,13 @@ class Stack(model.Stack):
             raise NoStack(f"no stack is known here: `{path}` is missing", "./inv up") from error
         except (OSError, ValueError) as error:
             raise StackError(f"`{path}` cannot be used: {error}", "./inv describe") from error
+
+    @classmethod
+    def saved(cls, path: Path) -> Self | None:
+        """As `load`, but None when the file is missing or cannot be used."""
+        with suppress(StackError):
+            return cls.load(path)
+        return None
 
     @classmethod
     def from_data(cls, data: object) -> Self:

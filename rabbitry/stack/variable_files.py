@@ -8,7 +8,7 @@ import shlex
 from contextlib import suppress
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import projects
+from ansible_collections.rabbitry.stack.plugins.module_utils import files, projects
 
 # How texts speak of that file; hosts and plugins do not know it.
 PLACE = re.compile(r"your group_vars|(?<![\w/])inventory/group_vars/all/stack\.yml")
@@ -109,9 +109,7 @@ def _group_file(group: Path) -> Path:
 
 
 def _has_key(path: Path, key: str) -> bool:
-    with suppress(OSError):
-        return bool(key and re.search(rf"(?m)^ *{re.escape(key)}:", path.read_text(errors="replace")))
-    return False
+    return bool(key and re.search(rf"(?m)^ *{re.escape(key)}:", files.text_or_empty(path)))
 
 
 def _described(path: Path) -> str:

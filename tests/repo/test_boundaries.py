@@ -99,6 +99,8 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/commands/setup/addresses.py": ("rabbitry", *PURE),
     # It replaces the CA in the store that the playbooks read.
     "rabbitry/commands/servers/certificates.py": ("rabbitry", *PURE),
+    # It reads a certificate as preflight does.
+    "rabbitry/servers/certificates.py": ("rabbitry", *PURE),
     # It names its run as the playbooks do.
     "rabbitry/maintenance/turn.py": ("rabbitry", *PURE),
     # It describes a project on found servers as the playbooks would.

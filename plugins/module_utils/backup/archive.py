@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import fcntl
-import hashlib
 import json
 import os
 import tempfile
@@ -13,6 +11,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import IO
 
+from .. import files
 from ..files import flush_descriptor
 from ..host import trees
 from . import age
@@ -46,7 +45,7 @@ class Archive:
         not encrypted again. Raises CannotEncrypt, OSError.
         """
         self._write(name, chunks, None if is_encrypted else self.encryption)
-        self.checksums[name] = checksum(self.folder / name)
+        self.checksums[name] = files.checksum(self.folder / name)
 
     def end(self, facts: Manifest) -> Manifest:
         """Finish the backup by writing its manifest, of `facts` and the files' checksums, without secrets;
@@ -96,14 +95,8 @@ def staging_directory(parent: Path) -> Iterator[Path]:
         yield folder
 
 
-@contextlib.contextmanager
-def _locked(folder: Path) -> Iterator[None]:
-    descriptor = os.open(folder, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
-    try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        yield
-    finally:
-        os.close(descriptor)
+def _locked(folder: Path) -> contextlib.AbstractContextManager[None]:
+    return files.locked(folder, os.O_DIRECTORY | os.O_NOFOLLOW, waits=False)
 
 
 def free_place(folder: Path, moment: datetime, suffix: str = "") -> Path:
@@ -123,12 +116,6 @@ def file_chunks(path: Path) -> Iterator[bytes]:
     """The content of a file, in pieces."""
     with path.open("rb") as stream:
         yield from chunks_of(stream)
-
-
-def checksum(path: Path) -> str:
-    """SHA-256 of a file, in hex."""
-    with path.open("rb") as stream:
-        return hashlib.file_digest(stream, "sha256").hexdigest()
 
 
 def times(folder: Path, suffix: str = "") -> list[datetime]:
@@ -153,7 +140,7 @@ def fault(place: Path) -> str:
         read = 0
         for size, name in sorted(((place / name).stat().st_size, name) for name in manifest["files"]):
             read += size
-            if read <= MOST and checksum(place / name) != manifest["files"][name]:
+            if read <= MOST and files.checksum(place / name) != manifest["files"][name]:
                 return f"`{place / name}` was changed after the backup"
     except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
         return f"`{place}`: {error}"

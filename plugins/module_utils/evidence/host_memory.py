@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from .. import programs
+from .. import files, programs
 from ..health.limits import RECENT_KILL, is_short_of_memory
 from ..health.sections import NO_SERVICE, HostMemory, Kill, ServiceState
 from ..host import machine, processes
@@ -59,10 +59,8 @@ def _zfs_cache(root: Path) -> int:
 
 def _waiting(root: Path) -> float:
     """Per cent of about the last five minutes in which a process of this host has waited for memory."""
-    with suppress(OSError):
-        text = (root / "sys/fs/cgroup/memory.pressure").read_text(encoding="ascii")
-        return max(map(float, re.findall(r"avg300=([\d.]+)", text)), default=0.0)
-    return 0.0
+    text = files.text_or_empty(root / "sys/fs/cgroup/memory.pressure")
+    return max(map(float, re.findall(r"avg300=([\d.]+)", text)), default=0.0)
 
 
 def _kill_count(root: Path) -> tuple[int, bool]:

@@ -8,7 +8,7 @@ import ssl
 import time
 from pathlib import Path
 
-from .. import tls
+from .. import files, tls
 from ..health.sections import HomebrewLeftovers, Selinux, System
 from ..host import machine
 from ..layout import HERE
@@ -50,10 +50,7 @@ def collect(question: Question, root: Path = Path("/")) -> System:
 
 def _setting(path: Path) -> str:
     """A setting of the Linux kernel; "" on a system without it."""
-    try:
-        return path.read_text(encoding="ascii").strip()
-    except OSError:
-        return ""
+    return files.text_or_empty(path).strip()
 
 
 def _selinux(root: Path) -> Selinux:

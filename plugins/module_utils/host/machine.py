@@ -11,6 +11,7 @@ import subprocess
 from pathlib import Path
 from typing import TypedDict
 
+from .. import files
 from ..waiting import in_time
 
 # Files that container runtimes create in their containers.
@@ -103,10 +104,7 @@ def release(root: Path) -> System:
 
 
 def _text(path: Path) -> str:
-    try:
-        return path.read_text(encoding="utf-8", errors="replace").strip()
-    except OSError:
-        return ""
+    return files.text_or_empty(path).strip()
 
 
 def parse_release(text: str) -> dict[str, str]:
@@ -162,10 +160,7 @@ def memory(root: Path) -> Memory:
 
 def figures(path: Path) -> dict[str, int]:
     """{name: number} of a file of the kernel such as /proc/meminfo, with sizes in bytes; {} if unreadable."""
-    try:
-        text = path.read_text(encoding="ascii", errors="replace")
-    except OSError:
-        return {}
+    text = files.text_or_empty(path)
     return {name: int(number) * (1024 if unit else 1) for name, number, unit in FIGURE.findall(text)}
 
 

@@ -12,6 +12,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TypedDict
 
+from .. import files
 from ..accounts import name_of_id
 from ..layout import is_darwin
 from . import lsof, processes
@@ -161,10 +162,7 @@ def leading_words(words: Iterable[str]) -> list[str]:
 
 def unit_of(root: Path, pid: int) -> str:
     """The systemd service or socket unit that a process belongs to, "" when there is none."""
-    try:
-        groups = (root / "proc" / str(pid) / "cgroup").read_text(encoding="utf-8", errors="replace")
-    except OSError:
-        return ""
+    groups = files.text_or_empty(root / "proc" / str(pid) / "cgroup")
     for line in groups.splitlines():
         match = UNIT.search(line.rpartition(":")[2])
         if match and not SESSION.match(match.group(1)):

@@ -18,8 +18,8 @@ from ..ledger import Entry
 from . import amqp
 from .broker import NODES, Broker, BrokerError, administrator_password
 from .definitions import Change, compare, dead_letters, with_type_of
-from .objects import CONVERTING, LIMITS, Fields, Identity, document, identity, objects
-from .queue_totals import TOTALS
+from .objects import CONVERTING, LIMITS, Fields, document, identity, objects
+from .queue_totals import lengths
 from .renewal import PAUSE, PRIORITY, declared_queues, with_other_consumers
 
 # Without statistics the API lists a connection at once.
@@ -60,7 +60,7 @@ class Conversion:
         ]
         if self.changes:
             # After an interrupted run the workers keep connecting anew. Any client only gets an error.
-            possible = self._lengths().keys() - with_other_consumers(broker, in_doubt=False)
+            possible = lengths(self._broker.get).keys() - with_other_consumers(broker, in_doubt=False)
             is_cluster = len(broker.get(NODES)) > 1
             self.changes = [change for change in self.changes if is_cluster and change.identity in possible]
         self._existing, self._exported = set(actual), exported
@@ -166,9 +166,9 @@ class Conversion:
         for _ in range(int(PATIENCE / PAUSE)):
             for name in names:
                 self._move(connection, name, temporary_name(name))
-            lengths = self._lengths()
+            counts = lengths(self._broker.get)
             held = [
-                name for name in names if lengths.get((vhost, name)) != 0 or connection.count(name) != (0, 0)
+                name for name in names if counts.get((vhost, name)) != 0 or connection.count(name) != (0, 0)
             ]
             if not held:
                 return
@@ -205,14 +205,6 @@ class Conversion:
             self._broker.put(path, {"value": limit})
         else:
             self._broker.delete(path)
-
-    def _lengths(self) -> dict[Identity, int]:
-        """{queue whose node runs: its messages, also the unacknowledged ones}."""
-        return {
-            (queue["vhost"], queue["name"]): queue["messages"]
-            for queue in self._broker.get(TOTALS)
-            if "messages" in queue
-        }
 
     def _connect(self, port: int, vhost: str) -> amqp.Connection:
         url, user = urlsplit(self._broker.api.url), self._broker.username

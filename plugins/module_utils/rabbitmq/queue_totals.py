@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from .objects import Fields
+from .objects import Fields, Identity
 
 # Exact counts for classic queues, and none for streams.
 TOTALS = "/api/queues?disable_stats=true&enable_queue_totals=true"
@@ -32,3 +32,10 @@ def queues(get: Callable[[str], Any]) -> list[Fields]:
 
 def _is_uncounted(queue: Fields) -> bool:
     return queue.get("type") == "stream" and queue.get("state") != "down" and "messages" not in queue
+
+
+def lengths(get: Callable[[str], Any]) -> dict[Identity, int]:
+    """{queue whose node runs: its messages, also the unacknowledged ones}; streams are left out."""
+    return {
+        (queue["vhost"], queue["name"]): queue["messages"] for queue in get(TOTALS) if "messages" in queue
+    }

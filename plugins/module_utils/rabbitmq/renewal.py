@@ -14,7 +14,7 @@ from .broker import Broker, BrokerError, binding_paths
 from .definitions import Change, conflicts
 from .objects import TICK_QUEUE, Fields, Identity, document, identity
 from .prune import CONNECTIONS, CONSUMERS
-from .queue_totals import COUNT_AGE, TOTALS
+from .queue_totals import COUNT_AGE, lengths
 
 # The product name that the client library of Celery's workers sends to the broker.
 CELERY = "py-amqp"
@@ -70,11 +70,7 @@ class Renewal:
 
     def _messages(self) -> dict[Identity, int]:
         """{queue: number of its messages}, including unacknowledged ones; beat's ticks do not count."""
-        totals = [queue for queue in self._broker.get(TOTALS) if "messages" in queue]
-        return {
-            (total["vhost"], total["name"]): 0 if total["name"] == TICK_QUEUE else total["messages"]
-            for total in totals
-        }
+        return {one: 0 if one[1] == TICK_QUEUE else count for one, count in lengths(self._broker.get).items()}
 
     def carry_out(self, declared: dict[str, list[Fields]]) -> None:
         """Delete the changed queues and create them again from the ``declared`` definitions. New messages for

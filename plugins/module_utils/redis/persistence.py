@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from .. import files
 from ..errors import HintedError
 from ..waiting import wait_while
 from . import settings
@@ -32,10 +33,7 @@ class Server:
 
     def session(self, password: str) -> Session:
         """Connect to this Redis, with TLS if its configuration file says so; raises NotReady or Refused."""
-        try:
-            text = Path(self.config).read_text(encoding="utf-8", errors="replace")
-        except OSError:
-            text = ""
+        text = files.text_or_empty(Path(self.config))
         return Session(self.host, self.port, password, context_of(settings.parse(text), self.port))
 
 

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from .. import files
 from ..packages import libraries
 from ..tracebacks import MESSAGE_LINES, fatal_exceptions, with_first_cause
 
@@ -229,10 +230,7 @@ def _missing_folder_hint(output: str, release: Path) -> str:
 
 def _data(environment_file: str) -> str:
     """The folder that the application may write to, from its environment file; "" when it has none."""
-    try:
-        text = Path(environment_file or os.devnull).read_text(encoding="utf-8")
-    except OSError:
-        return ""
+    text = files.text_or_empty(Path(environment_file or os.devnull))
     match = re.search(r'^RABBITRY_DATA="(.*)"$', text, re.MULTILINE)
     return match[1] if match else ""
 

@@ -5,17 +5,17 @@ It is the one way in which `up`, `deploy`, `rollback`, `restart` and `maintenanc
 
 from __future__ import annotations
 
-import fcntl
 import os
 import signal
 import socket
 import time
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Mapping, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
+from .. import files
 from ..services import readiness, started_with, supervisor
 from ..services.control import State, alive
 from ..services.deadlines import for_release
@@ -47,16 +47,10 @@ class Failed:
     """What the history, which every account can read, has in place of the fault's message."""
 
 
-@contextmanager
-def alone_in(home: Path) -> Iterator[None]:
+def alone_in(home: Path) -> AbstractContextManager[None]:
     """Wait until no other process replaces the services of the application at `home`, and keep others out."""
     # Over ssh the module of an interrupted run goes on to its end.
-    descriptor = os.open(home, os.O_RDONLY | os.O_DIRECTORY)
-    try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX)
-        yield
-    finally:
-        os.close(descriptor)
+    return files.locked(home)
 
 
 class Rolling:

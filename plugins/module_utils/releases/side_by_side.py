@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import fcntl
 import json
-import os
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -125,12 +123,8 @@ class VersionedDirectory:
         """Lock the directory, and create it when it is missing."""
         for path in files.make_directories(self.root):
             ledger.record("directory", str(path), mode="0755", **HERE.owner, created=True)
-        descriptor = os.open(self.root, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
-        try:
-            fcntl.flock(descriptor, fcntl.LOCK_EX)
+        with files.locked(self.root):
             yield
-        finally:
-            os.close(descriptor)
 
 
 def target(home: Path, link: str) -> str:

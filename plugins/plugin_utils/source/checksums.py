@@ -26,9 +26,8 @@ def manifest_of(entries: Sequence[Entry], root: Path, cache: Path | None) -> Man
     """
     # Each commit of a `git+` source has a new folder in the cache.
     key = "git" if cache and root.is_relative_to(cache) else files.digest(os.fsencode(root.resolve()))[:16]
-    path, before, now = cache and cache / f"checksums-{key}.json", {}, {}
-    with suppress(OSError, ValueError, TypeError):
-        before = dict(json.loads(path.read_bytes())) if path else {}
+    path, now = cache and cache / f"checksums-{key}.json", {}
+    before = files.json_or_empty(path) if path else {}
     source, began = Manifest(closed={entry.name for entry in entries if entry.closed}), time.time()
     for entry in entries:
         if not (seen := entry.status):

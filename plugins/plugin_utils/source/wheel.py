@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import os
 import re
 import tarfile
@@ -40,8 +39,7 @@ EXTRA = re.compile(r"""\s*(?:\band\s+)?\bextra\s*==\s*["'](?P<name>[^"']+)["']""
 
 def checksum(path: Path) -> str:
     """The first 16 hexadecimal digits of the file's SHA-256; OSError when it cannot be read."""
-    with path.open("rb") as file:
-        return hashlib.file_digest(file, "sha256").hexdigest()[:16]
+    return files.checksum(path)[:16]
 
 
 def contents(path: Path) -> dict[str, Callable[[], bytes]]:

@@ -5,7 +5,6 @@ A file in the state folder holds it, by the label of each application.
 
 from __future__ import annotations
 
-import contextlib
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
@@ -64,8 +63,10 @@ class ImportedApp(TypedDict, total=False):
 
 def read(state: str) -> dict[str, AppFacts]:
     """The facts of each application by its label; {} when there is no readable file."""
-    saved: dict[str, AppFacts] = _document(dry_state.state_for_run(Path(state)) / FILE) if state else {}
-    for app in _document(Path(state) / "stack.json").get("apps") or ():
+    saved: dict[str, AppFacts] = (
+        files.json_or_empty(dry_state.state_for_run(Path(state)) / FILE) if state else {}
+    )
+    for app in files.json_or_empty(Path(state) / "stack.json").get("apps") or ():
         # An earlier release has written this description.
         if "defaults" not in app and {"name", "queues", "queue_type"} <= app.keys():
             earlier: AppFacts = {
@@ -80,27 +81,21 @@ def with_servers_only(state: str) -> list[str]:
     """Return the labels of the applications for which the last run set up only the broker and the result
     backend, and no release or services.
     """
-    apps = _document(Path(state) / "stack.json").get("apps") or ()
+    apps = files.json_or_empty(Path(state) / "stack.json").get("apps") or ()
     return [app["name"] for app in apps if app.get("servers_only")]
 
 
 def with_release(state: str) -> list[str]:
     """Return the labels of the applications for which the last run set up a release."""
-    apps = _document(Path(state) / "stack.json").get("apps") or ()
+    apps = files.json_or_empty(Path(state) / "stack.json").get("apps") or ()
     return [app["name"] for app in apps if not app.get("servers_only")]
 
 
 def managed_accounts(state: str) -> dict[str, tuple[str, str]]:
     """Return {application: (user, virtual host)} of the last run, if that used a managed RabbitMQ."""
-    stack = _document(Path(state) / "stack.json")
+    stack = files.json_or_empty(Path(state) / "stack.json")
     apps = stack.get("apps", ()) if "rabbitmq-server" in stack.get("managed", ()) else ()
     return {app["name"]: (app["account"]["username"], app["vhost"]) for app in apps}
-
-
-def _document(path: Path) -> dict[str, Any]:
-    with contextlib.suppress(OSError, ValueError):
-        return dict(json.loads(path.read_text(encoding="utf-8")))
-    return {}
 
 
 def queues_of_earlier_release(names: Iterable[str], queue_type: str) -> dict[str, SavedQueue]:
@@ -187,7 +182,7 @@ def remember(state: str, label: str, *, only_missing: bool = False, **facts: Unp
 
 
 def _save(directory: Path, facts: Mapping[str, AppFacts]) -> bool:
-    is_new = facts != _document(directory / FILE)
+    is_new = facts != files.json_or_empty(directory / FILE)
     if is_new:
         files.write(directory / FILE, f"{json.dumps(facts, indent=2)}\n".encode(), 0o600)
     return is_new

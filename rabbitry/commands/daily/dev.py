@@ -12,7 +12,6 @@ from rabbitry import report
 from rabbitry.connections import connect
 from rabbitry.dev_shared import dev_lock, dev_state
 from rabbitry.errors import StackError
-from rabbitry.projects import membership
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Endpoint, Stack
 
@@ -71,7 +70,7 @@ def dev(
 
 def _lacks_servers(environment: Environment, wants_default_logins: bool) -> bool:
     """Whether `dev` has to set the servers up first, or to start them for a project without services."""
-    stack, project = membership.model(environment), environment.project
+    stack, project = Stack.saved(environment.stack), environment.project
     if stack and stack.found:
         return False
     if stack and wants_default_logins and not stack.default_logins:

@@ -20,7 +20,7 @@ from rabbitry.errors import StackError
 from rabbitry.found.environment import FoundEnvironment
 from rabbitry.found.removal import destroy as forget_project
 from rabbitry.hosts.ask import host_states
-from rabbitry.projects import leftovers, membership, removal, scope
+from rabbitry.projects import leftovers, removal, scope
 from rabbitry.roster import cleaning
 from rabbitry.stack import project_folder
 from rabbitry.stack.environment import Environment
@@ -108,7 +108,7 @@ def destroy(
     if app and all:
         raise StackError("`--app` and `--all` exclude each other", f"./inv destroy --app {shlex.quote(app)}")
     environment = scope.for_project(environment, app) if app else environment
-    project, stack = environment.project, membership.model(environment)
+    project, stack = environment.project, Stack.saved(environment.stack)
     if not project or all:
         option = " --all" if all else ""
         _destroy_stack(environment, option, yes=yes, delete_data=delete_data, verbose=verbose)

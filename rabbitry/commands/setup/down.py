@@ -7,7 +7,7 @@ from rabbitry.ansible import playbooks
 from rabbitry.connections import connect
 from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import listed
-from rabbitry.projects import membership, scope
+from rabbitry.projects import scope
 from rabbitry.stack import abilities
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
@@ -18,7 +18,7 @@ def down(environment: Environment, *, drain: int = 0) -> None:
 
     --drain: first give the workers up to this many seconds to finish all tasks
     """
-    stack = membership.model(environment)
+    stack = Stack.saved(environment.stack)
     if stack and environment.project and len(stack.apps) > 1:
         if drain:
             scope.refuse_beside_others(environment, stack, f"down --drain {drain}", "wait for the queues")

@@ -32,6 +32,7 @@ from rabbitry.projects import membership
 from rabbitry.projects.clone import DECISIONS, changed_variables, check, copy
 from rabbitry.stack import machine, project_folder, user_files
 from rabbitry.stack.environment import DEFAULT, Environment, plain
+from rabbitry.stack.model import Stack
 from rabbitry.stack.project_folder import SETTINGS
 from rabbitry.stack.variable_files import with_paths
 
@@ -175,7 +176,7 @@ def _add(folder: Path, project: Project | None, join: str) -> list[tuple[str, st
 
 def _summary(environment: Environment, project: Project, folder: Path) -> Iterator[tuple[str, str]]:
     """The rows about a project that joins this machine's stack, whose broker all projects share."""
-    settings, stack = folder / SETTINGS, membership.model(environment)
+    settings, stack = folder / SETTINGS, Stack.saved(environment.stack)
     has_rabbitmq = not stack or stack.has_amqp or redis_only.is_on(environment)
     omissions = settings.with_name(".state") / LEFT_OUT
     for label, text in summary(project, os.path.relpath(settings), omissions, has_rabbitmq=has_rabbitmq):
@@ -264,7 +265,7 @@ def _stack_to_join(join: str) -> Environment:
 
 def _choose_broker(environment: Environment, line: str, shown: str) -> list[tuple[str, str]]:
     """Give a stack that has no application yet the broker that its first project needs."""
-    stack = membership.model(environment)
+    stack = Stack.saved(environment.stack)
     variables = Path("inventory") / "group_vars" / f"{environment.name}.yml"
     if not stack and not (environment.root / variables).exists():
         _write(environment.root, {variables: f"{line}\n"})

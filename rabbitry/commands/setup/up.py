@@ -5,10 +5,10 @@ What only an option or a project needs is imported where it is used, since Ansib
 
 from __future__ import annotations
 
-import json
 import time
 from collections.abc import Callable, Mapping
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding, shown_name
 
 from rabbitry import report
@@ -235,7 +235,7 @@ def _falls_back_to_servers(environment: Environment) -> bool:
 
 def _describes_no_release(environment: Environment) -> bool:
     """Whether the project's settings are just those for `dev`, and no `up` has installed the project."""
-    project, stack = environment.project, membership.model(environment)
+    project, stack = environment.project, Stack.saved(environment.stack)
     if not project or project.inventory or not project.settings_file.exists():
         return False
     if stack and any(app.name == project.name and not app.servers_only for app in stack.apps):
@@ -284,10 +284,7 @@ def _play(environment: Environment, extra: Variables, listen: Callable[[Event], 
 
 def _uses_tls(environment: Environment) -> bool:
     """Whether the services use TLS since the last run that ended."""
-    try:
-        return "stack_tls" in json.loads(environment.in_use.read_text(encoding="utf-8"))
-    except (OSError, ValueError):
-        return False
+    return "stack_tls" in files.json_or_empty(environment.in_use)
 
 
 def _find_application_warnings(environment: Environment, stack: Stack) -> list[Fault]:

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from types import ModuleType
 
 from ...model import App, Stack
 from ..judge import Check, Judge
 from ..known import KNOWN
-from . import (
+
+# Imported by name, because a host gets only the files that are imported.
+from . import (  # noqa: F401 - FILES has them
     application,
     backup,
     beat,
@@ -36,35 +39,7 @@ from . import (
     watch,
 )
 
-# Imported by name, because a host gets only the files that are imported.
-FILES = (
-    application,
-    backup,
-    beat,
-    beat_entries,
-    celery,
-    celery_app,
-    celery_attempts,
-    celery_dead_letters,
-    celery_outcomes,
-    celery_queues,
-    celery_releases,
-    celery_tasks,
-    celery_unfinished,
-    certificates,
-    flower,
-    host,
-    host_memory,
-    host_services,
-    macos,
-    once,
-    rabbitmq_node,
-    rabbitmq_objects,
-    rabbitmq_start,
-    redis,
-    redis_replication,
-    watch,
-)
+FILES = [one for one in list(globals().values()) if isinstance(one, ModuleType)]
 # Every public function with these annotations is a check.
 SIGNATURES = [
     {"stack": "Stack", "evidence": "Evidence", "return": result}

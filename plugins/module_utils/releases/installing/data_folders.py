@@ -142,10 +142,7 @@ class DataFolders:
         unchanged since an earlier release shipped it is replaced by the new version.
         """
         record = data / SHIPPED
-        try:
-            last = dict(json.loads(record.read_bytes()))
-        except (OSError, ValueError, TypeError):
-            last = {}
+        last = files.json_or_empty(record)
         now = dict(last)
         for file in _paths_below(self.release, name):
             source, target = self.release / file, data / file

@@ -7,7 +7,8 @@ import json
 import pytest
 
 from rabbitry.errors import StackError
-from rabbitry.projects import databases, membership
+from rabbitry.projects import databases
+from rabbitry.stack.model import Stack
 from rabbitry.stack.project_folder import recorded
 from tests.unit.shared.projects.shared_stack import Shared, shared
 from tests.unit.shared.projects.user_machine import here
@@ -50,7 +51,7 @@ def test_a_record_of_an_earlier_release_keeps_its_number_and_its_form(shared: Sh
     shop.project.copy(shop.state).unlink()
     shared.describe(shop)
     shared.with_keys = {1}
-    databases.choose_again(shop, membership.model(shop))
+    databases.choose_again(shop, Stack.saved(shop.stack))
     assert path.read_bytes() == before
 
 
