@@ -20,6 +20,7 @@ from invoke.parser import Parser, ParserContext
 from rabbitry import tasks
 from rabbitry.ansible import playbooks
 from rabbitry.cli import command
+from rabbitry.commands.daily.run import run
 from rabbitry.commands.servers import restore
 from rabbitry.connections.connection import Connection
 from rabbitry.detect.own_settings import OF_DEV
@@ -150,6 +151,8 @@ def answer(typed: str, monkeypatch, capsys) -> tuple[object, str]:
     words = shlex.split(typed)
     task = getattr(tasks, words[0].replace("-", "_"))
     monkeypatch.setattr(sys, "argv", ["inv", *words])
+    # `run` has taken the command line at its import.
+    monkeypatch.setattr(run, "__defaults__", (*run.__defaults__[:-1], sys.argv))
     (parsed,) = Parser([ParserContext(words[0], args=task.get_arguments())]).parse_argv(words)
     try:
         task(Context(Config(lazy=True)), **parsed.as_kwargs)
