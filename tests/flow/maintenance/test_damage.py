@@ -47,6 +47,12 @@ class TestDebian12WithoutInit(DeletedData):
     def test_random_damage(self, rounds):
         rounds.run(25)
 
+    @pytest.mark.parametrize("name", ["supervisord.pid", "supervisor.sock"])
+    def test_no_second_supervisord_starts(self, rounds, name):
+        rounds.host.run(f"rm -f /run/rabbitry/{name} && /opt/rabbitry/libexec/supervisor-start", seconds=SLOW)
+        listed = rounds.host.run("ps -A -o ppid=,args=").out.splitlines()
+        assert sum(line.split()[0] == "1" and "bin/supervisord" in line for line in listed) == 1
+
 
 @pytest.mark.hosts
 @pytest.mark.steps
