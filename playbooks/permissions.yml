@@ -33,4 +33,4 @@
     - name: Start services that do not run
       rabbitry.stack.services:
         state: started
-      when: not ansible_check_mode
+      when: not ansible_check_mode and not permissions_result.missing

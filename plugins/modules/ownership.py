@@ -44,6 +44,11 @@ restored:
   type: list
   elements: dict
   returned: always
+missing:
+  description: Sentences on files and packages that are gone; no service should start without them.
+  type: list
+  elements: str
+  returned: success, except in check mode
 faults:
   description: The reasons why something was not corrected, as C({message, hint}).
   type: list
@@ -69,19 +74,20 @@ from ..module_utils.services import request, supervisor
 from ..module_utils.services.readiness import has_stopped_working
 
 
-def _restart_locked_out(ownership: Ownership) -> None:
-    """Restart a broker that has stopped working. Raises HintedError if a service has to be started while
-    files are missing.
+def _restart_locked_out(ownership: Ownership) -> list[str]:
+    """Restart a broker that has stopped working; returns the sentences on missing files.
+
+    No service must start without its files, so with such a loss it raises HintedError if one does not work.
     """
-    recorded = supervisor.recorded()
+    recorded, losses = supervisor.recorded(), ownership.losses()
     stuck = [name for name, one in recorded.items() if has_stopped_working(supervisor.service_of_entry(one))]
-    is_due = stuck or not all(state["running"] for state in supervisor.states(list(recorded)).values())
-    if is_due and (losses := ownership.losses()):
+    if losses and (stuck or not all(one["running"] for one in supervisor.states(list(recorded)).values())):
         message = f"host {socket.gethostname()} has the right owners and modes, but {some(losses)}"
         raise HintedError(message, "./inv up")
     for name in stuck:
         restart = partial(request.by_name, [name], "restarted")
         ownership.changes.make(name, "has stopped working\n", "restarted\n", restart)
+    return losses
 
 
 def main() -> None:
@@ -92,7 +98,7 @@ def main() -> None:
             ownership = Ownership(load_all(), changes=changes, password=password)
             faults = ownership.restore()
             if not (faults or module.check_mode):
-                _restart_locked_out(ownership)
+                result["missing"] = _restart_locked_out(ownership)
         finally:
             restored = [
                 {
