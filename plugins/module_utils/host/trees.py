@@ -5,8 +5,9 @@ from __future__ import annotations
 import errno
 import os
 import re
+import shlex
 import shutil
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from pathlib import Path
 
 from .. import files, layout
@@ -109,3 +110,12 @@ def _started_from(tree: Path) -> processes.Process | None:
         ):
             return process
     return None
+
+
+def move_command(directory: Path, names: Sequence[str], target: str) -> str:
+    """The command that moves those of `names` that exist when it runs: a server writes files as it stops.
+
+    `target` is text for the shell, in which `$f` is the file's path.
+    """
+    paths = shlex.join(str(directory / name) for name in names)
+    return f'for f in {paths}; do [ ! -e "$f" ] || mv "$f" {target}; done'

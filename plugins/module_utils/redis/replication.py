@@ -13,7 +13,7 @@ from typing import TypeVar
 
 from .. import tls
 from ..errors import HintedError
-from ..services.data_dir import move_command
+from ..host.trees import move_command
 from .client import NotReady, Refused, Session
 
 Answer = TypeVar("Answer")

@@ -9,6 +9,7 @@ from fnmatch import fnmatch
 from pathlib import Path
 
 from ..errors import HintedError
+from ..host.trees import move_command
 from ..layout import SUDO
 from ..ledger import Ledger
 from . import supervisord
@@ -82,15 +83,6 @@ def check(path: Path, earlier: Sequence[Path], data: Data) -> None:
             raise DataElsewhere(
                 message, f"{data.stop} && {SUDO}mkdir -p {new} && {SUDO}sh -c {shlex.quote(move)}"
             )
-
-
-def move_command(directory: Path, names: Sequence[str], target: str) -> str:
-    """The command that moves those of `names` that exist when it runs: a server writes files as it stops.
-
-    `target` is text for the shell, in which `$f` is the file's path.
-    """
-    paths = shlex.join(str(directory / name) for name in names)
-    return f'for f in {paths}; do [ ! -e "$f" ] || mv "$f" {target}; done'
 
 
 def recorded(ledger: Ledger) -> list[Path]:
