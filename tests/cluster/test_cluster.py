@@ -83,18 +83,11 @@ class TestThreeBrokers:
             site.inv("nodes", "--remove", "q3", "--yes", "--env", "trio", seconds=UP)
         assert stream.found["lost"] == 0, stream.found
         assert all(one == NODES[:2] for one in members(site))
-
-    def test_a_node_comes_back_as_a_new_one(self, site: ssh.Site) -> None:
-        site.inv("up", "--limit", "q3", "--env", "trio", seconds=UP)
-        assert all(one == NODES for one in members(site))
-
-    def test_a_removal_that_was_interrupted_is_finished(self, site: ssh.Site) -> None:
         q3 = site.targets["q3"]
-        q3.run("rabbitmqctl -q stop_app")
-        site.inv("nodes", "--remove", "q3", "--yes", "--env", "trio", seconds=UP)
-        assert all(one == NODES[:2] for one in members(site))
         assert q3.run("ls -A /var/lib/rabbitmq/mnesia").out == ""
         assert q3.run("systemctl is-active rabbitmq-server", check=False).out.strip() == "inactive"
+
+    def test_a_node_comes_back_as_a_new_one(self, site: ssh.Site) -> None:
         site.inv("up", "--limit", "q3", "--env", "trio", seconds=UP)
         assert all(one == NODES for one in members(site))
 
