@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
-from .. import current_run, ledger, seal
+from .. import current_run, ledger
 from ..errors import HintedError
 from ..services import order, out_of_service, request, supervisor
 from ..services.description import Service
@@ -99,15 +99,11 @@ def _stop(is_meant: Callable[[Service], bool]) -> list[str]:
     # All at once, so that no worker takes new tasks while another one ends its own.
     if running := [service for service in services if states[service.name].pid]:
         control.stop(running)
-    with seal.resealed_afterwards():
-        request.by_name([service.name for service in services], "stopped")
+    request.by_name([service.name for service in services], "stopped")
     return [service.name for service in running]
 
 
 def _start(is_meant: Callable[[Service], bool]) -> None:
     resting = out_of_service.read().resting
-    with seal.resealed_afterwards():
-        request.by_name(
-            [service.name for service in _services() if is_meant(service) and service.name not in resting],
-            "started",
-        )
+    names = [service.name for service in _services() if is_meant(service) and service.name not in resting]
+    request.by_name(names, "started")

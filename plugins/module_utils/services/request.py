@@ -6,7 +6,7 @@ import socket
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from .. import accounts
+from .. import accounts, seal
 from ..arguments.packages import ARGUMENTS as PACKAGES
 from ..arguments.place import ARGUMENTS as PLACE
 from ..arguments.services import ARGUMENTS as DOCUMENTED
@@ -56,8 +56,12 @@ def execute(arguments: Mapping[str, Any], check: bool) -> dict[str, Any]:
 def by_name(names: Sequence[str], state: str) -> None:
     """Start, stop, restart or remove the named services of this host's ledgers, as `state` says. Raises
     HintedError.
+
+    The host stays set up for `deploy`, also where the supervisor keeps a service's state in its file.
     """
-    if names:
+    if not names:
+        return
+    with seal.resealed_afterwards():
         execute({**defaults(ARGUMENTS), "names": list(names), "state": state}, check=False)
 
 
