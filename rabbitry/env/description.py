@@ -22,7 +22,6 @@ from rabbitry.found import description as on_found_servers
 from rabbitry.found.environment import FoundEnvironment
 from rabbitry.installation import product
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.model import Stack
 
 PLAYBOOK_FILE = "playbooks/client.yml"
 # What the trial imports of `up` and `deploy` have found.
@@ -97,13 +96,6 @@ class Description:
         if authority := self.variables.get("RABBITRY_CA_FILE"):
             places[authority] = str(self.lib / Path(authority).name)
         return places
-
-
-def stack_for_app(environment: Environment, app: str) -> Stack:
-    """Load the stack's model with only the application `app`, by default that of the current folder; no host
-    is contacted.
-    """
-    return Stack.load(environment.stack).only(environment.app(app))
 
 
 def last_input_change(environment: Environment) -> float:

@@ -36,7 +36,7 @@ def collect(question: Question, root: Path = Path("/")) -> System:
     disks = machine.disks([str(path) for name in WRITTEN if (path := root / name).exists()])
     return {
         "clock": time.time(),
-        "overcommit": _setting(root / "proc/sys/vm/overcommit_memory"),
+        "overcommit": files.text_or_empty(root / "proc/sys/vm/overcommit_memory").strip(),
         "disks": disks,
         "selinux": _selinux(root),
         "flower": {
@@ -48,13 +48,8 @@ def collect(question: Question, root: Path = Path("/")) -> System:
     }
 
 
-def _setting(path: Path) -> str:
-    """A setting of the Linux kernel; "" on a system without it."""
-    return files.text_or_empty(path).strip()
-
-
 def _selinux(root: Path) -> Selinux:
-    enforcing = _setting(root / "sys/fs/selinux/enforce") == "1"
+    enforcing = files.text_or_empty(root / "sys/fs/selinux/enforce").strip() == "1"
     lines = tail(str(root / "var/log/audit/audit.log"), AUDIT_LINES) if enforcing else []
     return {"enforcing": enforcing, "denials": [line for line in lines if DENIED.search(line)][-10:]}
 

@@ -40,7 +40,6 @@ def dev(
     from rabbitry.dev.log import Log
     from rabbitry.dev.pause_services import refuse_other_hosts, services_rest
     from rabbitry.dev.session import Session
-    from rabbitry.env import description
 
     if debug and not sys.stdin.isatty():
         raise StackError("`--debug` needs a terminal, and standard input is none", "./inv dev")
@@ -50,7 +49,7 @@ def dev(
         servers.refuse_beside_dev(environment, "dev", builds=False)
         notes = servers.set_up(environment, default_logins or None).notes
         report.warnings(note for note in notes if not note.hint)
-    stack = description.stack_for_app(environment, app)
+    stack = Stack.load(environment.stack).only(environment.app(app))
     if not stack.found and (endpoint := _silent_server(stack)):
         raise StackError(f"the stack does not run: nothing answers at {endpoint}", "./inv up")
     # The path of a socket may have about a hundred bytes.

@@ -15,6 +15,7 @@ from rabbitry.env import description, formats, variables
 from rabbitry.errors import StackError, listed
 from rabbitry.projects import membership
 from rabbitry.stack.environment import Environment
+from rabbitry.stack.model import Stack
 
 FORMATS = ("sh", "fish", "dotenv", "json")
 
@@ -28,7 +29,7 @@ def env(environment: Environment, app: str = "", format: str = "sh", as_json: bo
     """
     if format not in FORMATS:
         raise StackError(f"there is no format `{format}`; known: {listed(FORMATS)}", "./inv env --format sh")
-    stack = description.stack_for_app(environment, app)
+    stack = Stack.load(environment.stack).only(environment.app(app))
     described = description.describe(environment, stack.app.name)
     if membership.run_as_it_is(environment, stack.app):
         given = variables.for_own_project(stack, described, own_broker.read(environment, stack.app.name))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
@@ -12,10 +13,18 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
 
 from rabbitry import report
 from rabbitry.connections import connect
+from rabbitry.errors import Fault
 from rabbitry.projects import default_logins
-from rabbitry.stack import changes, size
+from rabbitry.stack import changes
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Account, App, Endpoint, Stack
+
+# {what is counted: (the most that docs/figures.md has measured, what suffers first beyond it)}.
+MEASURED = {
+    "hosts": (20, "each command takes longer with every further host"),
+    "workers": (300, "`status` and the watcher need more time and memory"),
+    "files": (30_000, "`up` and `deploy` take longer"),
+}
 
 
 def show_package_moves(by_host: Mapping[str, Sequence[Mapping[str, str]]]) -> None:
@@ -142,4 +151,16 @@ def show(environment: Environment, stack: Stack, log: Path | None = None, *, ver
     report.line("\n" + report.wrapped("\n".join(lines)))
     workers = sum(len(app.workers) for app in stack.apps)
     files = run_record.read(environment.state).get("files", 0)
-    size.note_excess(environment, hosts=len(stack.hosts), workers=workers, files=files)
+    note_excess(environment, hosts=len(stack.hosts), workers=workers, files=files)
+
+
+def note_excess(environment: Environment, **counts: int) -> None:
+    """Print a note for each of the `counts` that is above MEASURED, unless it was printed before."""
+    for what, count in counts.items():
+        (most, effect), shown = MEASURED[what], environment.stack.with_name(f"many-{what}-shown")
+        if count > most and not shown.exists():
+            message = f"the stack has {count:,} {what}, and Rabbitry is measured up to {most:,}: {effect}"
+            report.warnings([Fault(message, "")])
+            # Without the file the note is only printed once more.
+            with suppress(OSError):
+                shown.touch()
