@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Iterator
 from pathlib import Path
 
 from packaging.requirements import InvalidRequirement, Requirement
 from packaging.version import InvalidVersion, Version
 
+from ...module_utils.files import checksum
 from ...module_utils.virtualenv.requirements import SENT, Line, lines, normalised
 from ..stack.celery_versions import LEADING
 from . import wheel
@@ -51,7 +51,7 @@ class PackageFolder:
             if not fitting or requirement is None or (line.name in LEADING and not line.version):
                 pinned.append(line)
                 continue
-            package_files = {_checksum(path): path for path in versions[max(fitting)]}
+            package_files = {checksum(path): path for path in versions[max(fitting)]}
             files |= package_files
             pinned.append(line if line.hashed else _pinned(requirement, max(fitting), package_files))
             for path in package_files.values():
@@ -97,7 +97,3 @@ def _needed(path: Path, extras: set[str]) -> Iterator[Line]:
     for extra, text in wheel.needs(path) if path.suffix == ".whl" else ():
         if not extra or extra in map(normalised, extras):
             yield from lines(text)
-
-
-def _checksum(path: Path) -> str:
-    return hashlib.sha256(path.read_bytes()).hexdigest()
