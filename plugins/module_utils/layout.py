@@ -98,12 +98,17 @@ def darwin(prefix: str, user: str, group: str, user_home: str) -> Layout:
     )
 
 
+def _has_brew(prefix: Path) -> bool:
+    try:
+        return (prefix / "bin/brew").exists()
+    except PermissionError:  # `doctor` names the closed folder; one of another account is not our Homebrew
+        return os.access(prefix.parent, os.X_OK) and prefix.stat().st_uid == os.getuid()
+
+
 def homebrew(machine: str, root: Path = Path("/")) -> str:
     """Homebrew's prefix for the architecture `machine`, or the other prefix if only that has a Homebrew."""
     own = PREFIXES.get(machine, PREFIXES["arm64"])
-    there = [
-        candidate for candidate in (own, *PREFIXES.values()) if (root / candidate[1:] / "bin/brew").exists()
-    ]
+    there = [candidate for candidate in (own, *PREFIXES.values()) if _has_brew(root / candidate[1:])]
     return there[0] if there else own
 
 

@@ -345,7 +345,9 @@ class Converge:
         if service.ready.file and was_ready and not Path(service.ready.file).exists():
             return True
         # In check mode the repair has not been made, so the answer would say nothing.
-        return self.outcome.changed and not self.check and readiness.has_stopped_working(service)
+        was_out = lost_data.was_locked_out(self.ledger, service.name, self.diff)
+        is_repaired = self.outcome.changed and not self.check
+        return is_repaired and readiness.has_stopped_working(service, was_locked_out=was_out)
 
     def _prune(self, wanted: set[str]) -> None:
         entries = [e for e in self.ledger.entries if e["kind"] == "service"]

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import os
+import re
 import shlex
 import signal
 import socket
 import time
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
 
@@ -22,6 +24,8 @@ from .description import Service
 
 KIND = "data"
 FSTAB = Path("/etc/fstab")
+# A path's owner and its permissions in a diff, as in `redis:redis 0640`.
+ACCESS = re.compile(r"(\S+):\S+ \d(\d)\d\d\n")
 
 
 def expect(ledger: Ledger, service: str, path: str, patterns: list[str]) -> None:
@@ -70,6 +74,18 @@ def sentence(entry: Entry) -> str | None:
     return Missing(
         f"the data of `{entry['name']}` is lost: `{path / Path(names[0]).parts[0]}` is gone or empty"
     )
+
+
+def was_locked_out(ledger: Ledger, service: str, diff: Iterable[Mapping[str, str]]) -> bool:
+    """Whether the corrections in a `diff` have given a service its data back, or a folder above it."""
+    entry = ledger.find(KIND, service)
+    for one in diff:
+        before, after = ACCESS.fullmatch(one["before"]), ACCESS.fullmatch(one["after"])
+        if entry and before and after and (before[1] != after[1] or int(after[2]) & ~int(before[2])):
+            path, data = Path(one["after_header"]), Path(entry["path"])
+            if path.is_relative_to(data) or path == data.parent:
+                return True
+    return False
 
 
 def _unmounted(path: Path) -> str:

@@ -64,13 +64,15 @@ def hanging(service: Service) -> str:
     return reason if touched > written + 1 and age > service.fresh else ""
 
 
-def has_stopped_working(service: Service) -> bool:
-    """Whether the service is a RabbitMQ that listens and fails its own check; that takes about a second.
+def has_stopped_working(service: Service, *, was_locked_out: bool = False) -> bool:
+    """Whether the service is a RabbitMQ that listens, and `was_locked_out` or fails its own check.
 
     Its database does not recover from a time without access to its files. Other services recover or end.
     """
     if service.name != order.RABBITMQ or why_not_ready(service.ready):
         return False
+    if was_locked_out:
+        return True  # its check passes with quorum queues that have ended
     command = [f"{HERE.prefix or '/usr'}/sbin/rabbitmq-diagnostics", "--quiet", "check_virtual_hosts"]
     try:
         return bool(programs.run(command, 60, cwd="/").returncode)

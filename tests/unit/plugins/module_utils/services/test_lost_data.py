@@ -92,3 +92,22 @@ def test_data_on_a_disk_that_is_not_mounted_is_not_lost(ledger, data, monkeypatc
         lost_data.recover(*arguments, check=False)
     assert refusal.value.hint.startswith(f"sudo mount {data} ")
     assert ledger.find(lost_data.KIND, "redis-server")["holds"]
+
+
+@pytest.mark.parametrize(
+    ("name", "before", "was_out"),
+    [
+        ("appendonlydir", "redis:redis 0644", True),
+        ("appendonlydir", "root:redis 0750", True),
+        ("..", "redis:redis 0000", True),
+        ("appendonlydir", "redis:staff 0777", False),
+        ("../log", "root:root 0750", False),
+    ],
+)
+def test_a_server_was_locked_out_only_if_its_data_was_closed_to_it(ledger, data, name, before, was_out):
+    change = {
+        "after_header": str((data / name).resolve()),
+        "before": f"{before}\n",
+        "after": "redis:redis 0750\n",
+    }
+    assert lost_data.was_locked_out(ledger, "redis-server", [change]) is was_out
