@@ -6,7 +6,7 @@ import os
 import pwd
 import re
 import stat
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -25,6 +25,13 @@ def differences(
 ) -> list[Difference]:
     """One difference for each folder that a service's account must pass and cannot, unless it `is_ours`."""
     needed = {pair for ledger, own in zip(ledgers, contents, strict=True) for pair in _needed(ledger, own)}
+    return on_the_way_to(needed, is_ours)
+
+
+def on_the_way_to(
+    needed: Iterable[tuple[str, str]], is_ours: Callable[[str], bool] = lambda _: False
+) -> list[Difference]:
+    """The same for these pairs of an account and a folder that it needs."""
     above = {(str(folder), user) for user, path in needed for folder in _with_parents(path)}
     found: dict[str, Difference] = {}
     for folder, user in sorted(above):

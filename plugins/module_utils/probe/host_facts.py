@@ -139,7 +139,13 @@ def add_ledger_facts(facts: LedgerFacts, root: Path, given: ProbeRequest, *, is_
     try:
         if not any(root.iterdir()):
             return
-    except (FileNotFoundError, PermissionError):
+    except FileNotFoundError:
+        return
+    except PermissionError:
+        from ..drift.closed_folders import on_the_way_to
+
+        # On a Mac the ledgers are the user's own, and the host must not seem new without them.
+        facts["drift"] = on_the_way_to([(HERE.user, str(root))] if HERE.user else [])
         return
     from ..drift.verify import verify
 
