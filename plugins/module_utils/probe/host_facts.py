@@ -17,6 +17,7 @@ from ..arguments.spec import defaults, extended
 from ..host import machine
 from ..host.ports import Listener, clients_of, listeners
 from ..layout import HERE
+from ..ledger_entry import CLOSED
 from ..packages import versions
 from ..rabbitmq import erlang_cookie
 from ..rabbitmq.deprecated_features import LINES
@@ -117,6 +118,9 @@ def collect(params: ProbeRequest, check: bool = False, *, is_quick: bool = True)
         is_hidden_process = listener["pid"] is None and listener["user"] in facts["accounts"]
         listener["ours"] = bool(listener["service"]) or name in ours or is_hidden_process
         listener["ours"] |= listener["port"] in lent
+    # Without its ledgers, nobody can tell a host's foreign servers from ours.
+    if not ours and any(one["kind"] == CLOSED for one in facts["drift"]):
+        arguments["servers"] = []
     # On a Mac the search for foreign servers asks launchd, by code that needs the newer Python.
     if sys.version_info >= PYTHON or HERE.system != "Darwin":
         facts["strangers"] = foreign_servers.find(root, arguments["servers"], ours, arguments["node_name"])
