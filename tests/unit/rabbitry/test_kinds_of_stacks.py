@@ -100,6 +100,7 @@ def closed_world(monkeypatch, tmp_path):
     ):
         monkeypatch.setattr(owner, name, begin)
     monkeypatch.setattr(Connection, "run_as_user", lambda self, script: "")
+    monkeypatch.setattr("rabbitry.controller.programs.is_root", lambda: True)
     monkeypatch.setattr(machine, "on_host", lambda: None)
     monkeypatch.setenv("XDG_DATA_HOME", str(tmp_path / "share"))
     monkeypatch.chdir(tmp_path)
