@@ -93,19 +93,26 @@ class Ownership:
 
     def restore(self) -> list[Finding]:
         """Restore owners and modes; returns why some were not restored. Raises OSError and CannotSave."""
-        faults = []
+        faults: list[Finding] = []
+        closed = []
         for ledger in self.ledgers:
-            ledger_faults = self.faults(ledger)
-            faults += ledger_faults
-            if not ledger_faults:
-                self.contents[ledger.owner].restore(self.changes, creates=False)
-                faults += [fault for entry in ledger.entries for fault in self._single(entry)]
-                for tree in self._trees(ledger):
-                    remaining = record_deviations(
-                        self._walk(tree, act=not self.changes.check), str(tree.path), self.changes
-                    )
-                    faults += [finding_of(sign) for sign in remaining]
-                self._save(ledger)
+            try:
+                faults += self._restore(ledger)
+            except PermissionError:  # without root, in a folder that another ledger opens
+                closed.append(ledger)
+        # In check mode that folder stays closed.
+        closed = [] if self.changes.check else closed
+        return faults + [fault for ledger in closed for fault in self._restore(ledger)]
+
+    def _restore(self, ledger: Ledger) -> list[Finding]:
+        if faults := self.faults(ledger):
+            return faults
+        self.contents[ledger.owner].restore(self.changes, creates=False)
+        faults = [fault for entry in ledger.entries for fault in self._single(entry)]
+        for tree in self._trees(ledger):
+            found = self._walk(tree, act=not self.changes.check)
+            faults += map(finding_of, record_deviations(found, str(tree.path), self.changes))
+        self._save(ledger)
         return faults
 
     def losses(self) -> list[str]:
