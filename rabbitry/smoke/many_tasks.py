@@ -7,22 +7,19 @@ from rabbitry.servers.failure_cause import services_of
 from rabbitry.servers.wait import Deadline, until
 from rabbitry.smoke.sent_tasks import ANSWER, SLOW, SmokeTasks
 
-# Each worker gets batches of tasks, as many as it runs in some seconds; on a slow stack, a single small one.
-TASKS, BATCHES, SECONDS = 60, 5, 2.0
-TASKS_IF_SLOW = 20
+# Each worker gets batches of tasks, as many as it runs in some seconds. The first ones are small, since a
+# pool that often replaces its processes is slow only after a few tasks.
+BATCHES, SECONDS = (20, 40, 60, 60, 60, 60), 2.0
 
 
 def drain(smoke_tasks: SmokeTasks) -> None:
     """Send batches of short tasks to every worker and wait for all results; raises Broken when results stop
     coming.
     """
-    if smoke_tasks.slack >= SLOW:
-        _drain_batch(smoke_tasks, TASKS_IF_SLOW, 0)
-        return
     enough = Deadline(SECONDS)
-    for batch in range(BATCHES):
-        _drain_batch(smoke_tasks, TASKS, batch * TASKS)
-        if enough.passed:
+    for number, size in enumerate(BATCHES):
+        _drain_batch(smoke_tasks, size, sum(BATCHES[:number]))
+        if enough.passed or smoke_tasks.slack >= SLOW:
             return
 
 

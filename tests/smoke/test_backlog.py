@@ -55,7 +55,8 @@ def _send(clients: Clients, smoke_tasks: SmokeTasks, sizes: dict[str, int], coun
         countdown_task = clients.celery.signature(
             PROBE + "add", (0, 0), immutable=True, countdown=countdown, queue=queue, ignore_result=True
         )
-        callbacks = [countdown_task.clone() for _ in range(size)]
+        # A sender declares its queue, which adds a binding to one that has only its own.
+        callbacks = [countdown_task.clone().set(declare=[]) for _ in range(size)]
         heads.append(probe_tasks.send("add", 1, 1, queue=queue, link=callbacks))
     for head in heads:
         # Celery publishes the callbacks before it stores the result, so they are in the queue now.
