@@ -58,7 +58,7 @@ def test_workers_that_go_on_keep_it_and_leave_no_result() -> None:
 def test_a_slow_stack_gets_few() -> None:
     workers = Workers(most=10_000)
     ask(workers, slack=2.0)
-    assert workers.published == many_tasks.TASKS_IF_SLOW * len(stack().app.workers)
+    assert workers.published == many_tasks.BATCHES[0] * len(stack().app.workers)
 
 
 def test_workers_that_stop_break_it_and_are_named() -> None:
