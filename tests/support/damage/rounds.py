@@ -185,7 +185,7 @@ class Rounds:
 
 def _is_named(damage: Damage, said: str) -> bool:
     """Whether `doctor` has named the path or one in it, also by the links `current` and `venv`."""
-    path = re.sub(r"/releases/\w+/", "/current/", re.sub(r"/venvs/\w+/", "/venv/", damage.path))
+    path = re.sub(r"/releases(/\w+|$)", "/current", re.sub(r"/venvs(/\w+|$)", "/venv", damage.path))
     names = path, damage.path, path.removeprefix("/usr") or path
     return any(is_below(named, one) for named in PATH.findall(said) for one in names)
 
