@@ -6,8 +6,11 @@ import grp
 import os
 import pwd
 import shlex
+import sys
+import threading
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from pathlib import Path
 from typing import Any
 
 from . import programs
@@ -20,6 +23,11 @@ class AccountError(HintedError):
 
 # A user as the module `place` takes it: {name, group, home, shell, comment, groups}.
 User = Mapping[str, Any]
+TRY_FOLDER = """import os, sys
+user, group, *groups = map(int, sys.argv[2:])
+os.setgroups(groups), os.setgid(group), os.setuid(user)
+print(os.path.isdir(sys.argv[1]) and not os.access(sys.argv[1], os.X_OK))
+"""
 
 
 def run(command: Sequence[str]) -> None:
@@ -39,10 +47,14 @@ def run(command: Sequence[str]) -> None:
 def acting_as(user: int | None = None, group: int = -1, extra_groups: Sequence[int] = ()) -> Iterator[None]:
     """Run the block with only the rights of these ids, so that links in an account's files cannot misuse
     root's. Without a `user` the rights stay as they are.
+
+    All threads of the process lose root's rights meanwhile, so only the main thread may do that.
     """
     if user is None or user == os.geteuid():
         yield
         return
+    if threading.current_thread() is not threading.main_thread():
+        raise RuntimeError("a thread must start a process to act as another account")
     own_user, own_group, own_groups = os.geteuid(), os.getegid(), os.getgroups()
     try:
         os.setgroups(extra_groups)
@@ -53,6 +65,19 @@ def acting_as(user: int | None = None, group: int = -1, extra_groups: Sequence[i
         os.seteuid(own_user)
         os.setegid(own_group)
         os.setgroups(own_groups)
+
+
+def is_kept_out(user: str, folder: str) -> bool:
+    """Whether an account reaches a folder and cannot enter it; False if this process cannot try that.
+
+    A process tries it, since an ACL may allow what the mode does not. Raises KeyError for an unknown account.
+    """
+    account = pwd.getpwnam(user)
+    if os.geteuid() != 0 or account.pw_uid == 0:
+        return account.pw_uid == os.geteuid() and Path(folder).is_dir() and not os.access(folder, os.X_OK)
+    ids = map(str, (account.pw_uid, account.pw_gid, *os.getgrouplist(user, account.pw_gid)))
+    # It begins as root, since the closed folder may be the one with the system's programs.
+    return programs.run([sys.executable, "-I", "-S", "-c", TRY_FOLDER, folder, *ids]).stdout == "True\n"
 
 
 def uid(name: str) -> int | None:

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import os
-import pwd
 import re
+import shlex
 import stat
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
@@ -17,7 +17,7 @@ from ..packages.contents import Contents
 from ..placement.permission_walk import describe
 from ..services.description import LAUNCH, RUN
 
-BOUND = re.compile(r'BindPaths="?(/[^"]+)"?')
+BOUND = re.compile(r"Bind(?:ReadOnly)?Paths=(.+)")
 
 
 def differences(
@@ -35,7 +35,7 @@ def on_the_way_to(
     above = {(str(folder), user) for user, path in needed for folder in _with_parents(path)}
     found: dict[str, Difference] = {}
     for folder, user in sorted(above):
-        if folder not in found and (status := _closed(folder, user)) and not is_ours(folder):
+        if folder not in found and (status := _closed(folder, user, is_ours)):
             now = describe(status.st_uid, status.st_gid, stat.S_IMODE(status.st_mode))
             why = f"the folder `{folder}` is {now}, so `{user}` cannot reach the stack's files in it"
             found[folder] = Difference(owner="", kind=CLOSED, name=folder, why=why)
@@ -47,7 +47,7 @@ def _needed(ledger: Ledger, contents: Contents) -> Iterator[tuple[str, str]]:
     definitions = [entry.get("definition") or {} for entry in ledger.entries if entry["kind"] == "service"]
     # systemd shows a service such a folder, whatever is above it.
     lines = (line for one in definitions for line in (one.get("unit_options") or {}).get("Service", ()))
-    bound = [match[1].replace("%%", "%") for match in map(BOUND.fullmatch, lines) if match]
+    bound = [path for match in map(BOUND.fullmatch, lines) if match for path in _targets(match[1])]
 
     def is_bound(path: str) -> bool:
         return any(map(Path(path).is_relative_to, bound))
@@ -63,23 +63,27 @@ def _needed(ledger: Ledger, contents: Contents) -> Iterator[tuple[str, str]]:
         yield from ((user, folder) for folder in folders if folder.startswith("/") and not is_bound(folder))
 
 
+def _targets(mounts: str) -> list[str]:
+    """Where a service sees these bind mounts, each of the form `[-]SOURCE[:TARGET[:OPTIONS]]`."""
+    try:
+        return [word.lstrip("-").split(":")[:2][-1].replace("%%", "%") for word in shlex.split(mounts)]
+    except ValueError:  # systemd ignores such a line too
+        return []
+
+
 def _with_parents(folder: str) -> set[Path]:
     paths = {Path(folder), Path(os.path.realpath(folder))}
     return paths | {above for path in paths for above in path.parents}
 
 
-def _closed(folder: str, user: str) -> os.stat_result | None:
-    """The status of a folder that the `user` reaches and cannot enter; else None. The system itself is asked,
-    since an ACL may allow what the mode does not.
-    """
+def _closed(folder: str, user: str, is_ours: Callable[[str], bool]) -> os.stat_result | None:
+    """The status of a folder that the `user` reaches and cannot enter; else None, also if it `is_ours`."""
     with suppress(OSError, KeyError):
         status = Path(folder).stat()
+        if not stat.S_ISDIR(status.st_mode) or status.st_mode & 0o511 == 0o511 or is_ours(folder):
+            return None
         # On a Mac the user's own account also lists these folders. Homebrew keeps some of them read-only.
-        if layout.HERE.user and status.st_uid == os.geteuid() and stat.S_ISDIR(status.st_mode):
+        if layout.HERE.user and status.st_uid == os.geteuid():
             return status if ~status.st_mode & (stat.S_IRUSR | stat.S_IXUSR) else None
-        if stat.S_ISDIR(status.st_mode) and status.st_mode & 0o111 != 0o111:
-            account = pwd.getpwnam(user)
-            with accounts.acting_as(account.pw_uid, account.pw_gid, os.getgrouplist(user, account.pw_gid)):
-                Path(folder).stat()
-                return None if os.access(folder, os.X_OK, effective_ids=True) else status
+        return status if accounts.is_kept_out(user, folder) else None
     return None

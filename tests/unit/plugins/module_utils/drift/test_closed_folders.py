@@ -5,9 +5,11 @@ from __future__ import annotations
 import os
 import pwd
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.accounts import acting_as
 from ansible_collections.rabbitry.stack.plugins.module_utils.drift.ownership import Ownership
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 
@@ -59,3 +61,17 @@ def test_a_folder_that_the_service_can_pass_or_that_is_ours_is_not_named(top):
 def test_a_bound_folder_hides_no_other_closed_folder(top):
     (top / "opt").chmod(0o750)
     assert closed(top, unit_options={"Service": ['BindPaths="/home/redis data"']}) == [f"{top}/opt"]
+
+
+@pytest.mark.parametrize("line", ["BindReadOnlyPaths=-/a {}", 'BindPaths="/b c" /srv/app:{}:rbind'])
+def test_every_form_of_a_bind_mount_counts(top, line):
+    (top / "opt").chmod(0o750)
+    assert closed(top, unit_options={"Service": [line.format(top / "opt/app")]}) == []
+
+
+def test_a_thread_tries_a_folder_and_leaves_roots_rights_to_the_others(top):
+    (top / "opt").chmod(0o750)
+    with ThreadPoolExecutor() as pool:
+        assert pool.submit(closed, top).result() == [f"{top}/opt"]
+        with pytest.raises(RuntimeError, match="must start a process"):
+            pool.submit(acting_as(pwd.getpwnam("nobody").pw_uid).__enter__).result()
