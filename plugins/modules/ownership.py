@@ -76,7 +76,7 @@ from ..module_utils.services.readiness import has_stopped_working
 
 
 def _is_stuck(ownership: Ownership, entry: Entry) -> bool:
-    was_out = any(was_locked_out(one, entry["name"], ownership.changes.diff) for one in ownership.ledgers)
+    was_out = any(was_locked_out(one, entry["name"], ownership.changes.reopened) for one in ownership.ledgers)
     return has_stopped_working(supervisor.service_of_entry(entry), was_locked_out=was_out)
 
 

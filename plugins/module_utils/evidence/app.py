@@ -36,8 +36,7 @@ def deadline(question: Question) -> float:
 
 
 def collect(question: Question) -> dict[str, AppFacts]:
-    """Import each application that has a service on this host, and return its facts by its name. Raises
-    TimeoutError after 13 s.
+    """Import each application that has a service on this host, and return its facts by its name.
 
     Raises TimeoutError after `deadline`.
     """

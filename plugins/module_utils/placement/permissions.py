@@ -103,6 +103,8 @@ def record_deviations(found: Iterable[Deviation | Sign], where: str, changes: Ch
         number += 1
         if number <= SHOWN:
             changes.make(deviation.path, f"{deviation.before}\n", f"{deviation.after}\n", lambda: None)
+        else:
+            changes.note_access(deviation.path, deviation.before, deviation.after)
     if number > SHOWN:
         rest = f"{number - SHOWN} more in {where}"
         changes.make(rest, "other owners or modes\n", "owners and modes as declared\n", lambda: None)

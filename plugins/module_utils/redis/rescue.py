@@ -10,14 +10,17 @@ from .client import NotReady, Refused
 from .persistence import SECONDS, Server
 
 
-def from_memory(server: Server, password: str) -> bool:
-    """Copy the memory of a Redis into the file that it reads at its next start; False if it does not answer.
+def from_memory(server: Server, password: str, *, check: bool) -> bool:
+    """Copy the memory of a Redis into the file that it reads at its next start; False if it does not listen.
 
     Redis cannot do that itself if its directory is gone. It takes no more writes, so it must be restarted.
+    With `check` it is only asked. Raises NotReady or Refused if it listens, and does not give its data.
     """
     try:
         with server.session(password) as session:
             live = session.pairs("CONFIG", "GET", "append*") | session.pairs("CONFIG", "GET", "dbfilename")
+            if check:
+                return True
             # A snapshot is a valid append-only file, and Redis 7 moves such a file into its own folder.
             name = live.get("appendfilename", "appendonly.aof") if live["appendonly"] == "yes" else ""
             target = Path(server.data, name or live["dbfilename"])
@@ -27,6 +30,8 @@ def from_memory(server: Server, password: str) -> bool:
                 session.call("CLIENT", "PAUSE", f"{SECONDS * 1000:.0f}", "WRITE")
             files.make_directories(target.parent)
             files.write(target, session.snapshot(), 0o640)
-    except (NotReady, Refused):
-        return False
+    except NotReady as error:
+        if isinstance(error.__cause__, ConnectionRefusedError):
+            return False
+        raise
     return True

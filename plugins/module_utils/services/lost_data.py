@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import os
-import re
 import shlex
 import signal
 import socket
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 
@@ -18,14 +17,13 @@ from ..host import trees
 from ..ledger import Entry, Ledger
 from ..ledger_entry import Missing
 from ..redis import persistence, rescue
+from ..redis.client import NotReady, Refused
 from .control import Control
 from .data_dir import content
 from .description import Service
 
 KIND = "data"
 FSTAB = Path("/etc/fstab")
-# A path's owner and its permissions in a diff, as in `redis:redis 0640`.
-ACCESS = re.compile(r"(\S+):\S+ \d(\d)\d\d\n")
 
 
 def expect(ledger: Ledger, service: str, path: str, patterns: list[str]) -> None:
@@ -76,16 +74,12 @@ def sentence(entry: Entry) -> str | None:
     )
 
 
-def was_locked_out(ledger: Ledger, service: str, diff: Iterable[Mapping[str, str]]) -> bool:
-    """Whether the corrections in a `diff` have given a service its data back, or a folder above it."""
-    entry = ledger.find(KIND, service)
-    for one in diff:
-        before, after = ACCESS.fullmatch(one["before"]), ACCESS.fullmatch(one["after"])
-        if entry and before and after and (before[1] != after[1] or int(after[2]) & ~int(before[2])):
-            path, data = Path(one["after_header"]), Path(entry["path"])
-            if path.is_relative_to(data) or path == data.parent:
-                return True
-    return False
+def was_locked_out(ledger: Ledger, service: str, reopened: Iterable[str]) -> bool:
+    """Whether a service's data, or the folder above it, is among the paths that a repair has `reopened`."""
+    if not (entry := ledger.find(KIND, service)):
+        return False
+    data = Path(entry["path"])
+    return any(path.is_relative_to(data) or path == data.parent for path in map(Path, reopened))
 
 
 def _unmounted(path: Path) -> str:
@@ -100,7 +94,8 @@ def recover(ledger: Ledger, control: Control, service: Service, password: str, *
     """Stop a service whose data files are gone; returns what became of its data, or "" if they are there.
 
     A running Redis has the data in its memory, and is asked for it with its `password`. The service is
-    killed, since it would try to save to the deleted files. Raises HintedError if a disk is not mounted.
+    killed, since it would try to save to the deleted files. Raises HintedError if a disk is not mounted,
+    or Redis keeps its data to itself.
     """
     entry = ledger.find(KIND, service.name)
     if not (entry and (lost := sentence(entry))):
@@ -112,7 +107,13 @@ def recover(ledger: Ledger, control: Control, service: Service, password: str, *
         )
     pid = control.states([service])[service.name].pid
     servers = persistence.servers(ledger.entries) if pid else []
-    is_saved = any(check or rescue.from_memory(server, password) for server in servers)
+    try:
+        is_saved = any(rescue.from_memory(server, password, check=check) for server in servers)
+    except (NotReady, Refused) as error:
+        raise HintedError(
+            f"{here}, `{service.name}` has lost its files, and cannot be asked for the data: {error}",
+            f"sudo kill -9 {pid} && ./inv up   # gives up that data",
+        ) from error
     if not check:
         if pid:
             with suppress(ProcessLookupError):

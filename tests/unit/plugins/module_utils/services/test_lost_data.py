@@ -3,13 +3,18 @@
 from __future__ import annotations
 
 import shutil
+import socket
+import threading
 from types import SimpleNamespace
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import seal
+from ansible_collections.rabbitry.stack.plugins.module_utils.changes import Changes
 from ansible_collections.rabbitry.stack.plugins.module_utils.drift.differences import drift
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permission_walk import Deviation
+from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permissions import record_deviations
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import lost_data
 
 PATTERNS = ["dump.rdb", "appendonlydir"]
@@ -104,10 +109,41 @@ def test_data_on_a_disk_that_is_not_mounted_is_not_lost(ledger, data, monkeypatc
         ("../log", "root:root 0750", False),
     ],
 )
-def test_a_server_was_locked_out_only_if_its_data_was_closed_to_it(ledger, data, name, before, was_out):
-    change = {
-        "after_header": str((data / name).resolve()),
-        "before": f"{before}\n",
-        "after": "redis:redis 0750\n",
-    }
-    assert lost_data.was_locked_out(ledger, "redis-server", [change]) is was_out
+@pytest.mark.parametrize("earlier", [0, 30])
+def test_a_server_was_locked_out_only_by_closed_data(ledger, data, name, before, was_out, earlier):
+    others = [Deviation(f"/etc/{number}", "root:root 0666", "root:root 0644") for number in range(earlier)]
+    changes = Changes()
+    record_deviations(
+        [*others, Deviation(str((data / name).resolve()), before, "redis:redis 0750")], "", changes
+    )
+    assert lost_data.was_locked_out(ledger, "redis-server", changes.reopened) is was_out
+
+
+@pytest.mark.parametrize("check", [False, True])
+@pytest.mark.parametrize("answer", [b"-WRONGPASS invalid password\r\n", b"", None])
+def test_a_redis_that_listens_is_not_killed_without_its_data(ledger, data, monkeypatch, answer, check):
+    def reply():
+        with listener.accept()[0] as connection:
+            connection.recv(1000)
+            connection.sendall(answer)
+
+    killed = []
+    monkeypatch.setattr(lost_data.os, "kill", lambda pid, _: killed.append(pid))
+    control = SimpleNamespace(states=lambda _: {"redis-server": SimpleNamespace(pid=77)}, stop=len)
+    shutil.rmtree(data)
+    with socket.socket() as listener:
+        listener.bind(("127.0.0.1", 0))
+        ready = {"tcp": f"127.0.0.1:{listener.getsockname()[1]}"}
+        ledger.record(
+            "service", "redis-server", definition={"command": ["redis", f"{data}/a"], "ready": ready}
+        )
+        arguments = ledger, control, SimpleNamespace(name="redis-server"), "secret"
+        if answer is None:
+            assert "so it starts empty" in lost_data.recover(*arguments, check=check)
+            assert killed == ([] if check else [77])
+            return
+        listener.listen()
+        threading.Thread(target=reply, daemon=True).start()
+        with pytest.raises(HintedError, match="cannot be asked for the data") as refusal:
+            lost_data.recover(*arguments, check=check)
+    assert not killed and refusal.value.hint.startswith("sudo kill -9 77 ")
