@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 import dataclasses
 import gc
 import importlib
@@ -56,6 +57,7 @@ def _function(module: str, name: str) -> Any:
 def main() -> None:
     # A large manifest has many small objects, and no cycles.
     gc.set_threshold(50_000)
+    atexit.register(gc.freeze)
     request = json.loads(sys.stdin.buffer.read())
     # What root writes must not depend on the umask of whoever logged in.
     os.umask(0o022)
