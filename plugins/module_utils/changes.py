@@ -18,21 +18,19 @@ USERS_SERVICE = "stack-program"
 COMMAND = re.compile(r"^(ExecStart=|command ?= ?).*$|(<key>ProgramArguments</key>)(?s:.*?)</array>", re.M)
 # Characters of the longest text in a diff, about as many as Ansible's own modules show.
 LONGEST = 100_000
-# A path's owner, and the owner's permissions, as in `redis:redis 0640`.
-ACCESS = re.compile(r"(\S+):\S+ \d(\d)\d\d\n?")
 
 
 @dataclass(kw_only=True)
 class Changes:
     """Makes and records the changes of one call of an Ansible module; with check=True it only records them.
-    `names` lists the things that differed, and `diff` shows how, in Ansible's format. `reopened` are the
-    paths that the right owner could not use before.
+    `names` lists the things that differed, and `diff` shows how, in Ansible's format. `unshown` has the
+    (path, before, after) of further owners and modes, which `diff` only counts.
     """
 
     check: bool = False
     names: list[str] = field(default_factory=list)
     diff: list[dict[str, str]] = field(default_factory=list)
-    reopened: list[str] = field(default_factory=list)
+    unshown: list[tuple[str, str, str]] = field(default_factory=list)
 
     def make(self, name: str, before: str, after: str, act: Callable[[], object]) -> None:
         """Record that `name` changes from `before` to `after`, and call `act` to do it, except in
@@ -40,19 +38,12 @@ class Changes:
         """
         if name not in self.names:
             self.names.append(name)
-        self.note_access(name, before, after)
         if USERS_SERVICE in name:
             before, after = (COMMAND.sub(_digest, text) for text in (before, after))
         texts = {"before": without_passwords(before), "after": without_passwords(after)}
         self.diff.append({"before_header": name, "after_header": name, **texts})
         if not self.check:
             act()
-
-    def note_access(self, path: str, before: str, after: str) -> None:
-        """Count a path as `reopened` if it gets another owner, or its owner gets more permissions."""
-        old, new = ACCESS.fullmatch(before), ACCESS.fullmatch(after)
-        if old and new and (old[1] != new[1] or int(new[2]) & ~int(old[2])):
-            self.reopened.append(path)
 
 
 def without_passwords(text: str) -> str:

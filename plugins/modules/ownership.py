@@ -67,17 +67,11 @@ from ..module_utils.arguments.ownership import ARGUMENTS
 from ..module_utils.changes import Changes
 from ..module_utils.drift.ownership import Ownership
 from ..module_utils.errors import HintedError
-from ..module_utils.ledger import Entry, load_all
+from ..module_utils.ledger import load_all
 from ..module_utils.module import ansible_module
 from ..module_utils.phrases import some
 from ..module_utils.services import request, supervisor
-from ..module_utils.services.lost_data import was_locked_out
-from ..module_utils.services.readiness import has_stopped_working
-
-
-def _is_stuck(ownership: Ownership, entry: Entry) -> bool:
-    was_out = any(was_locked_out(one, entry["name"], ownership.changes.reopened) for one in ownership.ledgers)
-    return has_stopped_working(supervisor.service_of_entry(entry), was_locked_out=was_out)
+from ..module_utils.services.lost_data import has_stopped_working
 
 
 def _restart_locked_out(ownership: Ownership) -> list[str]:
@@ -86,7 +80,13 @@ def _restart_locked_out(ownership: Ownership) -> list[str]:
     No service must start without its files, so with such a loss it raises HintedError if one does not work.
     """
     recorded, losses = supervisor.recorded(), ownership.losses()
-    stuck = [name for name, entry in recorded.items() if _is_stuck(ownership, entry)]
+    stuck = [
+        entry["name"]
+        for ledger in ownership.ledgers
+        for entry in ledger.entries
+        if entry["kind"] == "service"
+        and has_stopped_working(ledger, supervisor.service_of_entry(entry), ownership.changes)
+    ]
     if losses and (stuck or not all(one["running"] for one in supervisor.states(list(recorded)).values())):
         message = f"host {socket.gethostname()} has the right owners and modes, but {some(losses)}"
         raise HintedError(message, "./inv up")

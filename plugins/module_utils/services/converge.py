@@ -345,10 +345,8 @@ class Converge:
         if service.ready.file and was_ready and not Path(service.ready.file).exists():
             return True
         # In check mode the repair has not been made, so the answer would say nothing.
-        if self.check or not self.outcome.changed:
-            return False
-        was_out = lost_data.was_locked_out(self.ledger, service.name, self.files.changes.reopened)
-        return readiness.has_stopped_working(service, was_locked_out=was_out)
+        is_repaired = self.outcome.changed and not self.check
+        return is_repaired and lost_data.has_stopped_working(self.ledger, service, self.files.changes)
 
     def _prune(self, wanted: set[str]) -> None:
         entries = [e for e in self.ledger.entries if e["kind"] == "service"]

@@ -1,4 +1,4 @@
-"""Notices that a server's data is gone, and restarts the server with what can still be saved."""
+"""Notices that a server has lost its data or the access to it, and saves what can still be saved."""
 
 from __future__ import annotations
 
@@ -6,21 +6,26 @@ import os
 import shlex
 import signal
 import socket
+import subprocess
 import time
-from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 
-from .. import files, seal
+from .. import files, programs, seal
+from ..changes import Changes
 from ..errors import HintedError
 from ..host import trees
+from ..layout import HERE
 from ..ledger import Entry, Ledger
 from ..ledger_entry import Missing
+from ..placement.permissions import gained
 from ..redis import persistence, rescue
 from ..redis.client import NotReady, Refused
+from . import order
 from .control import Control
 from .data_dir import content
 from .description import Service
+from .readiness import why_not_ready
 
 KIND = "data"
 FSTAB = Path("/etc/fstab")
@@ -74,12 +79,32 @@ def sentence(entry: Entry) -> str | None:
     )
 
 
-def was_locked_out(ledger: Ledger, service: str, reopened: Iterable[str]) -> bool:
-    """Whether a service's data, or the folder above it, is among the paths that a repair has `reopened`."""
-    if not (entry := ledger.find(KIND, service)):
+def has_stopped_working(ledger: Ledger, service: Service, changes: Changes) -> bool:
+    """Whether the service is a RabbitMQ that listens, and was locked out of its files or fails its own check.
+
+    `changes` are the corrections of owners and modes. Other services recover by themselves, or end.
+    """
+    if service.name != order.RABBITMQ or why_not_ready(service.ready):
         return False
-    data = Path(entry["path"])
-    return any(path.is_relative_to(data) or path == data.parent for path in map(Path, reopened))
+    if was_locked_out(ledger, service, changes):
+        return True  # its check passes with quorum queues or statistics that have ended
+    command = [f"{HERE.prefix or '/usr'}/sbin/rabbitmq-diagnostics", "--quiet", "check_virtual_hosts"]
+    try:
+        return bool(programs.run(command, 60, cwd="/").returncode)
+    except (OSError, subprocess.TimeoutExpired):  # a slow broker is not a broken one
+        return False
+
+
+def was_locked_out(ledger: Ledger, service: Service, changes: Changes) -> bool:
+    """Whether `changes` let RabbitMQ use its data again, or read its list of plugins, as it often does."""
+    data = [Path(entry["path"]) for entry in [ledger.find(KIND, service.name)] if entry]
+    plugins = [Path(path).with_name("enabled_plugins") for path in service.watch[:1]]
+    return any(
+        any(path.is_relative_to(one) for one in data)
+        or (bits & os.X_OK and any(path == one.parent for one in (*data, *plugins)))
+        or (bits & os.R_OK and path in plugins)
+        for path, bits in gained(changes, service.user or HERE.owner["user"])
+    )
 
 
 def _unmounted(path: Path) -> str:

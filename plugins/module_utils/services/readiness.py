@@ -8,7 +8,6 @@ import json
 import re
 import socket
 import ssl
-import subprocess
 import time
 import urllib.error
 import urllib.request
@@ -16,12 +15,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from .. import programs, tls
+from .. import tls
 from ..errors import Fault
-from ..layout import HERE
 from ..tracebacks import with_first_cause
 from ..waiting import wait_while
-from . import deadlines, denied_write, order, site
+from . import deadlines, denied_write, site
 from .control import Control, State, size_of
 from .description import Ready, Service
 from .lazy_https import LazyHTTPSHandler
@@ -62,22 +60,6 @@ def hanging(service: Service) -> str:
     age = time.time() - touched
     reason = f"`{path}` was not touched for {age:.0f} s"
     return reason if touched > written + 1 and age > service.fresh else ""
-
-
-def has_stopped_working(service: Service, *, was_locked_out: bool = False) -> bool:
-    """Whether the service is a RabbitMQ that listens, and `was_locked_out` or fails its own check.
-
-    Its database does not recover from a time without access to its files. Other services recover or end.
-    """
-    if service.name != order.RABBITMQ or why_not_ready(service.ready):
-        return False
-    if was_locked_out:
-        return True  # its check passes with quorum queues that have ended
-    command = [f"{HERE.prefix or '/usr'}/sbin/rabbitmq-diagnostics", "--quiet", "check_virtual_hosts"]
-    try:
-        return bool(programs.run(command, 60, cwd="/").returncode)
-    except (OSError, subprocess.TimeoutExpired):  # a slow broker is not a broken one
-        return False
 
 
 def _tcp(address: str) -> str:

@@ -103,20 +103,26 @@ def test_data_on_a_disk_that_is_not_mounted_is_not_lost(ledger, data, monkeypatc
     ("name", "before", "was_out"),
     [
         ("appendonlydir", "redis:redis 0644", True),
-        ("appendonlydir", "root:redis 0750", True),
+        ("appendonlydir", "root:root 0755", True),
         ("..", "redis:redis 0000", True),
-        ("appendonlydir", "redis:staff 0777", False),
+        ("../etc", "root:root 0744", True),
+        ("../etc/enabled_plugins", "root:root 0640", True),
+        ("../etc/enabled_plugins", "root:root 0644", False),
+        ("../etc/server.conf", "root:root 0000", False),
+        ("..", "root:root 0755", False),
+        ("appendonlydir", "root:root 0777", False),
         ("../log", "root:root 0750", False),
     ],
 )
 @pytest.mark.parametrize("earlier", [0, 30])
-def test_a_server_was_locked_out_only_by_closed_data(ledger, data, name, before, was_out, earlier):
+def test_a_server_was_locked_out_only_of_what_it_uses(ledger, data, name, before, was_out, earlier):
     others = [Deviation(f"/etc/{number}", "root:root 0666", "root:root 0644") for number in range(earlier)]
     changes = Changes()
     record_deviations(
         [*others, Deviation(str((data / name).resolve()), before, "redis:redis 0750")], "", changes
     )
-    assert lost_data.was_locked_out(ledger, "redis-server", changes.reopened) is was_out
+    service = SimpleNamespace(name="redis-server", user="redis", watch=[f"{data.parent}/etc/server.conf"])
+    assert lost_data.was_locked_out(ledger, service, changes) is was_out
 
 
 @pytest.mark.parametrize("check", [False, True])
