@@ -113,7 +113,13 @@ class Judge:
         left = [
             finding for finding in findings if not any(self._says_more(other, finding) for other in findings)
         ]
-        return [finding for finding in left if not any(self.hides(cause, finding) for cause in left)]
+        roots = [finding for finding in left if not any(self.hides(cause, finding) for cause in left)]
+        # A damaged path is named by some finding that is shown.
+        paths = [
+            one for one in left if one.slug == changes.CHANGED and one.subject.startswith(changes.DIRECTORY)
+        ]
+        unnamed = [path for path in paths if not any(self.hides(root, path) for root in roots)]
+        return [finding for finding in left if finding in roots or finding in unnamed]
 
     def cause_of(self, symptom: Finding, full: Sequence[Finding]) -> Finding | None:
         """What `doctor`, whose findings are `full`, reports in place of a finding in quick evidence: the same

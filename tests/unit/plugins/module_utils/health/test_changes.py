@@ -84,3 +84,14 @@ def test_a_closed_folder_has_the_command_that_opens_it():
     assert judged(True, CLOSED) == [
         ("host/folder_closed", "sudo chmod u+rwx,a+x '/var/my lib'   # on localhost")
     ]
+
+
+def test_a_finding_that_is_not_shown_hides_no_damaged_path():
+    damage = ("celery_app", "directory", "/etc/rabbitry", WrongPermissions("`/etc/rabbitry` has mode `0000`"))
+    services = {"stack-worker-default": {"running": False, "state": "crashing", "since": 1}}
+    checks = {f"host/{name}": getattr(host, name) for name in ("changed_by_hand", "files_damaged")}
+    host_evidence = evidence(services, facts={"drift": [difference(*damage)]})
+    judge = Judge(stack(), checks, {problem.slug: problem for problem in KNOWN})
+    assert [one.slug for one in judge.findings([host_evidence])] == ["host/files_damaged"]
+    checks["rabbitmq/cookie_permissions"] = lambda *_: Finding("the cookie is open")
+    assert any("`/etc/rabbitry`" in one.wrong for one in judge.findings([host_evidence]))
