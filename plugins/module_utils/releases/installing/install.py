@@ -17,6 +17,7 @@ from ...layout import SAMPLE_MODULE
 from ...ledger import Ledger
 from ...masking import masked
 from ...model_settings import is_own_backend, replaced_backend
+from ...services import supervisor
 from ...services.environment_file import secrets_in
 from .. import history, manifest, permissions, privacy, repair, restore, sharing, transfer
 from ..commands import Place, command_hashes, name_of, run_all, run_due, words_of
@@ -158,6 +159,17 @@ def trial_run(
 def _is_first_own(module: str, in_use: Note | None) -> bool:
     """Whether `module` is the user's own, and follows no release or the sample's, whose note is `in_use`."""
     return module != SAMPLE_MODULE and (not in_use or SAMPLE_MODULE in (in_use.get("tried") or [[]])[-1])
+
+
+def _stop_beat_of_sample(releases: VersionedDirectory, module: str, ledger: Ledger) -> None:
+    """Stop the sample's beat before a `module` of the user's replaces it: no worker would take its tasks."""
+    old = repair.in_use(releases)
+    if old and (note := releases.note(old)) and _is_first_own(module, note):
+        link, entries = f"{releases.home}/current", supervisor.recorded(root=ledger.root).values()
+        for entry in (
+            one for one in entries if one["name"].startswith("stack-beat") and link in one["watch"]
+        ):
+            supervisor.control(entry["supervisor"]).stop([supervisor.service_of_entry(entry)])
 
 
 def _broker_notes(imported: Imported, earlier: Note) -> list[dict[str, str]]:
@@ -319,6 +331,7 @@ def _install(params: ReleaseArguments, check: bool, intact: Sequence[str]) -> di
                 else:
                     run_all(pending, place)
             if params["switch"]:
+                _stop_beat_of_sample(releases, params["module"], ledger)
                 switch_links(home, target_links, ledger)
     if surplus or (is_due and params["switch"]):
         result["remarks"] = removal(ledger.owner, history.prune(home, params["keep"], ledger))

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import shutil
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -292,3 +293,22 @@ def test_deadlines_follow_the_measured_import(home: Home, monkeypatch) -> None:
         for usual, count in ((60, 1), (60, 5), (600, 1))
     ]
     assert found == [120, 300, 600]
+
+
+@pytest.mark.parametrize(("first", "stopped"), [("sample", ["stack-beat"]), ("mine", [])])
+def test_only_the_samples_beat_stops_before_another_application_comes(home, monkeypatch, first, stopped):
+    names = []
+    control = SimpleNamespace(stop=lambda services: names.extend(one.name for one in services))
+    monkeypatch.setattr(install.supervisor, "control", lambda _: control)
+    home.converge(module=first)
+    services = Ledger("celery_beat", home.root / "ledger")
+    for name, folder in (("stack-beat", home.path), ("stack-flower", home.path), ("stack-beat-b", "/b")):
+        definition = {"name": name, "command": ["/bin/celery"], "user": "celery"}
+        services.record(
+            "service", name, watch=[f"{folder}/current"], supervisor="systemd", definition=definition
+        )
+    services.save()
+    for text in ("# one", "# two"):
+        (home.root / "app/shop.py").write_text(text)
+        home.converge()
+    assert names == stopped
