@@ -227,7 +227,8 @@ class Walk:
     def _has_owner(self, status: os.stat_result) -> bool:
         """Whether a path's owner counts: that of a link only among root's files, that of a socket never."""
         if stat.S_ISLNK(status.st_mode):
-            return self.tree.standard.user == "root" and status.st_uid != 0
+            groups = 0, self.owners.wanted(self.tree.standard, status)[1]
+            return self.tree.standard.user == "root" and (status.st_uid != 0 or status.st_gid not in groups)
         return stat.S_ISREG(status.st_mode) or stat.S_ISDIR(status.st_mode)
 
     @cached_property

@@ -256,3 +256,11 @@ def test_a_link_to_the_very_thing_that_was_seen_is_not_followed_either(data: Pat
     finally:
         os.close(directory)
     assert mode_of((data / "dump.rdb").stat()) == "0640"
+
+
+@AS_ROOT
+def test_a_link_among_roots_files_gets_its_group_back(data: Path) -> None:
+    (data / "python").symlink_to("/usr/bin/python3")
+    os.chown(data / "python", 0, 65534, follow_symlinks=False)
+    assert [one.path for one in walk(data, act=True, guarded=False)] == [str(data / "python")]
+    assert (data / "python").lstat().st_gid == 0
