@@ -202,12 +202,14 @@ def _add_module(project: Project, layout: Layout, module: Module) -> None:
     project.modules = [Stated(guess.argument, guess.file) for guess in guessed]
     if layout.worker:
         project.modules = [layout.worker.command.stating(module.argument)]
-    is_built = packages.is_built(layout.files, layout.home)
+    # A wheel would give a module that is imported from inside a package another name, and its tasks too.
+    is_inside = layout.files.path_of(module.file) in module.path.parents
+    is_built = packages.is_built(layout.files, layout.home) and not is_inside
     found_anyway = (layout.source, layout.source / "src", *([module.path] if is_built else []))
     if folder := next((path for path in layout.paths if path not in found_anyway), None):
         project.path = Stated(str(folder.relative_to(layout.source)), module.file)
     if packages.has_build_system(layout.files, layout.home) and not is_built and module.path != layout.source:
-        # `up` would try to build a wheel, which the project does not allow.
+        # `up` would try to build a wheel, which the project does not allow or need.
         project.others["stack_app_install"] = Stated("copy", layout.home / "pyproject.toml")
 
 

@@ -249,3 +249,13 @@ def test_commands_and_file_names_stay_text_too(tmp_path):
 def test_a_django_project_whose_name_sounds_like_a_test_has_its_web_server(tmp_path):
     given = {name.replace("mill", "my_demo"): text.replace("mill", "my_demo") for name, text in SITE.items()}
     assert written(tmp_path, given)["stack_programs"][0]["command"] == "gunicorn my_demo.wsgi:application"
+
+
+@pytest.mark.parametrize(("argument", "path"), [("jobs", "src/firm/shop"), ("firm.shop.jobs", None)])
+def test_a_module_that_is_named_from_inside_a_package_keeps_that_name(tmp_path, argument, path):
+    given = dict.fromkeys(("setup.py", "src/firm/__init__.py", "src/firm/shop/__init__.py"), "")
+    given |= {"src/firm/shop/jobs.py": JOBS["jobs/base.py"], "requirements.txt": "celery\n"}
+    values = written(tmp_path, given | {"Procfile": f"worker: celery -A {argument} worker"})
+    assert values["stack_app_module"] == argument
+    assert values.get("stack_app_environment", {}).get("PYTHONPATH") == path
+    assert values.get("stack_app_install") == ("copy" if path else None)
