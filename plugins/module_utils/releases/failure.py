@@ -109,6 +109,10 @@ def diagnose(output: str, release: Path, environment_file: str = "") -> Failure:
     """Find the setting or command that corrects the error in a program's output, and what it lacks."""
     if missing := re.search(r"No module named '([\w.]+)'", output):
         return _missing_module(missing[1], output, release)
+    if model := re.search(
+        r"Model class ([\w.]+?)\.models\.[\w.]+ doesn't declare an explicit app_label", output
+    ):
+        return Failure(hint=f"add `{model[1]}` to INSTALLED_APPS in Django's settings")
     if hint := _time_zone(output, ZONES):
         return Failure(hint=hint)
     if names := _unset_variables(output):

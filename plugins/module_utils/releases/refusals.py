@@ -15,6 +15,7 @@ from .failure import Failure, diagnose
 
 NO_TLS = "delete `{name}` from the application's settings; `stack_tls` gives the stack TLS"
 HINTS = {
+    "beat_scheduler": "correct `stack_app_scheduler` if it is set, else `{name}` in the application's source",
     "broker_use_ssl": NO_TLS,
     "redis_backend_use_ssl": NO_TLS,
     "result_backend": "correct `{name}`, or write `stack_app_results: redis` for the stack's Redis",

@@ -156,6 +156,10 @@ def test_without_a_traceback_an_error_leads(said: str, cause: str, tmp_path: Pat
             "ls -l /run/mysqld/mysqld.sock ",
         ),
         ('FATAL:  database "shop" does not exist', "sudo -u postgres createdb shop"),
+        (
+            "RuntimeError: Model class shop.cart.models.base.Item doesn't declare an explicit app_label",
+            "add `shop.cart` to INSTALLED_APPS",
+        ),
         ("TypeError: f() takes 1 positional argument", ""),
     ],
 )
