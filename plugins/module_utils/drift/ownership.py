@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 import stat
-from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import partial
-from pathlib import Path
+from pathlib import Path, PurePath
 from typing import TypeVar
 
 from .. import accounts, files
 from ..changes import Changes
 from ..layout import HERE
 from ..ledger import Entry, Ledger
-from ..ledger_entry import Difference, Missing, difference
+from ..ledger_entry import Difference, Missing, WrongPermissions, difference
 from ..packages.contents import Contents, Loss
+from ..phrases import counted
 from ..placement.permission_rules import Owners, Tree, paths_with_own_entry
 from ..placement.permission_walk import FULL_LIMIT, Deviation, Sign, Walk, correct_path, describe
 from ..placement.permissions import record_deviations
@@ -58,11 +59,16 @@ class Ownership:
         for tree in self._trees(ledger):
             found = list(self._walk(tree, act=False, limit=tree.quick if self.is_quick else FULL_LIMIT))
             faults += [finding_of(one) for one in found if isinstance(one, Sign)]
-            for one in _outermost(one for one in found if not isinstance(one, Sign)):
-                differences[one.path] = difference(ledger.owner, "tree", one.path, one.sentence)
-        for other in _outermost(self.contents[ledger.owner].differences()):
-            kind = "package" if isinstance(other, Loss) else "tree"
-            differences.setdefault(other.path, difference(ledger.owner, kind, other.path, other.sentence))
+            wrong = (one for one in found if not isinstance(one, Sign))
+            differences |= _first(ledger.owner, wrong, f"in `{tree.path}`")
+        contents = self.contents[ledger.owner]
+        by_package: defaultdict[str, list[Deviation | Loss]] = defaultdict(list)
+        for other in _outermost(contents.differences()):
+            by_package[other.package if isinstance(other, Loss) else contents.package_of(other.path)].append(
+                other
+            )
+        for name, own in by_package.items():
+            differences = _first(ledger.owner, own, f"of the package `{name}`") | differences
         return list(differences.values()), faults
 
     def closed_folders(self) -> list[Difference]:
@@ -74,9 +80,8 @@ class Ownership:
                 folder == str(tree.path) or (tree.depth is None and tree.path in Path(folder).parents)
                 for tree in trees
             )
-            return (
-                folder in self.single or is_in_tree or any(one.has(folder) for one in self.contents.values())
-            )
+            is_of_package = any(one.package_of(folder) for one in self.contents.values())
+            return folder in self.single or is_in_tree or is_of_package
 
         return closed_folders.differences(self.ledgers, list(self.contents.values()), is_ours)
 
@@ -171,14 +176,22 @@ def finding_of(sign: Sign) -> Finding:
     return {"message": sign.message, "hint": sign.hint}
 
 
-def _outermost(found: Iterable[Found]) -> list[Found]:
-    """The first differences that lie below no other one of their kind; parents come first in `found`."""
-    kept: list[Found] = []
-    counts = Counter[str]()
+def _first(owner: str, found: Iterable[Deviation | Loss], where: str) -> dict[str, Difference]:
+    """The first differences of a tree or package by their paths, and one that counts the others."""
+    outermost = [*_outermost(found)]
+    kinds = {one.path: "package" if isinstance(one, Loss) else "tree" for one in outermost}
+    first = {one.path: difference(owner, kinds[one.path], one.path, one.sentence) for one in outermost[:MOST]}
+    if rest := outermost[MOST:]:
+        sort = Missing if any(isinstance(one, Loss) for one in rest) else WrongPermissions
+        sentence = sort(f"{counted(len(rest), 'more path')} {where} must be repaired, first `{rest[0].path}`")
+        first[rest[0].path] = difference(owner, kinds[rest[0].path], rest[0].path, sentence)
+    return first
+
+
+def _outermost(found: Iterable[Found]) -> Iterator[Found]:
+    """Yield the differences that lie below no other one of their kind; parents come first in `found`."""
+    kept: set[tuple[type, str]] = set()
     for one in found:
-        source = one.package if isinstance(one, Loss) else ""
-        above = (other for other in kept if type(one) is type(other))
-        if counts[source] < MOST and not any(one.path.startswith(f"{other.path}/") for other in above):
-            kept.append(one)
-            counts[source] += 1
-    return kept
+        if not any((type(one), str(above)) in kept for above in PurePath(one.path).parents):
+            kept.add((type(one), one.path))
+            yield one

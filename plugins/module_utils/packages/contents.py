@@ -103,8 +103,9 @@ class Contents:
     def file(self) -> Path:
         return self.ledger.root / f"{self.ledger.owner}{SUFFIX}"
 
-    def has(self, path: str) -> bool:
-        return any(path in paths for paths in self.paths.values())
+    def package_of(self, path: str) -> str:
+        """The package that has brought a path; "" if none has."""
+        return next((name for name, paths in self.paths.items() if path in paths), "")
 
     @cached_property
     def folders(self) -> set[str]:

@@ -187,7 +187,8 @@ def _is_named(damage: Damage, said: str) -> bool:
     """Whether `doctor` has named the path or one in it, also by the links `current` and `venv`."""
     path = re.sub(r"/releases(/\w+|$)", "/current", re.sub(r"/venvs(/\w+|$)", "/venv", damage.path))
     names = path, damage.path, path.removeprefix("/usr") or path
-    return any(is_below(named, one) for named in PATH.findall(said) for one in names)
+    is_counted = any(is_below(damage.path, tree) for tree in re.findall(r"more paths? in `(/[^`]+)`", said))
+    return is_counted or any(is_below(named, one) for named in PATH.findall(said) for one in names)
 
 
 def _was_repaired(damage: Damage, damaged: Paths, repaired: Paths) -> bool:

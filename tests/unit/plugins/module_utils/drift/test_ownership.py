@@ -242,3 +242,12 @@ def test_redis_saves_after_the_repair(place: Place, data: Path, monkeypatch: pyt
     assert asked == []
     assert restore(place)[0] == ["Redis at 127.0.0.1:6379"]
     assert asked == [(server, "")]
+
+
+def test_damage_beyond_the_first_paths_is_counted(place: Place, data: Path) -> None:
+    place(trees=[tree(data)])
+    for name in "abcdefg":
+        (data / name).touch()
+        (data / name).chmod(0o666)
+    found, _ = drift(place)
+    assert len(found) == 6 and found[-1] == f"2 more paths in `{data}` must be repaired, first `{data}/f`"
