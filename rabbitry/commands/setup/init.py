@@ -65,9 +65,10 @@ def init(
     if found := None if from_ else _project_around(root):
         folder, project = found
         try:
-            _show([*_add(folder, project, join), ("next", "./inv up")])
+            added = _add(folder, project, join)
         except OSError as error:
             raise unwritable(Path(error.filename or folder), error) from error
+        _show([*added, ("next", "./inv up")])
         return
     if join:
         raise StackError(f"`--join` is for a project, and `{root}` has no Celery application", "./inv init")
@@ -131,9 +132,10 @@ def _add_servers(root: Path, env: str, hosts: Sequence[str], *, is_alone: bool) 
         hint = f"./inv new app {shlex.quote(env)}   # an environment of a team's folder"
         raise StackError(message, hint if is_team else f"./inv init && {hint}")
     try:
-        _show(add_environment(found[0], env, hosts, _series(version())))
+        rows = add_environment(found[0], env, hosts, _series(version()))
     except OSError as error:
         raise unwritable(Path(error.filename or found[0]), error) from error
+    _show(rows)
 
 
 def _write(root: Path, written: Mapping[Path, str]) -> list[tuple[str, str]]:
