@@ -210,7 +210,9 @@ def _add_module(project: Project, layout: Layout, module: Module) -> None:
         project.path = Stated(str(folder.relative_to(layout.source)), module.file)
     if packages.has_build_system(layout.files, layout.home) and not is_built and module.path != layout.source:
         # `up` would try to build a wheel, which the project does not allow or need.
-        project.others["stack_app_install"] = Stated("copy", layout.home / "pyproject.toml")
+        project.others["stack_app_install"] = Stated(
+            "copy", module.file if is_inside else layout.home / "pyproject.toml"
+        )
 
 
 def _add_processes(project: Project, layout: Layout, module: Module, taken: Taken) -> None:

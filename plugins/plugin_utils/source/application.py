@@ -322,7 +322,9 @@ class _Resolved(Application):
             raise ProjectError(message, f"write `{decisions.names['install']}: copy`")
         # For copied files, `src` is on the module search path too.
         files += [] if is_built else [name.removeprefix("src/") for name in files if name.startswith("src/")]
-        self._check_modules(files, self.shown if decisions.source.startswith("git+") else str(root), is_built)
+        shown = self.shown if decisions.source.startswith("git+") else str(root)
+        # Whoever has chosen `copy` may also have put a folder on PYTHONPATH.
+        self._check_modules(files, shown, is_built or decisions.install == "copy")
         if is_built and not self.faults:
             self._build(root, files)
         else:

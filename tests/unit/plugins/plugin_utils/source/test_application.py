@@ -80,6 +80,8 @@ def test_modules_in_src_are_there_when_nothing_can_be_built(app: Path) -> None:
     assert resolve(app, str(app)).faults == []
     (app / "src").rename(app / "lib")
     assert "which is not in" in resolve(app, str(app)).faults[0].message
+    assert resolve(app, str(app), install="copy").faults == []
+    assert resolve(app, str(app), install="copy", module="other").faults
 
 
 def test_a_link_that_leads_out_can_be_left_out(app: Path) -> None:
