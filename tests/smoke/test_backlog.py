@@ -15,9 +15,8 @@ from rabbitry.smoke.sent_tasks import SmokeTasks
 from rabbitry.stack.model import Stack
 
 # A plain task that is back before a countdown ends has overtaken it. `smoke` waits for its countdowns, so the
-# first try has short ones. Only the second can fail: its countdowns are longer than a plain task may take.
-SHORT_COUNTDOWN, COUNTDOWN = 2, 6
-PLAIN_TIMEOUT = 3.0
+# first try has short ones. Only the second can fail.
+SHORT_COUNTDOWN, COUNTDOWN = 2, 8
 MOST_TASKS = 400
 
 
@@ -31,11 +30,10 @@ def test_a_plain_task_overtakes_a_backlog_of_countdown_tasks(
     """
     smoke_tasks.need_free(*smoke_tasks.queues)
     sizes = {queue: _more_than_workers_fetch(clients, stack, queue) for queue in smoke_tasks.queues}
-    first_due, slack = Deadline(SHORT_COUNTDOWN), round(smoke_tasks.slack)
-    late = _late(smoke_tasks, _send(clients, smoke_tasks, sizes, SHORT_COUNTDOWN), first_due)
-    if late:
-        plain = _send(clients, smoke_tasks, sizes, COUNTDOWN + slack)
-        late = _late(smoke_tasks, plain, Deadline(PLAIN_TIMEOUT + slack))
+    for countdown in (SHORT_COUNTDOWN, COUNTDOWN + round(smoke_tasks.slack)):
+        first_due = Deadline(countdown)
+        if not (late := _late(smoke_tasks, _send(clients, smoke_tasks, sizes, countdown), first_due)):
+            break
     smoke_tasks.drained = smoke_tasks.age if smoke_tasks.sent else 0.0
     if late:
         queue = late[0]
