@@ -1,4 +1,4 @@
-"""Measures tasks a second through workers of the stack beside plain Celery that is as durable, by turns."""
+"""Measures tasks a second through workers of the stack beside plain Celery, by turns."""
 
 from __future__ import annotations
 
@@ -32,11 +32,16 @@ DEADLINE = 300
 
 @dataclass(frozen=True)
 class Contest:
-    """{application: (its column's head, its keys in `stack_apps`)}, and the contender that is the measure."""
+    """{application: (its column's head, its keys in `stack_apps`)}, and the contender that is the measure.
+
+    Plain Celery has the `plain_settings` and logs at `plain_level`.
+    """
 
     apps: Mapping[str, tuple[str, Mapping[str, object]]]
     measure: str
     legend: str
+    plain_settings: str = ""
+    plain_level: str = "WARNING"
 
     @property
     def contenders(self) -> list[str]:
@@ -52,7 +57,13 @@ class Contest:
         apps = {
             name: (f"[{', '.join(one)}]", {"task_records": one, **durable}) for name, one in RECORDS.items()
         }
-        return cls(apps, "plain", "the stack with these stack_task_records")
+        return cls(apps, "plain", "the stack with these stack_task_records", PLAIN, "INFO")
+
+    @classmethod
+    def of_defaults(cls) -> Contest:
+        """Classic queues and early acknowledgement; plain Celery neither logs its tasks nor sends events."""
+        apps = {name: (f"[{', '.join(one)}]", {"task_records": one}) for name, one in RECORDS.items()}
+        return cls(apps, "plain", "the stack's defaults with these stack_task_records")
 
     @classmethod
     def of_outcomes(cls) -> Contest:
@@ -107,7 +118,7 @@ def set_up(checkout: Checkout, broker: str, contest: Contest) -> None:
     host = checkout.host
     host.run(["mkdir", "-p", SOURCE])
     host.write(f"{SOURCE}/tasks.py", TASKS)
-    host.write(f"{SOURCE}/plain.py", PLAIN)
+    host.write(f"{SOURCE}/plain.py", contest.plain_settings)
     workers = [{"name": pool, "queues": [pool], "pool": pool, "concurrency": n} for pool, n in POOLS.items()]
     alike = {"source": SOURCE, "module": "tasks", "queues": list(POOLS), "workers": workers, "beat": False}
     apps = [{"name": name, **alike, **keys} for name, (_, keys) in contest.apps.items()]
@@ -116,14 +127,16 @@ def set_up(checkout: Checkout, broker: str, contest: Contest) -> None:
     checkout.inv("up", seconds=DEADLINE)
     for pool, at_once in POOLS.items() if contest.measure == "plain" else ():
         unit, name = f"stack-worker-plain-{pool}", f"plain-{pool}"
-        words = ["-A", "tasks", "worker", "-l", "INFO", "-n", name, "-Q", name, "-P", pool, f"-c{at_once}"]
+        words = ["-A", "tasks", "worker", "-n", name, "-Q", name, "-P", pool, f"-c{at_once}"]
+        words += ["-l", contest.plain_level]
         service = ["systemd-run", f"--unit={unit}", f"--uid={application.account(APP_OF_PLAIN)}"]
         host.run([*service, *command("plain", "celery", *words)])
-        wait_until(partial(is_ready, host, unit), 60, f"{unit} is ready")
+        wait_until(partial(is_ready, host, name), 60, f"{unit} is ready")
 
 
-def is_ready(host: Host, unit: str) -> bool:
-    return " ready." in host.run(["journalctl", "-u", unit]).out
+def is_ready(host: Host, name: str) -> bool:
+    ping = command("plain", "celery", "-A", "tasks", "inspect", "ping", "-d", f"celery@{name}")
+    return not host.run(ping, check=False).rc
 
 
 def one_round(host: Host, contest: Contest, pool: str, count: int) -> list[dict[str, float]]:
@@ -171,9 +184,12 @@ def main(arguments: Sequence[str]) -> int:
     parser.add_argument("--broker", choices=("rabbitmq", "redis"), default="rabbitmq")
     parser.add_argument("--repeat", type=int, default=3)
     parser.add_argument("--tasks", type=int, default=2500)
-    parser.add_argument("--outcomes", action="store_true", help="only what the record of outcomes costs")
+    other = parser.add_mutually_exclusive_group()
+    other.add_argument("--outcomes", action="store_true", help="only what the record of outcomes costs")
+    other.add_argument("--defaults", action="store_true", help="both sides with their defaults")
     options = parser.parse_args(arguments)
-    contest = Contest.of_outcomes() if options.outcomes else Contest.with_plain(options.broker)
+    contest = Contest.of_defaults() if options.defaults else Contest.with_plain(options.broker)
+    contest = Contest.of_outcomes() if options.outcomes else contest
     if reason := why_not_built():
         print(f"error: {reason}", file=sys.stderr)
         return 1
