@@ -90,7 +90,8 @@ def _of_build(commands: Iterable[Command], installed: Collection[str]) -> Iterat
         yield from _options(command, (*INSTALL_OPTIONS, *CONSTRAINING), with_values=False)
         for word in command.words[1:]:
             name = re.split(r"[=<>~\[]", word)[0].rpartition("/")[2].lower()
-            if name not in ("", ".", "pip", "install", "add", "sync", *installed) and word[0] != "-":
+            is_option = word[0] == "-" or "::" in name or not re.search("[a-z]", name)  # or its value
+            if not is_option and name not in ("pip", "install", "add", "sync", *installed):
                 yield Kind.PACKAGE, command.stating("***" if may_be_secret("", word) else word)
 
 

@@ -44,6 +44,8 @@ def test_a_dotenv_that_the_code_loads_is_no_difference(tmp_path, loads):
         ({"requirements.txt": "celery==5.6.3\nsix>1"}, "versions that requirements.txt leaves open: six"),
         ({"Dockerfile": f"{IMAGE}RUN mkdir a && playwright install"}, "not run: `playwright install`"),
         ({"Dockerfile": f"{IMAGE}RUN apt-get install gcc qpdf"}, "not installed: `qpdf`"),
+        ({"Dockerfile": f"{IMAGE}RUN pip install --retries 3 --timeout 1.5 3to2"}, "not installed: `3to2`"),
+        ({"Dockerfile": f"{IMAGE}RUN apt-get install -o Acquire::Retries=3 qpdf"}, "not installed: `qpdf`"),
         ({"Procfile": f"w: make data && {WORKER}"}, "not run: `make data`"),
         ({"Dockerfile": f"{IMAGE}RUN curl -sSLo model.bin https://example.org/m"}, "not run: `curl`"),
         ({"Dockerfile": f"{IMAGE}RUN python -c 'import nltk; nltk.download()'"}, "not run: `python`"),
