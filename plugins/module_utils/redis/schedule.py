@@ -60,7 +60,7 @@ class Schedule:
 
     written: float
     origin: str
-    """Beat's process and host: `gen123@web1`."""
+    """Beat's process and host: `gen123@web1`, after `dev:` if `dev` has started it."""
     scheduler: str
     """The package that keeps the entries: `celery`, `django_celery_beat` or `redbeat`."""
     timezone: str

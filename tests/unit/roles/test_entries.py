@@ -79,10 +79,14 @@ def test_a_period_that_starts_again_and_again_becomes_overdue(record):
 
 
 @pytest.mark.parametrize(
-    ("paused", "period", "is_overdue"), [(5, 600, True), (5, 900, False), (30000, 600, False)]
+    ("paused", "period", "is_dev", "is_overdue"),
+    [(5, 600, False, True), (5, 900, False, False), (30000, 600, False, False), (5, 600, True, False)],
 )
-def test_a_restart_of_beat_begins_no_new_period(record, monkeypatch, paused, period, is_overdue):
-    before = record.document(scheduler_with(600)) | {"written": time.time() - paused}
+def test_a_restart_of_beat_begins_no_new_period(record, monkeypatch, paused, period, is_dev, is_overdue):
+    with monkeypatch.context() as earlier:
+        if is_dev:
+            earlier.setenv("RABBITRY_DEV", "/run")
+        before = record.document(scheduler_with(600)) | {"written": time.time() - paused}
     before["entries"][0]["due_by"] = time.time() - 100
     stored = [json.dumps(before)]
     redis = SimpleNamespace(get=lambda _: stored[-1], set=lambda _, text, ex: stored.append(text))

@@ -36,6 +36,7 @@ PAUSES = 50
 # Seconds by which two calculations of a run's time may differ, and of a pause of beat that is no restart.
 ROUNDING, PAUSED = 2.0, 600.0
 DAY = 86400
+OF_DEV = "dev:"
 UNITS = ((DAY, "d"), (3600, "h"), (60, "min"))
 
 logger = logging.getLogger(__name__)
@@ -147,6 +148,11 @@ def words(schedule: Any) -> str:
     if hasattr(schedule, "clocked_time"):
         return "once"
     return type(schedule).__name__ if " object at 0x" in text else text.strip("<>")[:80]
+
+
+def origin() -> str:
+    """This beat's process and host, with a mark if `dev` has started it."""
+    return (OF_DEV if "RABBITRY_DEV" in os.environ else "") + anon_nodename()
 
 
 def zone_name(zone: Any) -> str:
@@ -269,7 +275,7 @@ class Record:
             entries, count, fault = [], 0, one_line(error)
         return {
             "written": time.time(),
-            "origin": anon_nodename(),
+            "origin": origin(),
             "scheduler": kind(scheduler),
             "timezone": zone,
             "entries": [self.entry(entry, zone) for entry in sorted(entries, key=lambda one: str(one.name))],
@@ -314,7 +320,9 @@ class Record:
             return
         with suppress(ValueError, KeyError, TypeError):
             before, now = json.loads(text), time.time()
-            for entry in before["entries"]:
+            # The beats of `dev` and of a release keep their periods apart.
+            is_same = before["origin"].startswith(OF_DEV) == origin().startswith(OF_DEV)
+            for entry in before["entries"] if is_same else ():
                 due = entry.get("due_by") or entry["next_run"]
                 if due and (due > now or now - before["written"] < PAUSED):
                     found[entry["name"], entry["schedule"]] = float(due)
