@@ -41,7 +41,19 @@ def paths_to_link(release: Path, writes: Writes, shipped: Collection[str]) -> tu
         path = release.resolve() / name
         return path.is_relative_to(static) or static.is_relative_to(path)
 
-    made = [name for name in writes.get("made", ()) if (release / name).is_dir() and not is_static(name)]
+    def undated(name: str) -> str:
+        """The folder above those that are named by a date or number, since the next ones come beside them."""
+        above = str(PurePosixPath(name).parent)
+        has_letter = any(map(str.isalpha, PurePosixPath(name).name))
+        return (
+            name
+            if has_letter or above == "." or has_code(release / above) or is_static(above)
+            else undated(above)
+        )
+
+    made = [
+        undated(name) for name in writes.get("made", ()) if (release / name).is_dir() and not is_static(name)
+    ]
     folders = [*made, *writes.get("folders", ())]
     folders = [name for name in folders if not (release / name).is_file() and not has_code(release / name)]
     single = []

@@ -124,6 +124,9 @@ def test_the_import_may_need_what_is_built(host: Host) -> None:
     [
         ("os.makedirs(HERE / 'var/spool', exist_ok=True)", {}, "var", "var"),
         ("(HERE / 'out').mkdir(exist_ok=True)", {"out/.keep": ""}, "out", "out"),
+        ("import os; os.makedirs('out/2027/01-03', exist_ok=True)", {"out/2027/.keep": ""}, "out", "out"),
+        ("import os; os.makedirs('web/2027/01', exist_ok=True)", {"web/a.py": ""}, "web/2027", "web/2027"),
+        ("import os; os.makedirs('out/v2', exist_ok=True)", {"out/.keep": ""}, "out/v2", "out/v2"),
         ("open('logs/shop.log', 'a')", {"logs/README.md": ""}, "logs", "logs"),
         ("open(HERE / 'debug.log', 'a')", {}, "debug.log", "debug.log"),
         ("open('web/trace.log', 'a')", {"web/views.py": ""}, "web/trace.log", "web-trace.log"),
