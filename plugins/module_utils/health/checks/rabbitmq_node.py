@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+import shlex
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -202,6 +204,12 @@ def member_missing(stack: Stack, evidence: Evidence) -> Finding | None:
 
 REFUSED, NOT_ALLOWED = 403, 530
 EVERYTHING = ".*"
+LIMIT = re.compile(r"(?:(user|node) )?connection limit \((\d+)\) is reached")
+CLEAR_LIMIT = {
+    "vhost": "sudo rabbitmqctl clear_vhost_limits -p {vhost}",
+    "user": "sudo rabbitmqctl clear_user_limits {user} max-connections",
+    "node": "remove `connection_max` from RabbitMQ's settings",
+}
 
 
 def bad_credentials(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -215,11 +223,21 @@ def bad_credentials(stack: Stack, evidence: Evidence) -> Finding | None:
 
 
 def vhost_missing(stack: Stack, evidence: Evidence) -> Finding | None:
-    """The application's virtual host does not exist, or its user has no access."""
+    """The application's virtual host does not exist, its user has no access, or a limit is reached."""
     login = evidence.login
     if not login or login["code"] != NOT_ALLOWED:
         return None
     vhost, user = login["vhost"], login["username"]
+    if limit := LIMIT.search(login["text"]):
+        whose = limit[1] or "vhost"
+        command = CLEAR_LIMIT[whose].format(vhost=shlex.quote(vhost), user=shlex.quote(user))
+        return Finding(
+            f"RabbitMQ refuses the user `{user}`: the {whose}'s limit of {limit[2]} connections is reached",
+            (login["text"],),
+            why="no further client can connect",
+            command=f"{command}   # on {evidence.host}; or raise it where it is set",
+            by_hand=True,
+        )
     known = [vhost["name"] for vhost in evidence.broker_details["vhosts"]]
     what = f"the user `{user}` may not enter it" if vhost in known else "it does not exist"
     return Finding(f"the virtual host `{vhost}` is closed to the application: {what}", (login["text"],))

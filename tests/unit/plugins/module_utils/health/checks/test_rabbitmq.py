@@ -100,6 +100,16 @@ RUNNING = [
         evidence(answers={"fault": "HTTP 401: Not_Authorized", "status": 401}),
         "RabbitMQ refuses the user `admin`",
     ),
+    *(
+        (
+            "vhost_missing",
+            evidence(
+                answers={"login": {**LOGIN, "code": 530, "text": f"refused: {text} limit (7) is reached"}}
+            ),
+            f"RabbitMQ refuses the user `app`: the {whose}'s limit of 7 connections is reached",
+        )
+        for whose, text in (("vhost", "connection"), ("user", "user connection"), ("node", "node connection"))
+    ),
     (
         "vhost_missing",
         evidence(
