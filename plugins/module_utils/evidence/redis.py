@@ -94,6 +94,7 @@ def _figures(info: Mapping[str, str]) -> RedisAnswer:
         "versions": {"redis": info.get("valkey_version") or info.get("redis_version", "")},
         "clients": number("connected_clients", "0"),
         "uptime": number("uptime_in_seconds", "0"),
+        "master": f"{info['master_host']}:{info.get('master_port')}" if "master_host" in info else "",
         "keys": sum(map(int, counts)),
         "memory": {
             "used_memory": number("used_memory"),

@@ -157,6 +157,8 @@ class RedisAnswer(TypedDict, total=False):
     versions: dict[str, str]
     clients: int | str
     uptime: int | str
+    master: str
+    """The address of the server whose replica it is; "" for a master."""
     keys: int
     memory: RedisMemory
     persistence: RedisPersistence
@@ -198,7 +200,7 @@ NO_REPLICA: Replica = {"role": "", "master": "", "link": "", "fault": ""}
 NO_REDIS: RedisAnswer = {
     "fault": "", "code": "", "left_out": "", "versions": {}, "clients": 0, "uptime": 0, "keys": 0,
     "memory": {}, "persistence": {}, "info": {}, "settings": {}, "open": False, "modules": [], "locks": [],
-    "unacked": [], "group": {"nodes": {}, "sentinels": {}},
+    "unacked": [], "master": "", "group": {"nodes": {}, "sentinels": {}},
 }  # fmt: skip
 
 

@@ -188,6 +188,7 @@ class RedisState:
     used_memory: int = 0
     maxmemory: int = 0
     maxmemory_policy: str = ""
+    master: str = ""
     refusal: tuple[str, str] | None = None
     """(code, sentence) if it has refused the login, or a command of either depth."""
 
@@ -210,6 +211,7 @@ class RedisState:
             used_memory=int(memory["used_memory"] or 0),
             maxmemory=int(memory["maxmemory"] or 0),
             maxmemory_policy=memory["maxmemory_policy"],
+            master=answer["master"],
             refusal=(code, answer["fault"] or details["fault"]) if code in REFUSED else None,
         )
 

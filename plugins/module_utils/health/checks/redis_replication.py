@@ -61,6 +61,20 @@ def masters(stack: Stack, evidence: Evidence) -> Finding | None:
     return None
 
 
+def read_only_replica(stack: Stack, evidence: Evidence) -> Finding | None:
+    """The stack's only Redis is the replica of another server, and so takes no writes."""
+    if stack.replication or not evidence.redis.master:
+        return None
+    is_own = REDIS not in stack.managed and not stack.found
+    return Finding(
+        f"Redis takes no writes: it is a replica of {evidence.redis.master}",
+        service=REDIS,
+        why="it has got the command REPLICAOF" if is_own else "its address is that of a replica",
+        command="./inv restart redis-server" if is_own else "./inv help redis/read_only_replica",
+        by_hand=True,
+    )
+
+
 def replica_link(stack: Stack, evidence: Evidence) -> Finding | None:
     """The Redis on this host is a replica and has lost the connection to its master."""
     own = NO_REPLICA | _nodes(evidence).get(evidence.host, NO_REPLICA)

@@ -5,7 +5,11 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import once, redis
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import (
+    once,
+    redis,
+    redis_replication,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import Check
@@ -61,7 +65,7 @@ CHECKS: dict[str, Check] = {
         redis.eviction, redis.fd_limit, redis.configuration_invalid, redis.file_owner,
         redis.bind_unavailable, redis.data_unreadable, redis.sandbox_dir,
         redis.auth, redis.password_missing, redis.compromised,
-        redis.visibility_timeout, once.lock_stuck,
+        redis.visibility_timeout, once.lock_stuck, redis_replication.read_only_replica,
     )
 }  # fmt: skip
 
@@ -101,6 +105,7 @@ SIGN = "`/etc/redis/redis.conf` makes Redis write to `/etc/crontab`, and `/var/l
         (host(settings={"maxmemory-policy": "allkeys-lru"}, drift=(("settings", "x", "set by hand"),)),
          "eviction", "`allkeys-lru`"),
         (host(settings={"maxmemory-policy": "allkeys-lru"}), "", ""),
+        (host(master="db:6379"), "read_only_replica", "replica of db:6379"),
         (host(open=True), "password_missing", "without a password"),
         (host(fault="answers `WRONGPASS …`", code="WRONGPASS"), "auth", "127.0.0.1:6379"),
         (host(fault="answers `LOADING …`", code="LOADING"), "server_down", "LOADING"),
