@@ -34,8 +34,13 @@ PATH = re.compile(r"`(/[^`]+/[^`]+)`")
 MANY = 8
 
 
-def remedy(changes: Iterable[Difference], sentences: Collection[str]) -> str:
-    """`fix permissions` if the changes with these `sentences` are all of owners and modes, else ""."""
+def remedy(changes: Collection[Difference], sentences: Collection[str]) -> str:
+    """`fix permissions` if the changes with these `sentences` are all of owners and modes, else "".
+
+    Only `up` creates an account again, and no owner can be restored without it.
+    """
+    if any(one["kind"] in ("user", "group") for one in changes):
+        return "./inv up"
     sorts = {one.get("damage") for one in changes if one["why"] in sentences}
     return FIX_PERMISSIONS if sorts == {PERMISSIONS} else ""
 

@@ -19,6 +19,9 @@ from ..limits import NEVER
 # RabbitMQ's port for its cluster, and the port of epmd, the Erlang port mapper.
 CLUSTER_PORT, EPMD_PORT = 25672, 4369
 MOST_LINES = 5
+# Python's error does not name this folder.
+SHARED_MEMORY = "/dev/shm"
+NO_SEMAPHORE = re.compile(r"\.SemLock\((?:.*\n){1,8}.*PermissionError")
 
 
 def port_in_use(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -104,12 +107,15 @@ def files_damaged(stack: Stack, evidence: Evidence) -> list[Finding]:
 def folder_closed(stack: Stack, evidence: Evidence) -> list[Finding]:
     """A folder that is not Rabbitry's keeps a service from the files below it."""
     closed = [drift for drift in evidence.facts["drift"] if drift["kind"] == CLOSED]
-    return [
-        Finding(
-            drift["why"], subject=drift["name"], command=f"{opening(drift['name'])}   # on {evidence.host}"
-        )
-        for drift in closed
-    ]
+    here = f"   # on {evidence.host}"
+    found = [Finding(one["why"], subject=one["name"], command=opening(one["name"]) + here) for one in closed]
+    for name in filter(evidence.fails, evidence.services):
+        if NO_SEMAPHORE.search("\n".join(evidence.log(name))):
+            wrong = f"{name} may not create its semaphores in `{SHARED_MEMORY}`"
+            why = "the pool of a worker needs them"
+            command = f"sudo chmod a+rwx,+t {SHARED_MEMORY}{here}"
+            return [*found, Finding(wrong, subject=SHARED_MEMORY, why=why, command=command)]
+    return found
 
 
 def added_by_hand(stack: Stack, evidence: Evidence) -> Finding | None:

@@ -2,6 +2,7 @@
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import host
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.service import down
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import Judge
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.known import KNOWN
@@ -95,3 +96,25 @@ def test_a_finding_that_is_not_shown_hides_no_damaged_path():
     assert [one.slug for one in judge.findings([host_evidence])] == ["host/files_damaged"]
     checks["rabbitmq/cookie_permissions"] = lambda *_: Finding("the cookie is open")
     assert any("`/etc/rabbitry`" in one.wrong for one in judge.findings([host_evidence]))
+
+
+def test_owners_are_restored_by_up_while_an_account_is_gone():
+    account = ("redis", "user", "redis", "the user `redis` is gone")
+    assert {command for _, command in judged(False, MODE, account)} == {"./inv up"}
+
+
+def test_a_masked_unit_is_unmasked_first():
+    services = {"stack-beat": {"running": False, "state": "stopped", "reason": "its unit is masked"}}
+    assert down(evidence(services), "stack-beat").command.startswith("sudo systemctl unmask stack-beat && ")
+
+
+@pytest.mark.parametrize(
+    ("call", "is_named"), [("sl = self._semlock = _billiard.SemLock(", True), ("open('/srv/a')", False)]
+)
+def test_a_worker_that_gets_no_semaphore_has_its_folder_named(call, is_named):
+    name = "stack-worker-default"
+    log = {
+        name: ["Traceback (most recent call last):", call, "PermissionError: [Errno 13] Permission denied"]
+    }
+    found = host.folder_closed(stack(), evidence({name: {"running": False, "state": "crashing"}}, logs=log))
+    assert [one.subject for one in found] == ["/dev/shm"] * is_named
