@@ -16,7 +16,7 @@ def with_known_error(finding: Finding) -> Finding:
     """The finding with a line about the known problem whose error it quotes, if that is another problem than
     its own. If its cause was unknown, that problem becomes its cause, and then a guess counts too.
     """
-    is_unknown = finding.why == UNKNOWN
+    is_unknown = finding.why == UNKNOWN and not finding.cause
     quoted = [finding.wrong, *finding.evidence] if is_unknown else finding.evidence
     # The last lines of a service that a user has stopped say nothing about that.
     was_stopped = finding.own and finding.service

@@ -68,3 +68,12 @@ def test_another_finding_keeps_its_hint_and_names_the_error_once(finding, line, 
     finding = replace(finding, evidence=(line,))
     added = (f"a known error: {entries()[slug].why} (./inv help {slug})",) if slug else ()
     assert with_known_error(with_known_error(finding)) == replace(finding, evidence=(line, *added))
+
+
+def test_a_cause_that_a_check_has_found_is_not_replaced():
+    wrong, because = (
+        "the management API refuses connections at 127.0.0.1:15672",
+        "because the broker is drained",
+    )
+    found = Finding(wrong, (because,), slug="rabbitmq/node_down", why=UNKNOWN, cause="rabbitmq/drained")
+    assert with_known_error(found) == found
