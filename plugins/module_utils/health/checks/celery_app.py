@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from ...in_application.fact_types import AppFacts
+from ...ledger_entry import CLOSED
 from ...model import Stack
 from ...phrases import NO_PYTHON
 from ..evidence import Evidence
@@ -33,6 +34,9 @@ def wrong_app(stack: Stack, evidence: Evidence) -> Finding | None:
     if error:
         return Finding(f"the application `{stack.app.module}` cannot be imported: {error}")
     reason = evidence.app["fault"] or evidence.app["unread"]
+    # The closed folder has a finding, which says more.
+    if "Permission denied" in reason and any(one["kind"] == CLOSED for one in evidence.facts["drift"]):
+        return None
     command = "./inv doctor --save evidence.json"
     return not_checked(f"the application `{stack.app.module}`", reason, command) if reason else None
 

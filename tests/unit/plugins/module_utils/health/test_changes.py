@@ -2,6 +2,7 @@
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import host
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.celery_app import wrong_app
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.service import down
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import Judge
@@ -118,3 +119,11 @@ def test_a_worker_that_gets_no_semaphore_has_its_folder_named(call, is_named):
     }
     found = host.folder_closed(stack(), evidence({name: {"running": False, "state": "crashing"}}, logs=log))
     assert [one.subject for one in found] == ["/dev/shm"] * is_named
+
+
+@pytest.mark.parametrize("drift", [[], [difference(*CLOSED)]])
+def test_a_closed_folder_explains_why_the_application_cannot_be_asked(drift):
+    seen = evidence(
+        facts={"drift": drift}, app={"fault": "sh: exec: /opt/venv/bin/python: Permission denied"}
+    )
+    assert bool(wrong_app(stack(), seen)) != bool(drift)
