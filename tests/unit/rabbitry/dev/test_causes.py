@@ -15,7 +15,9 @@ from rabbitry.stack.environment import Environment
 VENV = Path("/home/ann/my shop/.venv")
 
 
-@pytest.mark.parametrize(("module", "package"), [("packaging", "'celery[redis]' packaging"), ("yaml", "pyyaml")])
+@pytest.mark.parametrize(
+    ("module", "package"), [("packaging", "'celery[redis]' packaging"), ("yaml", "pyyaml")]
+)
 def test_a_missing_package_is_installed_into_the_projects_environment(module: str, package: str) -> None:
     cause = causes.known_cause([f"ModuleNotFoundError: No module named '{module}'"], VENV)
     assert cause.hint.endswith(f"uv pip install --python '{VENV}/bin/python' {package}")
