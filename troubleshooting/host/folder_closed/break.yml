@@ -7,4 +7,4 @@
     - name: Let only root enter it
       ansible.builtin.file:
         path: /opt
-        mode: "0750"
+        mode: "0744"
