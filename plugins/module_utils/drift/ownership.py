@@ -59,14 +59,13 @@ class Ownership:
         for tree in self._trees(ledger):
             found = list(self._walk(tree, act=False, limit=tree.quick if self.is_quick else FULL_LIMIT))
             faults += [finding_of(one) for one in found if isinstance(one, Sign)]
-            wrong = (one for one in found if not isinstance(one, Sign))
+            wrong = [*_outermost(one for one in found if not isinstance(one, Sign))]
             differences |= _first(ledger.owner, wrong, f"in `{tree.path}`")
         contents = self.contents[ledger.owner]
         by_package: defaultdict[str, list[Deviation | Loss]] = defaultdict(list)
         for other in _outermost(contents.differences()):
-            by_package[other.package if isinstance(other, Loss) else contents.package_of(other.path)].append(
-                other
-            )
+            package = other.package if isinstance(other, Loss) else contents.package_of(other.path)
+            by_package[package].append(other)
         for name, own in by_package.items():
             differences = _first(ledger.owner, own, f"of the package `{name}`") | differences
         return list(differences.values()), faults
@@ -176,9 +175,8 @@ def finding_of(sign: Sign) -> Finding:
     return {"message": sign.message, "hint": sign.hint}
 
 
-def _first(owner: str, found: Iterable[Deviation | Loss], where: str) -> dict[str, Difference]:
+def _first(owner: str, outermost: Sequence[Deviation | Loss], where: str) -> dict[str, Difference]:
     """The first differences of a tree or package by their paths, and one that counts the others."""
-    outermost = [*_outermost(found)]
     kinds = {one.path: "package" if isinstance(one, Loss) else "tree" for one in outermost}
     first = {one.path: difference(owner, kinds[one.path], one.path, one.sentence) for one in outermost[:MOST]}
     if rest := outermost[MOST:]:

@@ -116,7 +116,7 @@ def record_deviations(found: Iterable[Deviation | Sign], where: str, changes: Ch
 
 
 def gained(changes: Changes, user: str) -> Iterator[tuple[Path, int]]:
-    """Yield each path on which `changes` give an account more permissions, with those as in `os.R_OK`."""
+    """Yield (path, the added permission bits) wherever `changes` give an account more permissions."""
 
     @cache
     def permissions(owner: str, group: str, mode: str) -> int:

@@ -96,7 +96,7 @@ def has_stopped_working(ledger: Ledger, service: Service, changes: Changes) -> b
 
 
 def was_locked_out(ledger: Ledger, service: Service, changes: Changes) -> bool:
-    """Whether `changes` let RabbitMQ use its data again, or read its list of plugins, as it often does."""
+    """Whether `changes` give RabbitMQ access to its data or to the file `enabled_plugins` again."""
     data = [Path(entry["path"]) for entry in [ledger.find(KIND, service.name)] if entry]
     plugins = [Path(path).with_name("enabled_plugins") for path in service.watch[:1]]
     return any(
@@ -120,7 +120,7 @@ def recover(ledger: Ledger, control: Control, service: Service, password: str, *
 
     A running Redis has the data in its memory, and is asked for it with its `password`. The service is
     killed, since it would try to save to the deleted files. Raises HintedError if a disk is not mounted,
-    or Redis keeps its data to itself.
+    or Redis listens and does not send its data.
     """
     entry = ledger.find(KIND, service.name)
     if not (entry and (lost := sentence(entry))):

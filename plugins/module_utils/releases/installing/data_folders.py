@@ -42,7 +42,7 @@ def paths_to_link(release: Path, writes: Writes, shipped: Collection[str]) -> tu
         return path.is_relative_to(static) or static.is_relative_to(path)
 
     def undated(name: str) -> str:
-        """The folder above those that are named by a date or number, since the next ones come beside them."""
+        """The parent of a folder that is named by a date or number, where the next such folder is made."""
         above = str(PurePosixPath(name).parent)
         has_letter = any(map(str.isalpha, PurePosixPath(name).name))
         return (
