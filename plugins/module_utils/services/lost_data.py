@@ -96,12 +96,18 @@ def has_stopped_working(ledger: Ledger, service: Service, changes: Changes) -> b
 
 
 def was_locked_out(ledger: Ledger, service: Service, changes: Changes) -> bool:
-    """Whether `changes` give RabbitMQ access to its data or to the file `enabled_plugins` again."""
-    data = [Path(entry["path"]) for entry in [ledger.find(KIND, service.name)] if entry]
+    """Whether `changes` give RabbitMQ access to its data or to the file `enabled_plugins` again.
+
+    Other files in the data directory, such as an administrator's copy of the data, do not count.
+    """
+    entries = [entry for entry in [ledger.find(KIND, service.name)] if entry]
+    folders = [Path(entry["path"]) for entry in entries]
+    data = [Path(entry["path"], name) for entry in entries for name in entry["patterns"]]
     plugins = [Path(path).with_name("enabled_plugins") for path in service.watch[:1]]
     return any(
-        any(path.is_relative_to(one) for one in data)
-        or (bits & os.X_OK and any(path == one.parent for one in (*data, *plugins)))
+        path in folders
+        or any(path.is_relative_to(one) for one in data)
+        or (bits & os.X_OK and any(path == one.parent for one in (*folders, *plugins)))
         or (bits & os.R_OK and path in plugins)
         for path, bits in gained(changes, service.user or HERE.owner["user"])
     )

@@ -104,6 +104,10 @@ def test_data_on_a_disk_that_is_not_mounted_is_not_lost(ledger, data, monkeypatc
     [
         ("appendonlydir", "redis:redis 0644", True),
         ("appendonlydir", "root:root 0755", True),
+        ("appendonlydir/1.aof", "root:root 0644", True),
+        (".", "root:root 0755", True),
+        ("notes.txt", "root:root 0644", False),
+        ("appendonlydir.bak/1.aof", "root:root 0644", False),
         ("..", "redis:redis 0000", True),
         ("../etc", "root:root 0744", True),
         ("../etc/enabled_plugins", "root:root 0640", True),
