@@ -86,6 +86,11 @@ options:
       path: {description: Data directory that the service is going to use., type: path, required: true}
       usual: {description: Default data directory of the platform's package., type: path, required: true}
       content: {description: Name patterns of the service's data., type: list, elements: str, required: true}
+      unused:
+        description: Those of O(data.content) that the service does not write with its present settings.
+        type: list
+        elements: str
+        default: []
       files:
         description: Names of all the service's files, where another server may use the same directory.
         type: list

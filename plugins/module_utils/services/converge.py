@@ -50,6 +50,7 @@ class DataOptions(TypedDict):
     files: list[str]
     others: list[str]
     keep: str
+    unused: list[str]
     brought: list[str]
     appended: list[str]
     first_start: list[str]
@@ -151,7 +152,8 @@ class Converge:
         )
         data_dir.check(Path(data["path"]), [*data_dir.recorded(self.ledger), Path(data["usual"])], wanted)
         data_dir.record(self.ledger, [Path(path) for path in data["brought"]])
-        lost_data.expect(self.ledger, data["service"], data["path"], data["content"])
+        written = [pattern for pattern in data["content"] if pattern not in data["unused"]]
+        lost_data.expect(self.ledger, data["service"], data["path"], written)
 
     def place(self, needed: Arguments | None, labels: selinux.WantedLabels | None = None) -> None:
         """Create the accounts, directories, files and links in `needed`, and set the SELinux `labels`."""

@@ -15,6 +15,7 @@
       path: "{{ __redis_data }}"
       usual: "{{ __redis_data_dir }}"
       content: "{{ __redis_data_files }}"
+      unused: "{{ __redis_unused_files }}"
       files: "{{ __redis_data_files + ['node.conf', 'sentinel'] }}"
       brought: "{{ [__redis_data] | difference([__redis_data_dir]) }}"
       password: "{{ redis_password }}"

@@ -47,6 +47,12 @@ class TestDebian12WithoutInit(DeletedData):
     def test_random_damage(self, rounds):
         rounds.run(25)
 
+    def test_a_redis_that_no_longer_saves_does_not_miss_its_files(self, rounds):
+        rounds.configure("redis_persist: false\n")
+        rounds.inv("up", seconds=SLOW)
+        rounds.host.run("rm -rf /var/lib/redis/appendonlydir /var/lib/redis/dump.rdb")
+        assert not rounds.findings()
+
     @pytest.mark.parametrize("name", ["supervisord.pid", "supervisor.sock"])
     def test_no_second_supervisord_starts(self, rounds, name):
         rounds.host.run(f"rm -f /run/rabbitry/{name} && /opt/rabbitry/libexec/supervisor-start", seconds=SLOW)
