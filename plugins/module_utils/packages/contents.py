@@ -109,9 +109,13 @@ class Contents:
 
     @cached_property
     def folders(self) -> set[str]:
-        """The folders that have the recorded paths, and are not recorded themselves."""
-        recorded = {path for paths in self.paths.values() for path in paths}
-        return {path.rpartition("/")[0] for path in recorded} - recorded
+        """The folders that have the server's programs and directories, and are not recorded themselves.
+
+        A plain file in a shared folder is for the system, as a unit is for systemd.
+        """
+        recorded = {path: one.mode for paths in self.paths.values() for path, one in paths.items()}
+        used = (path for path, mode in recorded.items() if mode & stat.S_IXUSR)
+        return {path.rpartition("/")[0] for path in used} - recorded.keys()
 
     def lacking(self) -> list[str]:
         """The packages that have lost files, which only a new installation brings back."""

@@ -113,3 +113,10 @@ def test_the_record_of_another_version_or_a_changed_record_does_not_count(machin
     assert machine.found()
     file.write_text(f"{file.read_text()} ")
     assert machine.found() == []
+
+
+def test_a_server_needs_the_folders_of_its_programs_and_not_that_of_its_unit(machine):
+    assert f"{machine.root}/usr/bin" in Contents.read(machine.ledger).folders
+    (machine.root / "usr/bin/redis-server").chmod(0o644)
+    machine.record()
+    assert Contents.read(machine.ledger).folders == {f"{machine.root}/usr", f"{machine.root}/log"}
