@@ -161,7 +161,16 @@ class Apt(Dpkg):
 
     def reinstall(self, names: Sequence[str]) -> None:
         # With the version: apt would otherwise take a newer one, or succeed without a download.
-        self.install([f"{name}={self.installed()[name]}" for name in names], (), "--reinstall")
+        installed = self.installed()
+        try:
+            self.install([f"{name}={installed[name]}" for name in names], (), "--reinstall")
+        except PackageError as error:
+            # A mirror drops a version when it gets the next one.
+            for name in names:
+                if (offered := self.versions(name)) and installed[name] not in offered:
+                    message = f"`{name}` {installed[name]} lacks files, and apt offers only {quoted(offered)}"
+                    raise PackageError(message, "./inv up --upgrade") from error
+            raise
 
     def fetch(self, names: Sequence[str], sources: Sequence[Path] = ()) -> None:
         self.install(names, sources, "--download-only")

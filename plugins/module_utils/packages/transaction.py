@@ -101,10 +101,7 @@ class Transactions:
             document["held"] = sorted({*document["held"], *held})
             _write(path, document)
             self.host.manager.log = path.with_suffix(".log")
-            if document["again"]:
-                self.host.manager.reinstall(document["again"])
-            if missing := pins.missing(document["names"], self.host.installed()):
-                self.host.manager.install(missing, [Path(source) for source in document["sources"]])
+            self._install(document["names"], document["again"], [*map(Path, document["sources"])])
             # The packages' scripts flush nothing that they write.
             files.flush_filesystems(*(self.host.root / parent for parent in layout.HERE.parents))
             self._settle(path, document)
@@ -117,6 +114,14 @@ class Transactions:
             message = f"the package transaction failed: {unexpected}"
             failed = {"message": message, "log": traceback.format_exc().splitlines()}
             _write(path, {**document, "error": failed})
+
+    def _install(self, names: Sequence[str], again: Sequence[str], sources: Sequence[Path]) -> None:
+        """Install what is missing, then the damaged packages `again` that have got no new version by that."""
+        before = {**self.host.installed()}
+        if missing := pins.missing(names, before):
+            self.host.manager.install(missing, sources)
+        if damaged := [name for name in again if self.host.installed().get(name) == before.get(name)]:
+            self.host.manager.reinstall(damaged)
 
     def _wait_for_older(self, path: Path) -> None:
         for lock in sorted(self.state.glob("*.lock")):

@@ -11,7 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packages.apt import
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.side_effects import Host
 
 SCRIPT = """#!{python} -S
-import os, sys
+import os, re, sys
 from pathlib import Path
 
 root, tool = Path("{root}"), Path(sys.argv[0]).name
@@ -39,12 +39,14 @@ if tool == "apt-get" and words[0] == "update":
 if tool == "apt-get" and words[0] == "install":
     if (root / "gate").exists():
         (root / "gate").read_text()  # a pipe: waits until the test writes
-    for name in words[1:]:
+    for name in (word.partition("=")[0] for word in words[1:]):
         for one in (name, "lib" + name):
             print("Unpacking %s (1.0) ..." % one)
             stanza = "Package: %s\\nStatus: install ok installed\\nVersion: 1.0\\n\\n" % one
-            with (root / "var/lib/dpkg/status").open("a") as status:
-                status.write(stanza)
+            status = root / "var/lib/dpkg/status"
+            others = re.sub("Package: %s\\n(.+\\n)*\\n" % one, "", status.read_text())
+            (root / "status-new").write_text(others + stanza)
+            (root / "status-new").replace(status)
         info = root / "var/lib/dpkg/info"
         (info / (name + ".postinst")).write_text("adduser --home /var/lib/%s %s\\n" % (name, name))
         (info / (name + ".list")).write_text("/etc/%s\\n" % name)

@@ -211,3 +211,13 @@ def test_a_lock_tells_whether_it_lives(fake: FakeApt, transactions: Transactions
         fcntl.flock(lock, fcntl.LOCK_EX)
         assert transactions.running() == {"rabbit"}
     assert transactions.running() == set()
+
+
+def test_an_upgrade_replaces_a_damaged_version_that_the_mirror_has_dropped(fake, transactions):
+    with (fake.root / "var/lib/dpkg/status").open("a") as status:
+        status.write("Package: rabbit\nStatus: install ok installed\nVersion: 0.9\n\n")
+    fake.madison("rabbit | 1.0 | http://x a/b\n")
+    transactions.start("rabbitmq", ["rabbit=1.0"], [], again=["rabbit"])
+    transactions.join(SECONDS)
+    assert fake.host.installed()["rabbit"] == "1.0"
+    assert not any("--reinstall" in call for call in fake.calls)
