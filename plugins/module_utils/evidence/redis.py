@@ -89,12 +89,13 @@ def _figures(info: Mapping[str, str]) -> RedisAnswer:
         return int(text) if text.isdigit() else text
 
     counts = (count for name in _databases(info) for count in re.findall(r"^keys=(\d+)", info[f"db{name}"]))
+    is_read_only = info.get("slave_read_only") == "1"
     return {
         # Valkey's `redis_version` is the Redis release that it is compatible with.
         "versions": {"redis": info.get("valkey_version") or info.get("redis_version", "")},
         "clients": number("connected_clients", "0"),
         "uptime": number("uptime_in_seconds", "0"),
-        "master": f"{info['master_host']}:{info.get('master_port')}" if "master_host" in info else "",
+        "master": f"{info.get('master_host')}:{info.get('master_port')}" if is_read_only else "",
         "keys": sum(map(int, counts)),
         "memory": {
             "used_memory": number("used_memory"),

@@ -158,7 +158,7 @@ class RedisAnswer(TypedDict, total=False):
     clients: int | str
     uptime: int | str
     master: str
-    """The address of the server whose replica it is; "" for a master."""
+    """The address of the server whose read-only replica it is; "" if it takes writes."""
     keys: int
     memory: RedisMemory
     persistence: RedisPersistence

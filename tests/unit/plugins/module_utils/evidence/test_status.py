@@ -292,3 +292,11 @@ def test_the_queue_of_a_killed_node_is_listed_although_it_has_no_totals(is_runni
     queues = rabbitmq_figures.all_queues(answers.__getitem__, "queues", [{"running": is_running}])
     figures = [rabbitmq_figures.queue_figures(one, rabbitmq_figures.consumer_counts([])) for one in queues]
     assert {one["name"]: one.get("down_on") for one in figures} == {"mails": None, **down}
+
+
+@pytest.mark.parametrize(("read_only", "master"), [(1, "db:6379"), (0, "")])
+def test_only_a_replica_that_refuses_writes_tells_its_master(read_only, master):
+    info = b"role:slave\r\nmaster_host:db\r\nmaster_port:6379\r\nslave_read_only:%d\r\n" % read_only
+    port, _, thread = _redis(b"+OK\r\n", b"+PONG\r\n", b"$%d\r\n%s\r\n" % (len(info), info))
+    assert ask_redis(port)["master"] == master
+    thread.join()
