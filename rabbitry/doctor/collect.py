@@ -16,7 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections imp
 
 from rabbitry.ansible.current_model import current
 from rabbitry.connections import connect
-from rabbitry.controller import own_shell
+from rabbitry.controller import own_shell, programs
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import ask
 from rabbitry.projects import scope
@@ -51,7 +51,9 @@ def from_hosts(environment: Environment) -> StackEvidence:
     stack = current(environment)
     answers, faults = ask.all_hosts(environment, stack, "evidence.collect", ROLES)
     if (name := connect.broker_here(stack)) in answers and (facts := answers[name]["sections"].get("facts")):
-        facts["caller"] = own_shell.look()
+        # On Linux the role `shell_path` has a ledger unless the inventory turns it off.
+        is_wanted = programs.is_mac() or "shell_path" in facts.get("ours", ())
+        facts["caller"] = own_shell.look() if is_wanted else None
     document: SavedEvidence = {
         "schema": SCHEMA,
         "stack": json.loads(environment.stack.read_text(encoding="utf-8")),

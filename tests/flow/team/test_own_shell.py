@@ -46,6 +46,13 @@ def test_the_first_up_says_to_open_a_new_shell_and_that_is_no_fault(host):
     assert "hint: exec $SHELL -l" in typed(host, "./inv", "doctor").err
 
 
+def test_doctor_expects_no_tools_on_path_where_the_inventory_turns_that_off(host):
+    variables = "inventory/group_vars/local.yml"
+    typed(host, "sh", "-c", f"echo 'shell_path_system: false' >{variables} && ./inv up")
+    assert "rabbitmqctl" not in typed(host, "./inv", "doctor").text
+    typed(host, "sh", "-c", f"rm {variables} && ./inv up")
+
+
 @pytest.mark.parametrize("shell", [*RESETS, "bash"])
 def test_a_startup_file_that_sets_path_anew_is_found_and_mended(host, shell):
     """The second time, the line follows the block."""
