@@ -22,6 +22,7 @@ class InstalledApplication(TypedDict, total=False):
     defaults: str
     module: str
     has_quorum: bool
+    has_classic: bool
     limits_dead_letters: bool
     report: dict[str, Any]
     queues: dict[str, dict[str, Any]]
@@ -35,6 +36,11 @@ def applications(configuration: Path = Path(HERE.configuration)) -> dict[str, In
     return {path.stem.partition("-")[2]: application(variables_in(str(path))) for path in paths}
 
 
+def is_cluster_url(url: str) -> bool:
+    """Whether Celery's broker URL names several nodes of RabbitMQ."""
+    return url.startswith(("amqp", "pyamqp")) and ";" in url
+
+
 def application(variables: dict[str, str]) -> InstalledApplication:
     """Reconstruct how an application was set up from its environment `variables` and its release in use, with
     the keys of plugin_utils/stack/application_facts.py.
@@ -44,6 +50,9 @@ def application(variables: dict[str, str]) -> InstalledApplication:
     found: InstalledApplication = {"defaults": variables.get("RABBITRY_DEFAULTS", "stack")}
     if found["defaults"] != "stack" and variables.get("RABBITRY_QUEUE_TYPE") == "quorum":
         found["has_quorum"] = True
+    url = variables.get("CELERY_BROKER_URL", "")
+    if variables.get("RABBITRY_QUEUE_TYPE") == "classic" and is_cluster_url(url):
+        found["has_classic"] = True
     if "RABBITRY_DEAD_LETTERS" in variables:
         found["limits_dead_letters"] = True
     lib = Path(variables.get("PYTHONPATH", "").partition(":")[0])

@@ -11,6 +11,7 @@ from ...module_utils.health.cluster import conversion_hint
 from ...module_utils.phrases import some_names
 from ...module_utils.probe.answer import AppOnHost, AppVenv, HostFacts
 from ...module_utils.probe.request import AppRequest
+from ...module_utils.releases.installed import is_cluster_url
 from ...module_utils.version import numbers
 from ...module_utils.virtualenv.pythons import Wish
 from ..fault import Fault
@@ -177,8 +178,7 @@ def without_copies(app: App, role_variables: Mapping[str, Any], state: str) -> l
     """Return a warning if the roles give an application classic queues in a cluster, with its hint in a last
     line. There is no hint if the inventory asks for that type. `state` is the state directory.
     """
-    url = str(role_variables.get("celery_app_broker_url") or "")
-    is_cluster = url.startswith(("amqp", "pyamqp")) and ";" in url
+    is_cluster = is_cluster_url(str(role_variables.get("celery_app_broker_url") or ""))
     queue_type = (role_variables.get("celery_app_defaults") or {}).get("queue_type")
     if not is_cluster or queue_type != "classic" or app.get("servers_only"):
         return []

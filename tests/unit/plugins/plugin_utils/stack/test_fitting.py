@@ -240,6 +240,13 @@ def test_a_cluster_that_is_down_to_one_broker_keeps_its_quorum_queues(tmp_path):
     assert (asked.queues["celery"], asked.plan.rabbitmq.vhosts[0]["default_queue_type"]) == ({}, "classic")
 
 
+@pytest.mark.parametrize(("groups", "kind"), [(CLUSTER, "classic"), (ALONE, "quorum")])
+def test_a_new_clone_converts_no_cluster_that_has_kept_classic_queues(tmp_path, groups, kind):
+    Fit(tmp_path / "first", groups=groups, facts={"has_classic": True})
+    facts = installed.applications(tmp_path / "first")[""]
+    assert Fit(tmp_path / "clone", groups=CLUSTER, facts=facts).app["queue_type"] == kind
+
+
 def test_the_workers_of_default_get_the_tasks_that_name_no_queue(tmp_path):
     fit = Fit(
         tmp_path, stack_workers=[{"name": "a", "queues": ["default"]}, {"name": "b", "queues": ["mails"]}]
