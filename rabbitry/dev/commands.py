@@ -142,6 +142,8 @@ class Workplace:
             shown = f"{shlex.join(['celery', option, module, kind, *rest])}   # {STACKS}"
             if kind == "beat":
                 rest[rest.index("-s") + 1] = str(self.run / "schedule")
+                # By this mark a release's beat knows that the recorded periods are not its own.
+                own["RABBITRY_DEV"] = str(self.run)
             else:
                 # It would wait a second for other workers, which all start at the same time.
                 rest.insert(0, "--without-mingle")
