@@ -46,7 +46,7 @@ TROUBLES = {
     "broken-virtualenv": Trouble(
         "rm -r /opt/rabbitry/venv/lib/*/site-packages/kombu && "
         "systemctl restart --no-block stack-worker-default",
-        "celery/wrong_app",
+        "host/files_damaged",
         arrived="journalctl -u stack-worker-default | grep -q ModuleNotFoundError",
     ),
     "backlog": Trouble(
