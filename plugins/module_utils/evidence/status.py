@@ -70,6 +70,8 @@ def services(names: Sequence[str]) -> dict[str, ServiceState]:
     for name, entry in recorded.items():
         if states[name]["running"] and (reason := hanging(supervisor.service_of_entry(entry))):
             states[name] |= {"state": "unhealthy", "reason": reason}
+        elif not states[name]["running"]:
+            states[name]["unit"] = supervisor.service_of_entry(entry).unit
     listening = ports.ports_of({name: int(state["pid"] or 0) for name, state in states.items()})
     running = {name: process for name in names if (process := processes.find(states[name]["pid"] or 0))}
     links = {name: link for name in running if name in recorded and (link := _current(recorded[name]))}

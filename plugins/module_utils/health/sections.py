@@ -35,6 +35,8 @@ class ServiceState(_Connections, total=False):
     since: float
     restarts: int
     reason: str
+    unit: str
+    """The package's unit of a service that does not run; its name may differ from the service's."""
     listens: list[int]
     frozen: bool
     """Whether a signal has stopped its process; only on hosts."""
@@ -266,6 +268,8 @@ class System(TypedDict, total=False):
 
     clock: float
     overcommit: str
+    is_shared_memory_closed: bool
+    """Whether the mode of /dev/shm keeps some account from creating files there."""
     """vm.overcommit_memory, or ""."""
     disks: list[Disk]
     selinux: Selinux
@@ -343,7 +347,7 @@ class HostDocument(TypedDict):
 NO_SERVICE: ServiceState = {
     "running": False, "state": "", "enabled": False, "pid": 0, "since": 0, "restarts": 0, "reason": "",
     "listens": [], "from": [], "frozen": False, "container": None, "environment_file": "",
-    "release": "", "linked": "",
+    "release": "", "linked": "", "unit": "",
 }  # fmt: skip
 NO_FLOWER: FlowerAnswer = {"healthy": True, "fault": ""}
 NO_QUEUE_CHANGES: QueueChanges = {"waits": {}, "new_dead_letters": {}, "idle": {}}
@@ -366,7 +370,7 @@ NO_MEMORY: HostMemory = {
 }  # fmt: skip
 NO_SYSTEM: System = {
     "clock": 0.0, "overcommit": "", "disks": [], "selinux": {"enforcing": False, "denials": []}, "flower": {},
-    "homebrew": None,
+    "homebrew": None, "is_shared_memory_closed": False,
 }  # fmt: skip
 NO_CERTIFICATE: ServedCertificate = {
     "host": "", "port": 0, "begins": 0, "ends": 0, "code": 0, "error": "", "names": [],

@@ -110,7 +110,7 @@ def folder_closed(stack: Stack, evidence: Evidence) -> list[Finding]:
     here = f"   # on {evidence.host}"
     found = [Finding(one["why"], subject=one["name"], command=opening(one["name"]) + here) for one in closed]
     for name in filter(evidence.fails, evidence.services):
-        if NO_SEMAPHORE.search("\n".join(evidence.log(name))):
+        if evidence.system["is_shared_memory_closed"] and NO_SEMAPHORE.search("\n".join(evidence.log(name))):
             wrong = f"{name} may not create its semaphores in `{SHARED_MEMORY}`"
             why = "the pool of a worker needs them"
             command = f"sudo chmod a+rwx,+t {SHARED_MEMORY}{here}"

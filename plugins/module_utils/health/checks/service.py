@@ -47,7 +47,8 @@ def down(evidence: Evidence, service: str, *log_lines: str) -> Finding | None:
     if state["state"] == "missing":
         return replace(found, command="./inv up", by_hand=True)
     if state["reason"] == "its unit is masked":
-        command = f"sudo systemctl unmask {service} && ./inv up   # the first on {evidence.host}"
+        unit = state["unit"] or service
+        command = f"sudo systemctl unmask {unit} && ./inv up   # the first on {evidence.host}"
         return replace(found, command=command, by_hand=True, own=True)
     if state["state"] == "starting":
         # After a boot, a server may need minutes for its data.

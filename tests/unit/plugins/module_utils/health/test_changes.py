@@ -107,18 +107,22 @@ def test_owners_are_restored_by_up_while_an_account_is_gone():
 def test_a_masked_unit_is_unmasked_first():
     services = {"stack-beat": {"running": False, "state": "stopped", "reason": "its unit is masked"}}
     assert down(evidence(services), "stack-beat").command.startswith("sudo systemctl unmask stack-beat && ")
+    services = {"redis-server": services["stack-beat"] | {"unit": "valkey.service"}}
+    assert " unmask valkey.service && " in down(evidence(services), "redis-server").command
 
 
 @pytest.mark.parametrize(
     ("call", "is_named"), [("sl = self._semlock = _billiard.SemLock(", True), ("open('/srv/a')", False)]
 )
-def test_a_worker_that_gets_no_semaphore_has_its_folder_named(call, is_named):
+@pytest.mark.parametrize("is_closed", [True, False])
+def test_a_worker_that_gets_no_semaphore_has_its_folder_named(call, is_named, is_closed):
     name = "stack-worker-default"
     log = {
         name: ["Traceback (most recent call last):", call, "PermissionError: [Errno 13] Permission denied"]
     }
-    found = host.folder_closed(stack(), evidence({name: {"running": False, "state": "crashing"}}, logs=log))
-    assert [one.subject for one in found] == ["/dev/shm"] * is_named
+    services, system = {name: {"running": False, "state": "crashing"}}, {"is_shared_memory_closed": is_closed}
+    found = host.folder_closed(stack(), evidence(services, logs=log, system=system))
+    assert [one.subject for one in found] == (["/dev/shm"] if is_named and is_closed else [])
 
 
 @pytest.mark.parametrize("drift", [[], [difference(*CLOSED)]])
