@@ -13,6 +13,7 @@ from typing import get_args
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.abilities import REFUSALS, Ability, Kind
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.brokers import broker_kind
 from invoke import Config, Context
 from invoke.parser import Parser, ParserContext
@@ -99,6 +100,8 @@ def closed_world(monkeypatch, tmp_path):
         (Session, "run"),
     ):
         monkeypatch.setattr(owner, name, begin)
+    # A Mac starts `ps` before it deletes a temporary folder, also after a refusal.
+    monkeypatch.setattr(processes, "table", lambda *_: {})
     monkeypatch.setattr(Connection, "run_as_user", lambda self, script: "")
     monkeypatch.setattr("rabbitry.controller.programs.is_root", lambda: True)
     monkeypatch.setattr(machine, "on_host", lambda: None)
