@@ -1,4 +1,4 @@
-"""A stack of Rabbitry 1.4.0 is updated under traffic, and its record of outcomes and its backup open."""
+"""A released stack is updated under traffic, and its record of outcomes and its backup open."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.support.wait import wait_until
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long, pytest.mark.steps]
 
-RELEASE, BACKUP = "b56dfd05", "/srv/backup"
+RELEASES, BACKUP = {"1.5.0": "289115d1", "1.4.0": "b56dfd05"}, "/srv/backup"
 
 
 def counts(stack):
@@ -32,11 +32,11 @@ def wait_for_counts(stack, *wanted):
     assert "TypeError" in stack.inv("tasks", "--failed", "--app", "early").out
 
 
-@pytest.fixture(scope="module")
-def stack():
+@pytest.fixture(scope="module", params=RELEASES)
+def stack(request):
     host = Host.start("trixie", "systemd", label="update-outcomes")
     try:
-        checkout = clone_released(host, RELEASE)
+        checkout = clone_released(host, RELEASES[request.param])
         host.write(f"{CLONE}/inventory/group_vars/local.yml", json.dumps({"stack_apps": APPS}))
         checkout.inv("up", seconds=900)
         for seconds in ("0", "never", "0", "0"):
