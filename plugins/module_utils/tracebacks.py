@@ -74,16 +74,21 @@ def essentials(lines: Sequence[str]) -> list[str]:
     return shown[-MESSAGE_LINES:]
 
 
+def with_content(lines: Sequence[str]) -> list[str]:
+    """A program's output without blank lines, underlinings and the lines of Rabbitry's task `tick`."""
+    return [
+        line.rstrip() for line in lines if PREFIX.sub("", line).strip(" \t\r\n^~") and not TICK.search(line)
+    ]
+
+
 def with_first_cause(lines: Sequence[str], most: int) -> list[str]:
     """Select about `most` lines of a failed program's output: the last ones, and the first cause of its fatal
-    exception. Blank lines, underlinings and the lines of Rabbitry's task `tick` are left out.
+    exception.
 
     If they end a chain of exceptions, its first one comes before them with its frames in the application's
     own code, unless they have these already.
     """
-    lines = [
-        line.rstrip() for line in lines if PREFIX.sub("", line).strip(" \t\r\n^~") and not TICK.search(line)
-    ]
+    lines = with_content(lines)
     bare = [PREFIX.sub("", line, count=1) for line in lines]
     chain = fatal_exceptions(bare)
     # An exception long before the end is about something else.

@@ -6,7 +6,7 @@ import re
 from dataclasses import replace
 
 from ...model import BACKEND, BROKER, WATCHER, Stack
-from ...tracebacks import with_first_cause
+from ...tracebacks import with_content, with_first_cause
 from ..evidence import Evidence
 from ..finding import Finding
 from ..limits import LONG, NEVER, STALLED
@@ -104,11 +104,11 @@ def last_lines(evidence: Evidence, service: str, count: int) -> list[str]:
     """About `count` last lines of a service's log, without systemd's. If none of them says why the service
     ended, its last recent error line is put first.
 
-    Of a traceback that is its first cause.
+    Of a traceback that is its first cause. No error explains why a user has stopped a service.
     """
     log = evidence.log(service)
     own = [line for line in log if not OF_SYSTEMD.search(line)] or log
-    shown = with_first_cause(own, count)
+    shown = with_content(own)[-count:] if evidence.was_stopped(service) else with_first_cause(own, count)
     reason = "" if any(map(SAYS_WHY.search, shown)) else reason_line(evidence, service)
     return [line.strip() for line in (reason, *shown) if line]
 
