@@ -25,6 +25,7 @@ CLUSTER = {
 FAULTS = {
     "refused_commands": ("refused", "sent 1 by q2"),
     "sentinel_port": ([6379, 6379], [6380, 6379]),
+    "result_retries": (["lost", "lost"], ["stored", "lost"]),
     "delivery_limit": ([30, []], [20, []]),
     "unconfirmed_events": ([True, True, True], [False, True, True]),
     "gathered_events": ([10, 10], [0, 1]),

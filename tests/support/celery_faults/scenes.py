@@ -99,6 +99,24 @@ def sentinel_port(cluster):
     return [pool.get_master_address()[1], pool.sentinel_manager.discover_master("another")[1]]
 
 
+def result_retries(cluster):
+    """What becomes of a result after one lost connection to Redis, and after an error that is no outage."""
+    backend, errors, seen = worker(shop()).app.backend, [], []
+
+    def get(key):
+        if errors:
+            raise errors.pop()
+
+    backend.get, backend.set = get, lambda *_: seen.append("stored")
+    for error in (redis.ConnectionError(), TypeError()):
+        errors.append(error)
+        try:
+            backend.store_result("a", 5, "SUCCESS")
+        except type(error):
+            seen.append("lost")
+    return seen
+
+
 def delivery_limit(cluster):
     """How often a task that always kills its child is given back, of 30 times; and the failures stored."""
     app, failures, said = shop(), [], []

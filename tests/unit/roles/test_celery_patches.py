@@ -23,7 +23,9 @@ ONE_HOST = {
     "CELERY_RESULT_BACKEND": "redis://127.0.0.1/0",
     "RABBITRY_QUEUE_TYPE": "classic",
 }
-OF_A_WORKER = sorted({*FAULTS} - {"exact_bindings", "shared_lock", "missing_queues", "retry_headers"})
+OF_A_WORKER = sorted(
+    {*FAULTS} - {"exact_bindings", "shared_lock", "missing_queues", "retry_headers", "result_retries"}
+)
 # {patch: a statement that takes away what the patch relies on}
 MOVED = {
     "refused_commands": "import amqp; del amqp.Channel.basic_publish_confirm;"

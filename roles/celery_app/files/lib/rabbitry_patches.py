@@ -130,6 +130,7 @@ def patch_worker(instance: Any, **_: object) -> None:
     """Apply what a worker needs, and log the names; a receiver of the signal `celeryd_after_setup`."""
     patch_client()
     wanted = [delivery_limit, gathered_events]
+    wanted += [result_retries] if instance.app.conf.get("result_backend_always_retry") else []
     if instance.app.connection_for_read().transport.driver_type == "amqp":
         wanted += [unconfirmed_events, command_queue, delayed_delivery, countdown_prefetch]
         wanted += [exact_bindings] if os.environ.get("RABBITRY_EXACT_KEYS") else []
@@ -200,6 +201,13 @@ def delivery_limit(worker: Any) -> None:
     delivery limit does not count what a worker gives back by itself.
     """
     import_module("rabbitry_deliveries").limit_deliveries(worker)
+
+
+@patch("celery", "celery.backends.redis:RedisBackend.exception_safe_to_retry", since=(5, 2), before=(5, 5))
+def result_retries(worker: Any) -> None:
+    """Let `result_backend_always_retry` work with Redis, so that a failover loses no result."""
+    backend = import_module("celery.backends.redis").RedisBackend
+    backend.exception_safe_to_retry = lambda self, error: isinstance(error, self.connection_errors)
 
 
 @patch("celery", since=(5, 2), before=(6,))
