@@ -165,19 +165,20 @@ class TestThreeHosts:
 
     @pytest.mark.parametrize("slug", PROBLEMS)
     def test_a_problem_is_named_and_fixed(self, three: Three, slug: str) -> None:
-        wait_until(lambda: named(three) == set(), 60, "all is well to begin with")
+        wait_until(lambda: names(three, set()), 60, "all is well to begin with")
         play(three, slug, "break")
-        wait_until(lambda: named(three) == {slug} | WITH.get(slug, set()), 60, f"doctor names {slug} alone")
+        wait_until(lambda: names(three, {slug} | WITH.get(slug, set())), 60, f"doctor names {slug} alone")
         play(three, slug, "fix")
-        wait_until(lambda: named(three) == set(), 90, "doctor is silent again")
+        wait_until(lambda: names(three, set()), 90, "doctor is silent again")
         assert "checks passed" in three.inv("smoke").text
 
 
-def named(three: Three) -> set[str]:
-    """The slugs of what doctor finds."""
+def names(three: Three, slugs: set[str]) -> bool:
+    """Assert that doctor finds exactly these problems."""
     said = three.inv("doctor", check=False).text
     assert "checks on 3 hosts" in said or "no problem found" in said, said
-    return set(re.findall(r"^x (\S+/\S+)", said, re.M))
+    assert set(re.findall(r"^x (\S+/\S+)", said, re.M)) == slugs, said
+    return True
 
 
 def play(three: Three, slug: str, what: str) -> None:

@@ -11,6 +11,7 @@ from ...phrases import NO_PYTHON
 from ..evidence import Evidence
 from ..finding import Finding, not_checked
 from .celery import workers
+from .service import SENTINEL
 
 REFUSED = re.compile(
     r"Connection refused|timed out|Name or service not known|nodename nor servname|No address associated"
@@ -130,7 +131,8 @@ def connection_refused(stack: Stack, evidence: Evidence) -> Finding | None:
         ("broker", app["broker"], app["broker_error"]),
         ("result backend", app["backend"], app["backend_error"]),
     ):
-        if REFUSED.search(error):
+        # A sentinel that is down has a finding, and the URL is not at fault.
+        if REFUSED.search(error) and not (url.startswith("sentinel://") and evidence.fails(SENTINEL)):
             log_line = _worker_lines(stack, evidence, r"Cannot connect to|Error 111 connecting")
             return Finding(f"the {what} of `{stack.app.module}`, `{url}`, does not answer: {error}", log_line)
     return None

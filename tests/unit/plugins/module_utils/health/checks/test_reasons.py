@@ -200,3 +200,13 @@ def test_a_service_that_a_user_has_stopped_is_not_shown_with_an_earlier_exceptio
     log = ["Traceback (most recent call last):", '  File "a.py", line 1', "OSError: refused", "Sending task"]
     seen = evidence({BEAT: {"running": False, "state": state}}, logs={BEAT: log})
     assert ("OSError: refused" in last_lines(seen, BEAT, 1)) is is_shown
+
+
+@pytest.mark.parametrize(
+    ("scheme", "state", "is_blamed"),
+    [("sentinel", "stopped", False), ("sentinel", "running", True), ("redis", "stopped", True)],
+)
+def test_the_applications_url_is_not_blamed_for_a_stopped_sentinel(scheme, state, is_blamed):
+    app = {"backend": f"{scheme}://h1/0", "backend_error": "Error 111 connecting to h1. Connection refused."}
+    seen = evidence({"redis-sentinel": {"running": state == "running", "state": state}}, app=app)
+    assert bool(checks()["celery/connection_refused"](stack(), seen)) is is_blamed
