@@ -132,7 +132,7 @@ def connection_refused(stack: Stack, evidence: Evidence) -> Finding | None:
         ("result backend", app["backend"], app["backend_error"]),
     ):
         # A sentinel that is down has a finding, and the URL is not at fault.
-        if REFUSED.search(error) and not (url.startswith("sentinel://") and evidence.fails(SENTINEL)):
+        if REFUSED.search(error) and not (str(url).startswith("sentinel://") and evidence.fails(SENTINEL)):
             log_line = _worker_lines(stack, evidence, r"Cannot connect to|Error 111 connecting")
             return Finding(f"the {what} of `{stack.app.module}`, `{url}`, does not answer: {error}", log_line)
     return None
