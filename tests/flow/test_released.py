@@ -136,4 +136,4 @@ class TestRelease140(Steps):
 @pytest.mark.long
 class TestRelease150(Steps):
     commit = RELEASES[5]
-    restarted: ClassVar[dict[str, str]] = {}
+    restarted = TestRelease140.restarted
