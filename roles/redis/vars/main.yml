@@ -94,7 +94,7 @@ __redis_data_files:
   - "{{ redis_settings.appendfilename | default('appendonly.aof') }}"
 # What is left of an earlier setting may be deleted, and no data is lost by that.
 __redis_unused_files: "{{ ([] if redis_settings.save | default(redis_persist | bool) not in [false, '', '\"\"'] else __redis_data_files[:1])
-  + ([] if redis_settings.appendonly | default(redis_persist) | bool else __redis_data_files[1:]) }}"
+  + ([] if redis_settings.appendonly | default(redis_persist | bool) | bool else __redis_data_files[1:]) }}"
 __redis_trees:
   # The files of another Redis keep their owners.
   # A mode is an upper bound, so 0775 takes from such files only what lets everybody write.
