@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib
 import json
+import os
 import shutil
 import sys
 from pathlib import Path
@@ -12,10 +13,12 @@ from types import ModuleType, SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Ready, Service
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.readiness import hanging
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_settings import celery_settings
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.urls import sentinel_url
 from celery.beat import Scheduler
-from redis.exceptions import LockNotOwnedError
+from redis.exceptions import LockNotOwnedError, ReadOnlyError
 
 from tests.support.celery_faults.library import LIB
 from tests.support.wait import wait_until
@@ -45,6 +48,18 @@ def shop(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, **settings: Any) -> An
     app.config_from_object("stack_settings")
     app.conf.update(settings)
     return app
+
+
+def shared_scheduler(monkeypatch: pytest.MonkeyPatch, app: Any, **of_redbeat: object) -> Any:
+    """The scheduler of one of several beats, on a redbeat that has these names."""
+    modules = {"redbeat": ModuleType("redbeat"), "redbeat.schedulers": ModuleType("redbeat.schedulers")}
+    redis = SimpleNamespace(zrange=lambda *_: [])
+    app.redbeat_conf = SimpleNamespace(schedule_key="redbeat::schedule")
+    vars(modules["redbeat.schedulers"]).update(of_redbeat, get_redis=lambda _: redis)
+    for name, module in modules.items():
+        monkeypatch.setitem(sys.modules, name, module)
+    monkeypatch.setenv("RABBITRY_BEAT_FAILOVER", "1")
+    return importlib.import_module("rabbitry_beat").scheduler(app)
 
 
 def test_the_lock_is_where_the_results_are(
@@ -126,15 +141,41 @@ def test_a_beat_that_was_held_up_for_longer_than_its_lock_sends_no_more(
             sent.append(name)
             self.lock.owner = False
 
-    modules = {"redbeat": ModuleType("redbeat"), "redbeat.schedulers": ModuleType("redbeat.schedulers")}
-    redis = SimpleNamespace(zrange=lambda *_: [])
-    app.redbeat_conf = SimpleNamespace(schedule_key="redbeat::schedule")
-    vars(modules["redbeat.schedulers"]).update(RedBeatScheduler=RedBeatScheduler, get_redis=lambda _: redis)
-    for name, module in modules.items():
-        monkeypatch.setitem(sys.modules, name, module)
-    monkeypatch.setenv("RABBITRY_BEAT_FAILOVER", "1")
-    importlib.import_module("rabbitry_beat").scheduler(app).tick()
+    shared_scheduler(monkeypatch, app, RedBeatScheduler=RedBeatScheduler).tick()
     assert len(sent) == 1
+
+
+def test_a_beat_that_waits_for_the_lock_again_does_not_count_as_hanging(
+    rabbitry_redbeat: ModuleType, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    """It was the active one until a failover of Redis, during which another beat got the lock."""
+    ready = tmp_path / "ready"
+    monkeypatch.setenv("RABBITRY_READY_FILE", str(ready))
+    ready.write_text(json.dumps({"time": 100}))
+    os.utime(ready, (200, 200))
+    service = Service(name="stack-beat", ready=Ready(file=str(ready)), fresh=-1)
+    errors, while_waiting = [ReadOnlyError(), LockNotOwnedError(), ReadOnlyError()], []
+
+    class RedBeatScheduler(Scheduler):
+        lock, lock_key = object(), "redbeat::lock"
+
+        def __init__(self, app, lock_timeout, **arguments):
+            super().__init__(app, **arguments)
+
+        def tick(self):
+            raise errors.pop(0)
+
+    beat = shared_scheduler(
+        monkeypatch,
+        shop(monkeypatch, tmp_path),
+        RedBeatScheduler=RedBeatScheduler,
+        acquire_distributed_beat_lock=lambda _: while_waiting.append(hanging(service)),
+    )
+    beat.tick()
+    assert "was not touched" in hanging(service)
+    beat.tick()
+    beat.tick()
+    assert while_waiting == [""]
 
 
 @pytest.mark.parametrize(("alarm", "connected"), [(True, True), (False, True), (True, False)])

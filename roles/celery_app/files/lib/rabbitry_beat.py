@@ -89,6 +89,9 @@ def scheduler(app: Celery, **arguments: object) -> Scheduler:
             return sent
 
         def tick(self, *args: object, **kwargs: object) -> float:
+            if shared and self.lock is None:
+                # It waits for the lock next. A ready file that it has touched before would look like a hang.
+                announce()
             tick = partial(self.rabbitry_tick, *args, **kwargs)
             return self.rabbitry_turns.take(self, tick) if shared else tick()
 
