@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -59,6 +60,13 @@ def traces(three: Three, tasks: list[str]) -> str:
     return found + three.site.targets[NAMES[0]].run(listed).out
 
 
+def assert_no_problem(three: Three) -> None:
+    """Assert that `doctor` finds nothing but a task that ran twice, as one may when its broker restarts."""
+    said = three.inv("doctor", check=False).text
+    found = set(re.findall(r"^x (\S+/\S+)", said, re.M))
+    assert "no problem found" in said or (found == {"celery/task_repeats"} and "least 2 times" in said), said
+
+
 def figures(record_property: Record, what: str, told: dict[str, Any]) -> None:
     record_property("failover", (what, str(told["sent"]), str(len(told["lost"])), str(told["gap"]), "-"))
 
@@ -111,7 +119,7 @@ class TestTls:
             assert "alert" in refused(host, (BETWEEN_NODES,), at=name)[str(BETWEEN_NODES)]
         said = three.inv("smoke").text
         assert "Enough Sentinels name the same master" in said and "checks passed" in said, said
-        assert "no problem found" in three.inv("doctor").text
+        assert_no_problem(three)
         three.inv("up", seconds=UP)
         assert three.changed() == 0
 
@@ -141,6 +149,6 @@ class TestTls:
 
     def test_all_is_in_order(self, three: Three) -> None:
         assert "checks passed" in three.inv("smoke").text
-        assert "no problem found" in three.inv("doctor").text
+        assert_no_problem(three)
         three.inv("up", seconds=UP)
         assert three.changed() == 0
