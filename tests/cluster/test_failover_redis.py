@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import time
 from collections.abc import Callable, Iterator
 from itertools import pairwise
@@ -11,6 +10,7 @@ from typing import Any
 import pytest
 
 from tests.support import ssh
+from tests.support.advice import found_problems
 from tests.support.docker import docker
 from tests.support.failover.three_hosts import ENV, NAMES, Three, stream
 from tests.support.wait import pause, wait_until
@@ -177,7 +177,7 @@ def names(three: Three, slugs: set[str]) -> bool:
     """Assert that doctor finds exactly these problems."""
     said = three.inv("doctor", check=False).text
     assert "checks on 3 hosts" in said or "no problem found" in said, said
-    assert set(re.findall(r"^x (\S+/\S+)", said, re.M)) == slugs, said
+    assert found_problems(said) == slugs, said
     return True
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -11,6 +10,7 @@ import pytest
 
 from tests.cluster.handshake import refused
 from tests.support import application, ssh
+from tests.support.advice import found_problems
 from tests.support.failover.three_hosts import NAMES, Three, stream
 from tests.support.program import entries, program
 from tests.support.sockets import SOURCE
@@ -62,9 +62,12 @@ def traces(three: Three, tasks: list[str]) -> str:
 
 def assert_no_problem(three: Three) -> None:
     """Assert that `doctor` finds nothing but a task that ran twice, as one may when its broker restarts."""
-    said = three.inv("doctor", check=False).text
-    found = set(re.findall(r"^x (\S+/\S+)", said, re.M))
-    assert "no problem found" in said or (found == {"celery/task_repeats"} and "least 2 times" in said), said
+    doctor = three.inv("doctor", check=False)
+    if doctor.rc == 0:
+        assert "no problem found" in doctor.text, doctor
+    else:
+        assert found_problems(doctor.text) == {"celery/task_repeats"}, doctor
+        assert "least 2 times" in doctor.text, doctor
 
 
 def figures(record_property: Record, what: str, told: dict[str, Any]) -> None:

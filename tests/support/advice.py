@@ -1,4 +1,4 @@
-"""Finds the command that a refused run gives as its hint."""
+"""Reads the output of a command: the hint of a refused run, and the problems that `doctor` names."""
 
 from __future__ import annotations
 
@@ -14,3 +14,8 @@ def hint(said: str) -> str:
     found = HINT.search(said)
     assert found, f"no hint in:\n{said}"
     return str(yaml.safe_load(found[0])["hint"])
+
+
+def found_problems(said: str) -> set[str]:
+    """The problems that this output of `doctor` names, such as `beat/down`."""
+    return set(re.findall(r"^x (\S+/\S+)", said, re.M))
