@@ -133,7 +133,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
         items[:] = longest_first(items)
     wanting = [item for item in items if item.get_closest_marker("hosts")]
-    if wanting and (reason := images.why_not_built()):
+    # A plan starts no host, and would not look up the fixtures of a skipped test.
+    if wanting and not config.getoption("--setup-plan") and (reason := images.why_not_built()):
         for item in wanting:
             item.add_marker(pytest.mark.skip(reason=reason))
 

@@ -100,7 +100,7 @@ def test_up_succeeds(runs, stack):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("stack", catalog.stacks(), ids="{}:all".format)
+@pytest.mark.parametrize("stack", list(catalog.stacks()), ids="{}:all".format)
 def test_smoke_passes_and_leaves_nothing(runs, stack):
     smoke, status = (json.loads(said.out) for said in runs(stack).checks)
     assert not (failed := [one for one in smoke["promises"] if not one["kept"]]), json.dumps(failed)

@@ -32,11 +32,11 @@ def test_the_nightly_job_has_time_for_such_a_group_on_a_machine_of_half_the_spee
 
 
 @pytest.mark.ci
-def test_each_group_has_a_time_and_each_time_a_group(tmp_path: Path) -> None:
+def test_each_group_has_its_fixtures_and_a_time_and_each_time_a_group(tmp_path: Path) -> None:
     folders = [f"tests/{suite}" for suite in suites() if suite not in PLAIN]
-    options = ["--whole", "--collect-only", "-qqq", "-p", "tests.shards", f"--groups-to={tmp_path}/groups"]
+    options = ["--whole", "--setup-plan", "-qqq", "-p", "tests.shards", f"--groups-to={tmp_path}/groups"]
     done = subprocess.run([sys.executable, "-m", "pytest", *options, *folders], cwd=ROOT, capture_output=True)
-    assert done.returncode == 0, done.stdout.decode() + done.stderr.decode()
+    assert done.returncode == 0, done.stdout.decode()[-5000:] + done.stderr.decode()
     groups = set((tmp_path / "groups").read_text().splitlines())
     assert sorted(groups - RECORDED.keys()) == [], f"run each, and write its seconds into {DURATIONS}"
     assert sorted(RECORDED.keys() - groups) == [], f"remove these from {DURATIONS}"

@@ -71,13 +71,13 @@ def user():
         yield set_up(checkout.host)
 
 
-def test_tasks_are_listed_with_their_signatures(self, user):
+def test_tasks_are_listed_with_their_signatures(user):
     lines = [" ".join(line.split()) for line in user.inv("call").out.splitlines()]
     assert {"shop shop.add(x, y=0)", "club club.greet(name)", "mail mail.kind(word='')"} <= set(lines)
     assert "shop shop.mail(to: str, *, token=...)" in lines
 
 
-def test_arguments_are_as_typed(self, user):
+def test_arguments_are_as_typed(user):
     assert user.inv("call", "shop.add", "2", "-3.5").out == "-1.5\n"
     words = ["it's two", '{"a": [1]}', "key=-", "--", "--json"]
     assert json.loads(user.inv("call", "shop.echo", *words, stdin="s3cret\n").out) == {
@@ -86,13 +86,13 @@ def test_arguments_are_as_typed(self, user):
     }
 
 
-def test_routes_are_the_applications(self, user):
+def test_routes_are_the_applications(user):
     assert user.json("call", "shop.mail", "123")["value"] == ["123", "mails"]
     assert user.json("call", "shop.mail", "a", "--queue", "celery")["value"] == ["a", "celery"]
     assert user.json("call", "shop.echo", "urgent=true")["queue"] == "mails"
 
 
-def test_a_failure_has_its_traceback(self, user):
+def test_a_failure_has_its_traceback(user):
     done = user.inv("call", "shop.divide", "1", "0", check=False)
     assert (done.rc, done.out) == (1, "")
     assert "return x / y" in done.text and "ZeroDivisionError: division by zero" in done.text
@@ -109,7 +109,7 @@ def test_a_failure_has_its_traceback(self, user):
         ("shop.endless", "TimeLimitExceeded"),
     ],
 )
-def test_what_goes_wrong_is_said(self, user, words, said):
+def test_what_goes_wrong_is_said(user, words, said):
     done = user.inv("call", *words.split(), check=False)
     assert done.rc == 1 and said in done.text
 
@@ -125,12 +125,12 @@ def test_what_goes_wrong_is_said(self, user, words, said):
         ("mail.kind x", "SUCCESS", ["x", "DisabledBackend", "{1, 2}"]),
     ],
 )
-def test_each_end_is_seen_with_or_without_results(self, user, words, state, value):
+def test_each_end_is_seen_with_or_without_results(user, words, state, value):
     end = user.json("call", *words.split())
     assert (end["state"], end["value"]) == (state, value)
 
 
-def test_a_task_that_is_not_waited_for_is_found_with_name_and_value(self, user):
+def test_a_task_that_is_not_waited_for_is_found_with_name_and_value(user):
     sent = time.time()
     identifier = user.inv("call", "shop.add", "40", "y=2", "--countdown", "3", "--no-wait").out.strip()
     command = ("tasks", identifier, "--app", "shop")
@@ -139,12 +139,12 @@ def test_a_task_that_is_not_waited_for_is_found_with_name_and_value(self, user):
     assert (found["task"], found["value"]) == ("shop.add", 42) and found["time"] >= sent + 3
 
 
-def test_waiting_ends_at_the_timeout(self, user):
+def test_waiting_ends_at_the_timeout(user):
     done = user.inv("call", "shop.add", "1", "--countdown", "600", "--timeout", "1", check=False)
     assert done.rc == 3 and "has not ended within" in done.text
 
 
-def test_entries_of_the_settings(self, user):
+def test_entries_of_the_settings(user):
     wait_until(lambda: user.entries("shop")["unsendable"]["error"], SOON, "beat has tried each")
     entries = user.entries("shop")
     assert set(entries) == {"often", "nightly report", "broken", "unsendable", "added"}
@@ -166,12 +166,12 @@ def test_entries_of_the_settings(self, user):
         ("mail", "flush", "SUCCESS"),
     ],
 )
-def test_an_entry_has_its_last_outcome(self, user, app, entry, state):
+def test_an_entry_has_its_last_outcome(user, app, entry, state):
     outcome = wait_until(lambda: user.entries(app).get(entry, {}).get("outcome"), SOON, "it has ended")
     assert (outcome["state"], "ZeroDivisionError" in outcome["error"]) == (state, state == "FAILURE")
 
 
-def test_entries_of_the_table(self, user):
+def test_entries_of_the_table(user):
     wait_until(lambda: user.entries("club").get("greeting", {}).get("last_run"), SOON, "it has run")
     entries, then = user.entries("club"), datetime(2040, 1, 2, tzinfo=UTC).timestamp()
     assert [entries[name]["next_run"] for name in ("off", "later", "one day")] == [None, then, then]
@@ -182,7 +182,7 @@ def test_entries_of_the_table(self, user):
     assert not any(one["overdue"] for one in entries.values())
 
 
-def test_entries_of_redbeat(self, user):
+def test_entries_of_redbeat(user):
     wait_until(lambda: set(user.entries("mail")) >= {"flush", "yearly"}, SOON, "beat has seen both")
     entries = user.entries("mail")
     assert f"{datetime.fromtimestamp(entries['yearly']['next_run'], UTC):%m-%d %H:%M}" == "01-01 00:00"
@@ -193,11 +193,11 @@ def test_entries_of_redbeat(self, user):
     ("entry", "value"),
     [("added", 42), ("tokyo", "Hello, Ada"), ("yearly", ["new year", "DisabledBackend", "{1, 2}"])],
 )
-def test_an_entry_is_run_with_its_arguments(self, user, entry, value):
+def test_an_entry_is_run_with_its_arguments(user, entry, value):
     assert user.json("schedule", "--run", entry)["value"] == value
 
 
-def test_completion_knows_tasks_and_entries(self, user):
+def test_completion_knows_tasks_and_entries(user):
     def offered(*words):
         return user.inv("--complete", "--", "./inv", *words, "").out.splitlines()
 
@@ -206,7 +206,7 @@ def test_completion_knows_tasks_and_entries(self, user):
     assert "stack-beat-club" in offered("logs")
 
 
-def test_the_release_sends_and_nobody_waits_for_ever(self, user):
+def test_the_release_sends_and_nobody_waits_for_ever(user):
     user.may_sudo(True)
     user.host.run("systemctl stop stack-worker-shop-default")
     done = user.inv("call", "shop.echo", "t0p-s3cret", check=False)
