@@ -74,6 +74,7 @@ def test_a_refused_guest_leads_to_the_default_logins(host: Host, shell: Shell) -
 def test_up_creates_the_vhost_and_its_user(host: Host, shell: Shell) -> None:
     lines = example("README.md", "A vhost and its user")
     host.write(f"{CLONE}/{lines.split()[1]}", lines)
+    host.run(["chown", "dev:", f"{CLONE}/{lines.split()[1]}"])
     shell.type("./inv up")
     password = shell.type("./inv secrets user/analyst").text.split()[-1]
     host.run("rabbitmqctl authenticate_user analyst", stdin=f"{password}\n")
