@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from itertools import pairwise
@@ -125,6 +126,9 @@ def write_variable(environment: Environment, is_on: bool | None) -> Iterator[Non
         user_files.write(path, _with_line(text, line).encode())
     except OSError as error:
         hint = f"{editing(path, VARIABLE)}   # {line}"
+        if isinstance(error, PermissionError):
+            refused = shlex.quote(str(next(one for one in (path, *path.parents) if one.exists())))
+            hint = f"sudo chown $(id -un) {refused} && chmod u+w {refused}"
         raise StackError(f"`{path}` cannot be written: {error.strerror}", hint) from error
     try:
         yield

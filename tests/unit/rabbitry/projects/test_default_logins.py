@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import errno
+import os
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 import yaml
@@ -11,6 +14,7 @@ import yaml
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import StackError
 from rabbitry.projects import default_logins
+from rabbitry.stack import user_files
 from rabbitry.stack.environment import Environment
 from tests.unit.shared.stack.stack_document import stack
 
@@ -64,3 +68,25 @@ def test_the_variable_replaces_its_line_and_a_refused_run_takes_it_back(tmp_path
 def test_the_variable_is_set_in_any_form_of_yaml(text: str) -> None:
     after = default_logins._with_line(text, "stack_default_logins: true")
     assert yaml.safe_load(after) == yaml.safe_load(text) | {"stack_default_logins": True}
+
+
+@pytest.mark.parametrize(
+    ("number", "exists", "hint"),
+    [
+        (errno.EACCES, True, "sudo chown $(id -un) {path} && chmod u+w {path}"),
+        (errno.EACCES, False, "sudo chown $(id -un) {path.parent} && chmod u+w {path.parent}"),
+        (errno.EIO, True, "$EDITOR {path}   # stack_default_logins: true"),
+    ],
+)
+def test_a_file_that_the_user_may_not_write_gets_a_hint_that_allows_it(
+    tmp_path, monkeypatch, number, exists, hint
+):
+    path = tmp_path / "group_vars/local.yml"
+    path.parent.mkdir()
+    if exists:
+        path.write_text("a: 1\n")
+    monkeypatch.setattr(user_files, "write", Mock(side_effect=OSError(number, os.strerror(number))))
+    environment = Environment("local", tmp_path / "local.yml", tmp_path)
+    with pytest.raises(StackError) as refused, default_logins.write_variable(environment, True):
+        pass
+    assert refused.value.hint == hint.format(path=path)
