@@ -30,7 +30,8 @@ def check_probe(checkout, status):
 
     def unroutable():
         counters = checkout.host.run("rabbitmqctl eval 'rabbit_global_counters:overview().'").out
-        return re.findall(r"unroutable_\w+_total => (\d+)", counters)
+        # Erlang prints the keys of a map in no fixed order.
+        return sorted(re.findall(r"(unroutable_\w+_total) => (\d+)", counters))
 
     before = unroutable()
     status()
