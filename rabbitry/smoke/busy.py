@@ -1,4 +1,4 @@
-"""Tells why a test task is late: its workers are busy with the application's tasks, or they are stuck."""
+"""Tells why a test task is late: its workers are busy or stuck, or another worker has taken it."""
 
 from __future__ import annotations
 
@@ -11,11 +11,13 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.durations import ag
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import TASK_MARGIN
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import workers as recorded
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import is_busy
+from ansible_collections.rabbitry.stack.plugins.module_utils.redis.client import Refused
+from ansible_collections.rabbitry.stack.plugins.module_utils.redis.queues import count_readers
 
 from rabbitry.messages import redis_session, workers
 from rabbitry.servers.check_result import Broken
 from rabbitry.servers.clients import Clients
-from rabbitry.servers.failure_cause import check_servers, count
+from rabbitry.servers.failure_cause import check_servers, count, services_of
 from rabbitry.servers.wait import Deadline
 from rabbitry.smoke.probe_tasks import PROBE
 
@@ -102,6 +104,23 @@ class Activity:
                     self.overdue[queue] = Broken(cause, hint=OVERDUE)
         nodes = moving | occupied if self.trusts_long_tasks else moving
         return Backlog(queue, ready, frozenset(nodes), bool(moving)) if nodes else None
+
+
+def may_have_lost(clients: Clients, queue: str) -> bool:
+    """Whether a queue is empty, and may have workers that are not the stack's.
+
+    Such a worker discards a test task, and leaves no sign of that unless it stores results where we read.
+    """
+    stack, (consumers, ready) = clients.stack, count(clients, queue)
+    if ready:
+        return False
+    if stack.has_amqp:
+        return consumers > len(services_of(stack, queue))
+    with redis_session.opened(clients) as redis:
+        try:
+            return count_readers(redis, stack.app.broker_db) > len(stack.app.workers)
+        except Refused:  # the account of a managed Redis may not list clients
+            return True
 
 
 def loads(clients: Clients) -> Iterator[Load]:

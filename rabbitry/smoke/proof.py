@@ -22,7 +22,7 @@ from rabbitry.servers.clients import Clients
 from rabbitry.servers.failure_cause import explain, no_answer, services_of
 from rabbitry.servers.http import Refused
 from rabbitry.servers.wait import Deadline, until
-from rabbitry.smoke.busy import Activity, Backlog
+from rabbitry.smoke.busy import PAUSE, Activity, Backlog, may_have_lost
 from rabbitry.smoke.own_tasks import OwnTasks
 from rabbitry.smoke.probe_tasks import ProbeTasks, SentTask, UnknownToWorker
 from rabbitry.stack import secrets
@@ -227,13 +227,22 @@ def collect(
     Raises Broken for a result that is wrong, or missing without a backlog. Each result restarts the deadline.
     """
     waiting, tries, started = list(sent), Counter[str](), time.monotonic()
+    # A repeated task stands for one that another worker may have discarded. The first may still answer.
+    repeated, pause = list[SentTask](), Deadline(PAUSE)
 
     def news() -> SentTask | list[Backlog]:
+        queues = sorted({task.queue for task in waiting})
         # Redis on a busy machine may not answer in time. If it never does, the deadline's error names it.
         with contextlib.suppress(Unreachable):
-            if finished := next(filter(probe_tasks.peek, waiting), None):
+            awaited = (task for task in (*waiting, *repeated) if task.queue in queues)
+            if finished := next(filter(probe_tasks.peek, awaited), None):
                 return finished
-        return activity.backlogs(sorted({task.queue for task in waiting}))
+        if pause.passed:
+            with contextlib.suppress(Exception):  # `no_answer` names a server's fault
+                for queue in (one for one in queues if may_have_lost(probe_tasks.clients, one)):
+                    repeated.append(probe_tasks.send("add", 2, 3, queue=queue))
+            pause.restart()
+        return activity.backlogs(queues)
 
     while waiting:
         found = until(news, deadline)
@@ -244,7 +253,11 @@ def collect(
             proof.backlogs += found
             waiting = [task for task in waiting if task.queue not in {backlog.queue for backlog in found}]
             continue
-        waiting.remove(found)
+        if found in repeated:
+            repeated.remove(found)
+            waiting.remove(next(task for task in waiting if task.queue == found.queue))
+        else:
+            waiting.remove(found)
         try:
             answer = probe_tasks.answer(found)
         except UnknownToWorker:
