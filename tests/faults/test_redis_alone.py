@@ -1,12 +1,14 @@
 """Redis as the only server under a steady stream of tasks: every confirmed one ends, whatever is killed.
 
-The one exception is the manual's: Celery takes a task from the queue before it notes that it holds it, so the
-task that a worker is just receiving is dropped when the worker or Redis goes away in between.
+The two exceptions are the manual's. Celery takes a task from the queue before it notes that it holds it, so
+the task that a worker is just receiving is dropped when the worker or Redis goes away in between. And it
+rejects a task whose retry it cannot send.
 """
 
 from __future__ import annotations
 
 import json
+import re
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
@@ -33,6 +35,7 @@ SEARCH = 100
 BACKLOG = 50
 WORKER, REDIS = "stack-worker-default", "redis-server"
 DATABASE, HELD, NOWHERE = "15", "unacked", "nowhere"
+NOT_RETRIED = re.compile(r"Task ledger\.tasks\.once\[(\S+)\] reject requeue=False")
 # Lua that returns the key that has a task: its queue, or the hash of the tasks that workers hold.
 FIND = f"""
 for _, key in ipairs(redis.call('KEYS', '*')) do
@@ -69,6 +72,8 @@ class Alone(Cluster):
         """Wait until every task that was confirmed before `until` has ended, but for `may_drop` of them."""
 
         def ended() -> bool:
+            rejections = self.host(NODE).run(f"journalctl -u {WORKER} -o cat -g ' reject '", check=False).out
+            self.dropped.update(NOT_RETRIED.findall(rejections))
             lost = [task for task in self.lost_before(until) if task not in self.dropped]
             places = {task: self.broker("eval", FIND, "0", task) for task in lost[:3]}
             # The books are read again: a task that left Redis meanwhile has begun.
