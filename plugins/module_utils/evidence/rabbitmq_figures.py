@@ -261,7 +261,8 @@ def _add_new_consumers(answer: BrokerAnswer, end: Endpoint, question: Question) 
     or more; of every queue if the API lists none.
 
     The API lists a consumer up to five seconds late, and a worker replaces its consumers while it receives
-    countdown tasks (the patch `countdown_prefetch`). The port of such a consumer is unknown.
+    countdown tasks (the patch `countdown_prefetch`). The port of such a consumer is unknown. A quorum queue
+    also counts the cancelled consumers that still hold tasks, so at most one is added for each worker.
     """
     for app in question.stack.apps:
         vhost, workers = app.vhost, Counter(name for worker in app.workers for name in worker.queues)
@@ -275,7 +276,7 @@ def _add_new_consumers(answer: BrokerAnswer, end: Endpoint, question: Question) 
                 _, counted = connection.count(queue["name"]) or (0, 0)
                 listed = queue["consumers"] if is_listed else counted
                 queue["consumers"] = min(listed, max(counted, workers[queue["name"]]))
-                for _ in range(counted - queue["consumers"]):
+                for _ in range(min(counted, workers[queue["name"]]) - queue["consumers"]):
                     answer["consumers"].append(
                         {"vhost": vhost, "queue": queue["name"], "peer": 0, "prefetch": 0}
                     )

@@ -45,6 +45,8 @@ def ask(monkeypatch, listed, counted):
     [
         pytest.param(0, (9, 2), (2, [0, 0], ["q2"]), id="both are new"),
         pytest.param(1, (9, 2), (2, [40001, 0], ["q2"]), id="one is new"),
+        pytest.param(1, (9, 19), (2, [40001, 0], ["q2"]), id="cancelled ones hold tasks"),
+        pytest.param(3, (9, 19), (3, [40001] * 3, ["q2"]), id="cancelled ones, and one too many"),
         pytest.param(1, (9, 1), (1, [40001], ["q2"]), id="one is missing"),
         pytest.param(1, None, (1, [40001], ["q2"]), id="the queue is deleted"),
         pytest.param(1, AmqpError(REFUSED, "refused"), (1, [40001], ["q2"]), id="no right"),
