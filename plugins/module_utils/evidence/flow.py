@@ -36,7 +36,8 @@ def collect(question: Question, broker: BrokerAnswer, *, everywhere: bool) -> di
                 record["workers"] = loads(every, now)
                 recent = sorted((one for one in every if now - one.time < SHORT), key=lambda one: one.time)
                 record["backlogs"] = {one.name: one.backlog for one in recent if one.backlog}
-            _count_in_redis(session, question, app, broker, record)
+            steps = sum(one.consumer_steps for one in every if one.is_alive(time.time()))
+            _count_in_redis(session, question, app, broker, record, steps)
             _find_stranded(session, question, app, every, record)
         if everywhere and question.stack.brokers:
             _count_in_rabbitmq(question, app, broker, record)
@@ -78,11 +79,12 @@ def loads(recorded: list[workers.Worker], now: float) -> list[WorkerLoad]:
 
 
 def _count_in_redis(
-    session: Session, question: Question, app: App, broker: BrokerAnswer, record: FlowRecord
+    session: Session, question: Question, app: App, broker: BrokerAnswer, record: FlowRecord, steps: int
 ) -> None:
     """Count the workers that wait in the application's Redis broker, and a developer's queues there.
 
     Redis does not tell which queues a client waits for: a developer's workers do, in their record.
+    `steps` is the number of consumer steps in the recorded workers.
     """
     chosen = question.chosen_by(app)
     if chosen.database is None:
@@ -90,7 +92,7 @@ def _count_in_redis(
     session.call("SELECT", str(chosen.database))
     clients: int | None = None
     with suppress(Refused):  # the account of a managed Redis may not list clients
-        record["readers"] = clients = queues.count_readers(session, chosen.database)
+        record["readers"] = clients = queues.count_readers(session, chosen.database, steps)
     if not app.servers_only:
         names = (one["name"] for one in broker["queues"] if one["vhost"] == app.vhost and one["ready"])
         ages = {name: queues.oldest_age(session, chosen.client.lists(name)) for name in names}

@@ -65,7 +65,8 @@ def find(redis: Session, stack: Stack, app: App, place: tuple[int, Client], now:
             found.append(message)
     with suppress(Refused):  # the account of a managed Redis may not list clients
         # A worker without a record may hold any task.
-        if found and queues.count_readers(redis, database) > len(alive):
+        steps = sum(one.consumer_steps for one in alive)
+        if found and queues.count_readers(redis, database, steps) > len(alive):
             return []
     return found
 

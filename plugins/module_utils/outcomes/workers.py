@@ -108,6 +108,8 @@ class Worker:
     """Seconds after which it returns a killed worker's tasks to their queue in Redis; 0 if unknown."""
     is_stopping: bool | None = None
     """Whether it shuts down, so that its `backlog` is out of date; None for a worker of Rabbitry 1.5.0."""
+    consumer_steps: int = 0
+    """How many consumers of its own the application has added to it."""
 
     @property
     def own_tasks(self) -> dict[str, Runs]:
@@ -182,7 +184,10 @@ def _parsed(records: Iterable[tuple[str, str]], *, only_last: bool = False) -> I
             sizes = int(document.get("processes", 0)), int(document.get("reserved", 0))
             has_stopped, backlog = bool(document["stopped"]), document.get("backlog")
             timeout, is_stopping = float(document.get("visibility_timeout", 0)), document.get("stopping")
-            yield Worker(name, *times, has_stopped, tasks, queues, *sizes, backlog, timeout, is_stopping)
+            steps = int(document.get("consumer_steps", 0))
+            yield Worker(
+                name, *times, has_stopped, tasks, queues, *sizes, backlog, timeout, is_stopping, steps
+            )
 
 
 def runs_of(task: str, workers: Iterable[Worker]) -> list[Runs]:

@@ -141,10 +141,15 @@ def _waiting(redis: Session, database: int) -> list[Mapping[str, str]]:
     return [client for client in clients if client["name"] or "b" in client["flags"] or client["idle"] == "0"]
 
 
-def count_readers(redis: Session, database: int) -> int:
-    """Count the workers that wait for tasks in a database. Raises Refused if Redis lists no clients."""
-    settled = (client for client in _waiting(redis, database) if int(client["age"]) >= SETTLED)
-    return len({client["name"] or client["addr"] for client in settled})
+def count_readers(redis: Session, database: int, consumer_steps: int = 0) -> int:
+    """Count the workers that wait for tasks in a database. Raises Refused if Redis lists no clients.
+
+    A worker has a further connection for each of its consumer steps. Where Celery is too old to name
+    connections, only the number of `consumer_steps` in all known workers tells these from other workers.
+    """
+    settled = [client for client in _waiting(redis, database) if int(client["age"]) >= SETTLED]
+    further = 0 if any(client["name"] for client in settled) else consumer_steps
+    return max(0, len({client["name"] or client["addr"] for client in settled}) - further)
 
 
 def _pairs(line: str) -> dict[str, str]:

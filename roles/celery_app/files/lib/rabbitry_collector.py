@@ -23,6 +23,7 @@ from typing import Any
 import rabbitry_call
 import rabbitry_record
 from celery import Celery
+from celery.bootsteps import ConsumerStep
 from celery.worker import state
 from celery.worker.state import active_requests, reserved_requests
 from rabbitry_tally import Tally
@@ -130,6 +131,8 @@ class Collector:
         runs.note_consumer(sorted(queue.name for queue in queues), self.processes(), len(reserved))
         if consumer:
             runs.visibility_timeout = float(getattr(consumer.channel, "visibility_timeout", 0))
+        steps = [step for step in self.controller.consumer.steps if isinstance(step, ConsumerStep)]
+        runs.consumer_steps = sum(bool(step.consumers) for step in steps)
         runs.is_stopping = state.should_stop is not None or self.stopping.is_set()
         if runs.is_stopping:
             return  # its free processes no longer show that the queues are empty

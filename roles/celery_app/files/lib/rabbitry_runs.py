@@ -47,6 +47,8 @@ class WorkerRuns:
         self.backlog: dict[str, object] = {}
         # Seconds after which this worker returns the tasks of a killed one to their queue in Redis.
         self.visibility_timeout = 0.0
+        # The application's own consumers of messages, each of which has a connection to a Redis broker.
+        self.consumer_steps = 0
         # {task: its `first_longest_success`}, if that has grown since the last write.
         self.warm_ups: dict[str, float] = {}
 
@@ -109,6 +111,7 @@ class WorkerRuns:
                 "first_longest": round(runs.first_longest, 3),
             }
         consumer = {"queues": self.queues, "processes": self.processes, "reserved": self.reserved}
+        consumer["consumer_steps"] = self.consumer_steps
         times = {
             "started": self.started,
             "time": now,

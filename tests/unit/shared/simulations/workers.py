@@ -71,11 +71,12 @@ class Redis(FakeRedis):
 
     def __init__(self, site):
         super().__init__()
-        self.site = site
+        self.site, self.has_names = site, True
 
     def client(self, _):
-        names = [*(one.node for one in self.site.consumers), *self.site.strangers]
-        return "\n".join(f"addr=h:1 name={name} age=60 idle=0 flags=b db=15 cmd=brpop" for name in names)
+        names = [*(one.node for one in self.site.consumers for _ in (one, *one.steps)), *self.site.strangers]
+        line = "addr=h:{} name={} age=60 idle=0 flags=b db=15 cmd=brpop"
+        return "\n".join(line.format(port, name * self.has_names) for port, name in enumerate(names))
 
     def lindex(self, key, _):
         return json.dumps(self.site.queues[key][0].as_stored()) if self.site.queues.get(key) else None
@@ -94,7 +95,8 @@ class Worker:
         listed = [SimpleNamespace(name=queue, routing_key=queue) for queue in queues]
         self.consumer = SimpleNamespace(queues=listed, channel=channel)
         controller = SimpleNamespace(pool_cls=object, concurrency=processes)
-        controller.consumer = SimpleNamespace(task_consumer=self.consumer)
+        self.steps = []
+        controller.consumer = SimpleNamespace(task_consumer=self.consumer, steps=self.steps)
         app = SimpleNamespace(amqp=SimpleNamespace(queues={}))
         self.collector = site.lib.Collector(app, self.node, controller)
         self.tally = self.collector.tally
