@@ -79,7 +79,8 @@ def test_schedule_has_every_entry_and_status_a_few(laptop: Laptop, ending: str) 
         return laptop.type(f"rabbitry schedule{ending}", check=False)
 
     wait_until(lambda: schedule().count("success") == 30, 300, "a run of each entry")
-    assert fits(schedule(), 62).count("documents.indexing.tasks.rebuild_search_index_") == 30
+    # Without a result backend Celery adds an entry of its own, `celery.backend_cleanup`.
+    assert fits(schedule(), 64).count("documents.indexing.tasks.rebuild_search_index_") == 30
     status = fits(laptop.type(f"rabbitry status{ending}"))
     assert "more: rabbitry schedule" in status and not re.search("pidbox|celeryev", status)
 
@@ -91,7 +92,7 @@ def test_json_has_everything(laptop: Laptop) -> None:
 
     status = document("status")
     assert sum(queue["name"].startswith("documents_") for queue in status["broker"]["queues"]) == 40
-    assert len(status["tasks"]) == len(document("schedule")["entries"]) == 30
+    assert len(status["tasks"]) == 30 and len(document("schedule")["entries"]) == 31
 
 
 @ENDINGS
