@@ -106,7 +106,7 @@ class Activity:
         return Backlog(queue, ready, frozenset(nodes), bool(moving)) if nodes else None
 
 
-def may_have_lost(clients: Clients, queue: str) -> bool:
+def is_empty_and_shared(clients: Clients, queue: str) -> bool:
     """Whether a queue is empty, and may have workers that are not the stack's.
 
     Such a worker discards a test task, and leaves no sign of that unless it stores results where we read.

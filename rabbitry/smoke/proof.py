@@ -22,7 +22,7 @@ from rabbitry.servers.clients import Clients
 from rabbitry.servers.failure_cause import explain, no_answer, services_of
 from rabbitry.servers.http import Refused
 from rabbitry.servers.wait import Deadline, until
-from rabbitry.smoke.busy import PAUSE, Activity, Backlog, may_have_lost
+from rabbitry.smoke.busy import PAUSE, Activity, Backlog, is_empty_and_shared
 from rabbitry.smoke.own_tasks import OwnTasks
 from rabbitry.smoke.probe_tasks import ProbeTasks, SentTask, UnknownToWorker
 from rabbitry.stack import secrets
@@ -239,7 +239,7 @@ def collect(
                 return finished
         if pause.passed:
             with contextlib.suppress(Exception):  # `no_answer` names a server's fault
-                for queue in (one for one in queues if may_have_lost(probe_tasks.clients, one)):
+                for queue in (one for one in queues if is_empty_and_shared(probe_tasks.clients, one)):
                     repeated.append(probe_tasks.send("add", 2, 3, queue=queue))
             pause.restart()
         return activity.backlogs(queues)

@@ -64,8 +64,8 @@ def find(redis: Session, stack: Stack, app: App, place: tuple[int, Client], now:
         if is_late and not any(_may_hold(one, message) for one in alive):
             found.append(message)
     with suppress(Refused):  # the account of a managed Redis may not list clients
-        # A worker without a record may hold any task.
         steps = sum(one.consumer_steps for one in alive)
+        # A worker without a record may hold any task.
         if found and queues.count_readers(redis, database, steps) > len(alive):
             return []
     return found

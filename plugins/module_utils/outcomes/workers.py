@@ -109,7 +109,7 @@ class Worker:
     is_stopping: bool | None = None
     """Whether it shuts down, so that its `backlog` is out of date; None for a worker of Rabbitry 1.5.0."""
     consumer_steps: int = 0
-    """How many consumers of its own the application has added to it."""
+    """How many of Celery's `ConsumerStep` bootsteps consume messages in it."""
 
     @property
     def own_tasks(self) -> dict[str, Runs]:

@@ -1,4 +1,4 @@
-"""The further connection of a worker with a consumer step to its Redis broker is no further worker."""
+"""A worker with a consumer step has two connections to its Redis broker, and counts as one worker."""
 
 from __future__ import annotations
 

@@ -47,7 +47,7 @@ class WorkerRuns:
         self.backlog: dict[str, object] = {}
         # Seconds after which this worker returns the tasks of a killed one to their queue in Redis.
         self.visibility_timeout = 0.0
-        # The application's own consumers of messages, each of which has a connection to a Redis broker.
+        # How many `ConsumerStep` bootsteps consume messages; each has a connection to a Redis broker.
         self.consumer_steps = 0
         # {task: its `first_longest_success`}, if that has grown since the last write.
         self.warm_ups: dict[str, float] = {}
