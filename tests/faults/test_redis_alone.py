@@ -35,7 +35,8 @@ SEARCH = 100
 BACKLOG = 50
 WORKER, REDIS = "stack-worker-default", "redis-server"
 DATABASE, HELD, NOWHERE = "15", "unacked", "nowhere"
-NOT_RETRIED = re.compile(r"Task ledger\.tasks\.once\[(\S+)\] reject requeue=False")
+# The worker's log line for a task whose retry was not sent because Redis was down or starting.
+NOT_RETRIED = re.compile(r"\.once\[(\S+)\] reject requeue=False: .*(?:Connection|Redis is loading)")
 # Lua that returns the key that has a task: its queue, or the hash of the tasks that workers hold.
 FIND = f"""
 for _, key in ipairs(redis.call('KEYS', '*')) do
