@@ -6,6 +6,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.cluster import incomplete_queues
+from ansible_collections.rabbitry.stack.plugins.module_utils.waiting import wait_while
 
 from rabbitry import report
 from rabbitry.ansible import playbooks
@@ -22,6 +23,8 @@ from rabbitry.stack.model import Broker, Stack
 MOST_QUEUES = 3
 # The step of `--replace` that follows the removal of the lost node.
 REPLACING = "replace"
+# How long a new node may be listed as not running after it has joined the cluster.
+START_SECONDS = 30
 QUEUES = "queues?columns=name,vhost,type,members,online,leader"
 Answer = Sequence[Mapping[str, Any]]
 
@@ -54,14 +57,14 @@ def nodes(
     if recover:
         recover_alone(environment, stack, recover, yes=yes)
         return 0
-    members, queues = ask(environment, stack)
     if not remove and not replace:
-        return show(stack, members, queues, as_json, marks.read_without_root(environment, stack))
+        return show(stack, *ask(environment, stack), as_json, marks.read_without_root(environment, stack))
     leaving = choose(stack, remove or replace)
-    running = {str(member["name"]) for member in members if member.get("running")}
-    if replace and leaving.node in running and unfinished.note(environment, REPLACING) == leaving.amqp.on:
+    if replace and is_half_replaced(environment, stack, leaving):
         set_up_anew(environment, leaving.amqp.on)
         return 0
+    members, queues = ask(environment, stack)
+    running = {str(member["name"]) for member in members if member.get("running")}
     others = [broker for broker in stack.brokers if broker is not leaving and broker.node in running]
     refuse(leaving, others, running, queues, is_replaced=bool(replace))
     host = leaving.amqp.on
@@ -80,6 +83,20 @@ def nodes(
         f"{environment.inventory}, then: ./inv up"
     )
     return 0
+
+
+def is_half_replaced(environment: Environment, stack: Stack, broker: Broker) -> bool:
+    """Whether an interrupted `--replace` has removed the lost node, so that only the set-up is left.
+
+    The cluster lists the new node as not running while it starts. If that does not end, it was lost again.
+    """
+
+    def is_down() -> bool:
+        members = ask(environment, stack)[0]
+        return any(member["name"] == broker.node and not member.get("running") for member in members)
+
+    is_noted = unfinished.note(environment, REPLACING) == broker.amqp.on
+    return is_noted and not wait_while(is_down, START_SECONDS, pause=1)
 
 
 def set_up_anew(environment: Environment, host: str) -> None:

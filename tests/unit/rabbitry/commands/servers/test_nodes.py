@@ -1,17 +1,21 @@
-"""How `inv nodes --remove` takes a broker out, also one that an interrupted run has left halfway."""
+"""How `inv nodes` removes or replaces a broker, also one that an interrupted run has left halfway."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import chain, count, repeat
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils import waiting
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import request
 
 from rabbitry.ansible import playbooks
 from rabbitry.commands.servers import nodes
 from rabbitry.errors import StackError
+from rabbitry.stack import unfinished
 from rabbitry.stack.environment import Environment
 from tests.unit.shared.evidence.broker_cluster import HEALTHY, NODES, answers, queue, stack
 
@@ -77,3 +81,33 @@ def test_services_that_are_gone_already_are_absent(monkeypatch: pytest.MonkeyPat
     assert answer["changed"] is False
     with pytest.raises(request.Failure, match="`rabbitmq-server` is not known"):
         request.execute({**given, "names": ["rabbitmq-server"], "state": "stopped"}, check=False)
+
+
+DOWN, ABSENT, UP = answers(NODES[:2])["nodes"], answers(NODES)["nodes"][:2], answers(NODES)["nodes"]
+
+
+@pytest.mark.parametrize(
+    ("noted", "in_turn", "is_removed"),
+    [
+        pytest.param("q3", [ABSENT], False, id="has not joined"),
+        pytest.param("q3", [DOWN, DOWN, DOWN, UP], False, id="is starting"),
+        pytest.param("q3", [UP], False, id="runs"),
+        pytest.param("q3", [DOWN], True, id="was lost again"),
+        pytest.param("q2", [DOWN, DOWN, UP], True, id="another node was being replaced"),
+    ],
+)
+def test_an_interrupted_replacement_does_not_remove_the_new_node(
+    monkeypatch, tmp_path, noted, in_turn, is_removed
+) -> None:
+    cluster, set_up = Cluster(NODES[:2], []), []
+    said = chain(in_turn, repeat(in_turn[-1]))
+    monkeypatch.setattr(waiting, "time", SimpleNamespace(monotonic=count().__next__, sleep=lambda _: None))
+    monkeypatch.setattr(nodes, "current", lambda _: stack())
+    monkeypatch.setattr(nodes, "ask", lambda *_: (next(said), []))
+    monkeypatch.setattr(nodes, "set_up_anew", lambda _, host: set_up.append(host))
+    monkeypatch.setattr(playbooks, "run", cluster.run)
+    environment = Environment("local", tmp_path / "inventory" / "local.yml", tmp_path)
+    with pytest.raises(KeyboardInterrupt), unfinished.noted(environment, nodes.REPLACING, noted):
+        raise KeyboardInterrupt
+    assert nodes.nodes(environment, replace="q3", yes=True) == 0
+    assert (cluster.ran, set_up) == ([(FORGET, "q1")] * is_removed, ["q3"])
