@@ -173,8 +173,16 @@ def test_each_problem_is_alerted_once_and_its_command_ends_it(site: Watched, gro
     for finding in told().values():
         command = finding["command"].removeprefix("sudo ") + " --yes" * (" fix " in finding["command"])
         # As long as there are others, it ends without proof.
-        host.run(command, cwd=CLONE, seconds=400, env=ENVIRONMENT, check=False)
-    wait_until(lambda: len(site.told("over")) == before + len(problems), OVER, "all is over", every=2)
+        print(host.run(command, cwd=CLONE, seconds=400, env=ENVIRONMENT, check=False))
+
+    def is_over() -> bool:
+        over = site.told("over")[before:]
+        left = [one.slug for one in problems if not any(is_of(one, of) for of in over)]
+        others = [of for of in over if not any(is_of(one, of) for one in problems)]
+        assert (left, others, len(over)) == ([], [], len(problems)), f"not over: {left}; also over: {others}"
+        return True
+
+    wait_until(is_over, OVER, "all is over", every=2)
 
 
 def is_of(problem: Problem, finding: dict[str, Any]) -> bool:
