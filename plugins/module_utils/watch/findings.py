@@ -112,7 +112,7 @@ class Alerts:
                 task_ids=finding.task_ids,
             )
             for key, finding in sorted(shown.items(), key=lambda item: SEVERITIES.index(item[1].severity))
-            if key in self.since and now - self.since[key] >= finding.patience
+            if key in self.since and now - self.since[key] >= self._patience(finding, every, judge)
         }
         again, over = [], []
         for key, alert in (self.told | new).items():
@@ -134,6 +134,18 @@ class Alerts:
                 over.append(self.told.pop(key))
         self.since = {key: since for key, since in self.since.items() if key not in new}
         return News(tuple(self.told[key] for key in new), tuple(again), tuple(over))
+
+    def _patience(self, finding: Finding, present: Collection[str], judge: Judge) -> float:
+        """Seconds that a finding must last; longer if its cause has an alert and has just gone.
+
+        Tasks that waited for a worker are still there for a moment when that worker is back.
+        """
+        gone = [
+            Finding("", slug=alert.slug, service=alert.subject, host=finding.host)
+            for key, alert in self.told.items()
+            if key not in present
+        ]
+        return max(finding.patience, CALM) if judge.cause_of(finding, gone) else finding.patience
 
     def _is_new(self, finding: Finding) -> bool:
         """Whether a finding has no alert yet, or is about a task that its alert did not have."""

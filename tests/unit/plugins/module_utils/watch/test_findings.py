@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -20,6 +21,8 @@ def trouble(slug: str = "celery/worker_down", subject: str = "w", patience: floa
 
 DOWN = trouble()
 BROKER = trouble("rabbitmq/node_down", "b")
+WAITING = Finding("tasks wait", slug="celery/tasks_waiting", subject="queue q", unless=("w",), patience=0)
+W_DOWN = [replace(DOWN, service="w"), WAITING]
 
 # What is seen at which second, and what is told then: + new, * again, - over.
 HISTORIES = {
@@ -47,6 +50,18 @@ HISTORIES = {
             (180, [DOWN]),
         ],
         {60: "+w", 135: "+b", 180: "-b"},
+    ),
+    "tasks that waited for a worker get time to run": (
+        [(0, W_DOWN), (60, W_DOWN), (75, [WAITING]), (90, []), (105, [])],
+        {60: "+w", 105: "-w"},
+    ),
+    "tasks that go on waiting are told": (
+        [(0, W_DOWN), (60, W_DOWN), (75, [WAITING]), (90, [WAITING]), (105, [WAITING])],
+        {60: "+w", 105: "+queue q-w"},
+    ),
+    "the alert of another worker does not delay that": (
+        [(0, [trouble(subject="x")]), (60, [trouble(subject="x")]), (75, [WAITING])],
+        {60: "+x", 75: "+queue q"},
     ),
     "what is found together is told together": (
         [(0, [DOWN, trouble(subject="x")]), (60, [DOWN, trouble(subject="x")])],
