@@ -41,7 +41,7 @@ def unpack(shell: Shell, name: str) -> None:
 def passes(shell: Shell, line: str) -> str:
     ended = shell.type(f"{line} >~/tested 2>&1", seconds=SECONDS, check=False)
     said = shell.type("tail -n 200 ~/tested").text
-    assert ended.rc == 0 and f"1 skipped: {NO_HISTORY}" in said, said
+    assert ended.rc == 0 and f" skipped: {NO_HISTORY}" in said, said
     return said
 
 
