@@ -43,6 +43,10 @@ class Alert:
         """The key that identifies the alert, which equals that of its finding."""
         return Finding("", slug=self.slug, subject=self.subject).key
 
+    def as_finding(self, host: str) -> Finding:
+        """A finding on `host` that stands for the alert when the judge looks for causes."""
+        return Finding("", slug=self.slug, service=self.subject, host=host)
+
 
 @dataclass(frozen=True)
 class News:
@@ -123,8 +127,7 @@ class Alerts:
                     alert, wrong=finding.wrong, command=finding.command, stalled=stalled, seen_without=without
                 )
             is_unknown = alert.subject in busy or alert.slug in crashed or {*silent} - {*alert.seen_without}
-            own = Finding("", slug=alert.slug, service=alert.subject)
-            if is_unknown or any(judge.cause_of(replace(own, host=one.host), [one]) for one in findings):
+            if is_unknown or any(judge.cause_of(alert.as_finding(one.host), [one]) for one in findings):
                 is_due = key in shown and now - alert.told >= AGAIN
                 self.told[key] = replace(alert, gone=0.0, told=now if is_due else alert.told)
                 again += [self.told[key]] if is_due else []
@@ -140,11 +143,7 @@ class Alerts:
 
         Tasks that waited for a worker are still there for a moment when that worker is back.
         """
-        gone = [
-            Finding("", slug=alert.slug, service=alert.subject, host=finding.host)
-            for key, alert in self.told.items()
-            if key not in present
-        ]
+        gone = [alert.as_finding(finding.host) for key, alert in self.told.items() if key not in present]
         return max(finding.patience, CALM) if judge.cause_of(finding, gone) else finding.patience
 
     def _is_new(self, finding: Finding) -> bool:
