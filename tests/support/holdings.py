@@ -1,7 +1,7 @@
 """Gives a stack something to lose, and says what of it is there; runs on a broker's host, in its environment.
 
-Arguments: `fill`, or `look` with the id of a result that `fill` has told. The environment has ADMIN_PASSWORD.
-Prints one JSON document.
+Arguments: `fill`, `count`, or `look` with the id of a result that `fill` has told. The environment has
+ADMIN_PASSWORD. Prints one JSON document.
 """
 
 import base64
@@ -11,6 +11,7 @@ import sys
 import urllib.request
 from typing import Any
 
+import amqp
 from celery import Celery
 
 VHOST, QUEUE, MESSAGES = "ledger", "left", 3
@@ -50,6 +51,12 @@ def fill() -> object:
     return {"result": sent.id, "is": sent.get(timeout=30)}
 
 
+def count() -> object:
+    """Ask the queue itself: the broker's statistics say 0 in the first seconds after its start."""
+    with amqp.Connection("127.0.0.1", "admin", os.environ["ADMIN_PASSWORD"], virtual_host=VHOST) as broker:
+        return {"messages": broker.channel().queue_declare(QUEUE, passive=True).message_count}
+
+
 def look() -> object:
     return {
         "hash": ask("GET", "users/ann")["password_hash"],
@@ -60,4 +67,4 @@ def look() -> object:
     }
 
 
-print("\n" + json.dumps(fill() if sys.argv[1] == "fill" else look()))
+print("\n" + json.dumps({"fill": fill, "count": count, "look": look}[sys.argv[1]]()))

@@ -27,7 +27,7 @@ class Data:
     def fill(self) -> None:
         """Leave messages, accounts, a policy, a result and a key."""
         self.result = self._holdings("fill")["result"]
-        wait_until(lambda: self.messages().split() == ["left", "3"], 60, "the messages are counted", 1)
+        wait_until(lambda: self.messages() == 3, 60, "the messages are in their queue", 1)
         self.redis("SET", "kept", "by the user")
 
     def spoil(self) -> None:
@@ -40,9 +40,9 @@ class Data:
         kept = {"messages": self.messages(), "kept": self.redis("GET", "kept")}
         return {**self._holdings("look", self.result), **kept}
 
-    def messages(self) -> str:
-        """How many messages the user's queue has, as far as the broker has counted."""
-        return self.host.run("rabbitmqctl -q list_queues -p ledger name messages --no-table-headers").out
+    def messages(self) -> int:
+        """How many messages the user's queue has."""
+        return int(self._holdings("count")["messages"])
 
     def redis(self, *command: str) -> str:
         """What Redis answers to a command."""
