@@ -92,6 +92,8 @@ class Stack:
 
     def fill(self) -> None:
         """Leave data in the broker and in Redis, and make a backup below the state and one with a key."""
+        # `status` has the keys of a task's outcomes only after one of the application's own has run.
+        assert application.result(self.host, application.send(self.host, "sample.tasks.version")) == 2
         self.kept.fill()
         self.host.write(KEY, "a key of the user's\n", "0600")
         self.inv("backup")
