@@ -137,3 +137,9 @@ class TestRelease140(Steps):
 class TestRelease150(Steps):
     commit = RELEASES[5]
     restarted = TestRelease140.restarted
+
+
+@pytest.mark.long
+class TestRelease160(Steps):
+    commit = RELEASES[6]
+    restarted: ClassVar[dict[str, str]] = {}
