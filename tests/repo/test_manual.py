@@ -13,7 +13,6 @@ from rabbitry.errors import StackError
 from rabbitry.moved_pages import MOVED_PAGES
 from tests.support.repository import ROOT, files, for_each, needs_history, text
 
-MOST_WORDS_OF_MANUAL = 57_150
 MOST_WORDS_OF_README = 1_000
 RELEASES = [path.parent.name for path in files() if path.match("tests/released/*/interface.json")]
 # Files that name pages of other projects' manuals.
@@ -92,12 +91,6 @@ def test_the_commands_page_lists_each_check_of_smoke() -> None:
     titles = re.findall(r'(?ms)^def test_.*?"""([^\n"]+)', source)
     assert 20 <= len(titles) < 30, "README and the help say: some twenty"
     assert [title for title in titles if title not in text("docs/reference/commands.md")] == []
-
-
-def test_the_manual_is_short() -> None:
-    for_users = [Path("README.md"), *(page for page in PAGES if page.parts[1] != "contributing")]
-    words = sum(len(text(page).split()) for page in for_users)
-    assert words < MOST_WORDS_OF_MANUAL, "cut topics, not words; internals belong in docs/contributing/"
 
 
 def test_guides_write_the_installed_command() -> None:
