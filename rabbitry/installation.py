@@ -24,7 +24,7 @@ HERE = Path(__file__).resolve().parents[1]
 # The Ansible collection in an installed package, where Ansible finds it through Python's path.
 PACKAGED = HERE / "ansible_collections" / "rabbitry" / "stack"
 IS_PACKAGED = PACKAGED.is_dir()
-# The folder with the release's playbooks, roles, smoke tests and known problems.
+# The folder with the release's playbooks, roles and known problems.
 PRODUCT = PACKAGED if IS_PACKAGED else HERE
 COLLECTIONS = HERE if IS_PACKAGED else HERE / ".ansible" / "collections"
 # An editable installation's command works like `./inv` in its checkout, and like the installed one elsewhere.

@@ -65,7 +65,7 @@ def page() -> str:
 def _smoke_checks() -> str:
     """Return a section that lists the checks of `smoke` by the titles that it prints."""
     text = "\n### The checks of `smoke`\n\nThose that do not apply to your stack are left out.\n\n"
-    for path in sorted(PRODUCT.glob("tests/smoke/test_*.py")):
+    for path in sorted(PRODUCT.glob("rabbitry/smoke/checks/test_*.py")):
         titles = (
             (ast.get_docstring(node) or "").partition("\n")[0]
             for node in ast.parse(path.read_bytes()).body

@@ -25,9 +25,9 @@ and the long tests of each suite (./inv test --shard list).
 
 
 def suites() -> list[str]:
-    """The test suites in tests/, plain ones first, without `smoke`, which has a command of its own."""
+    """The test suites in tests/, plain ones first."""
     folders = sorted(path.name for path in (ROOT / "tests").iterdir() if any(path.glob("test_*.py")))
-    return [*(name for name in PLAIN if name in folders), *(n for n in folders if n not in (*PLAIN, "smoke"))]
+    return [*(name for name in PLAIN if name in folders), *(n for n in folders if n not in PLAIN)]
 
 
 def test(suite: str = "", verbose: bool = False, shard: str = "") -> int:

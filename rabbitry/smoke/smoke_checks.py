@@ -1,4 +1,4 @@
-"""Runs tests/smoke with pytest in this process and turns each test's result into a check's result."""
+"""Runs checks/ with pytest in this process and turns each test's result into a check's result."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from pathlib import Path
 import pytest
 
 from rabbitry.errors import Fault
-from rabbitry.installation import PRODUCT, for_this_installation
+from rabbitry.installation import for_this_installation
 from rabbitry.servers.check_result import LEFT_OUT, CheckResult
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
-TESTS = PRODUCT / "tests" / "smoke"
+TESTS = Path(__file__).with_name("checks")
 # Seconds for all checks of the first application, and of each further one.
 FIRST_APP, FURTHER_APP = 45.0, 25.0
 
@@ -37,7 +37,7 @@ def smoke(
     tell: Callable[[CheckResult], None] = lambda _: None,
     leave_out: Callable[[str, str], None] = lambda _, __: None,
 ) -> list[CheckResult]:
-    """Run every check of tests/smoke on the stack of `environment`.
+    """Run every check on the stack of `environment`.
 
     `junit` is a file for a JUnit report. `addresses` are as for Clients. After `overall` seconds, and 25 more
     for each further application, no more checks are tried. `only` are parts of the names of the checks to

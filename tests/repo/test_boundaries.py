@@ -116,7 +116,6 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
         *CLIENTS,
     ),
     "tasks.py": ("rabbitry", "invoke"),
-    "tests/smoke/": ("rabbitry", "tests.smoke", *SHARED, *CLIENTS),
 }
 # The only modules that start programs, and the only one that prints.
 STARTERS = {Path("rabbitry/ansible/process.py"), Path("rabbitry/controller/programs.py")}
@@ -232,8 +231,9 @@ def folder(path: Path) -> Path:
 
 
 def subject(path: Path) -> Path:
-    """A folder directly in rabbitry/ with all that is below it."""
-    return Path(*path.parts[:2]) if path.parts[0] == "rabbitry" else folder(path)
+    """A folder directly in rabbitry/ with all that is below it; the checks of smoke count by themselves."""
+    is_part = path.parts[0] == "rabbitry" and not path.is_relative_to("rabbitry/smoke/checks")
+    return Path(*path.parts[:2]) if is_part else folder(path)
 
 
 @pytest.mark.parametrize("part", [folder, subject])

@@ -138,12 +138,13 @@ EXCEPTIONS = {
         rabbitry/stack/secrets.py forget
         rabbitry/stack/unfinished.py forget
     """,
-    "it is a key that Rabbitry has written, by its exact name": """
+    "it is a key or a queue that Rabbitry has made, by its exact name": """
         outcomes/kept.py end_trial
         probe/managed_redis.py _try_commands
         rabbitry/backup/redbeat.py merge
         rabbitry/call/application.py _ask_worker
         rabbitry/messages/called.py forget
+        rabbitry/smoke/checks/test_broker.py _route
         rabbitry/smoke/many_tasks.py _drain_batch
         rabbitry/smoke/probe_tasks.py forget
         roles/celery_app/files/lib/rabbitry_call.py _answer_once

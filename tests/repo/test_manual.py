@@ -87,7 +87,7 @@ def test_readme_is_short() -> None:
 
 
 def test_the_commands_page_lists_each_check_of_smoke() -> None:
-    source = "".join(text(path) for path in files() if path.match("tests/smoke/test_*.py"))
+    source = "".join(text(path) for path in files() if path.match("rabbitry/smoke/checks/test_*.py"))
     titles = re.findall(r'(?ms)^def test_.*?"""([^\n"]+)', source)
     assert 20 <= len(titles) < 30, "README and the help say: some twenty"
     assert [title for title in titles if title not in text("docs/reference/commands.md")] == []

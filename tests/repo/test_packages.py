@@ -104,10 +104,11 @@ def test_the_wheel_has_the_package_and_the_collection(site: Path) -> None:
         *("inventory/group_vars/example.yml", "inventory/group_vars/cluster.yml"),
     }
     assert not (site / "rabbitry" / "contributing").exists()
+    assert {"pytest.ini", "conftest.py", "test_broker.py"} <= names(site / "rabbitry/smoke/checks")
     committed = {str(path) for path in files()}
     assert sorted(collection - committed) == []
     # All that the commands play, ask and show.
-    parts = ("playbooks/", "plugins/", "tests/smoke/", "troubleshooting/", "compose/images/")
+    parts = ("playbooks/", "plugins/", "troubleshooting/", "compose/images/")
     left_out = {name for name in committed - collection if name.startswith(parts)}
     assert sorted(name for name in left_out if not name.endswith("/break.yml")) == []
 

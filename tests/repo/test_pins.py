@@ -119,7 +119,7 @@ def requirements(lines: list[str]) -> list[Requirement]:
 
 
 def test_each_dependency_has_an_upper_bound_or_a_reason() -> None:
-    sources = python_files("rabbitry/", "plugins/", "tests/smoke/")
+    sources = python_files("rabbitry/", "plugins/")
     # module_utils runs on hosts and in applications, which have their own packages.
     skipped = ("plugins/module_utils/", "rabbitry/contributing/")
     imported = {

@@ -43,7 +43,7 @@ def all_texts() -> Iterator[ShellText]:
     """Every shell text of the product; molecule's scenarios and what breaks a test host are tests."""
     for path in files():
         is_test = "molecule" in path.parts or path.name == "break.yml"
-        is_ours = path.parts[0] in (*PRODUCT, "troubleshooting") or path.parts[:2] == ("tests", "smoke")
+        is_ours = path.parts[0] in (*PRODUCT, "troubleshooting")
         if is_ours and not is_test and path.suffix not in BINARY and not (ROOT / path).is_symlink():
             yield from (ShellText(path, *found) for found in _of_file(path))
 

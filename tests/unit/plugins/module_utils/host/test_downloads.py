@@ -77,7 +77,7 @@ def test_only_downloads_get_the_proxy_and_no_error_has_its_password(monkeypatch)
 
 
 def test_no_request_to_the_stacks_servers_heeds_a_proxy() -> None:
-    source = ("playbooks/", "plugins/", "rabbitry/", "roles/", "tests/smoke/")
+    source = ("playbooks/", "plugins/", "rabbitry/", "roles/")
     texts = {
         path: text(path) for path in files() if str(path).startswith(source) and "molecule" not in path.parts
     }
