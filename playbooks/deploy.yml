@@ -56,11 +56,12 @@
       vars:
         __celery_app_part: "{{ 'all' if deploy_has_all_workers | default(false) else 'workers' }}"
 
-    - name: Return the runs that were judged to the command
+    - name: Return what was judged to the command
       ansible.builtin.set_stats:
         data:
-          rabbitry_answers: "{{ {inventory_hostname: __celery_app_rollout.judged} }}"
-      when: __celery_app_rollout.judged | default({}) | length > 0
+          rabbitry_answers: "{{ {inventory_hostname: {'judged': __celery_app_rollout.judged,
+            'failed_before': __celery_app_rollout.failed_before} } }}"
+      when: __celery_app_rollout.judged | default({}) | length > 0 or __celery_app_rollout.failed_before | default([]) | length > 0
 
 - name: Beat and Flower
   hosts: scheduler:dashboard

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+# A service is in a crash loop after this many restarts, if its last process has run for fewer seconds.
+CRASHES, SHORT_LIFE = 2, 20.0
+
 
 def running_for(since: float, now: float) -> float:
     """The seconds for which a process has run. One that is gone has the start time 0, and is not old."""

@@ -125,6 +125,7 @@ hostname: {description: The name that the host has in the messages., type: str, 
 replaced: {description: Services that were restarted., type: list, elements: str, returned: success}
 faults: {description: Killed workers with their tasks., type: list, elements: dict, returned: always}
 judged: {description: The runs of each task that the verdict has seen., type: dict, returned: success}
+failed_before: {description: Programs that failed before., type: list, elements: str, returned: success}
 notes: {description: Warnings for the user., type: list, elements: dict, returned: success}
 """
 

@@ -21,7 +21,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases import arc
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls import deploy_steps
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls.deploy_steps import StepResult
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import InUse
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_owner
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.explanation import (
     ROLE_VARIABLE,
@@ -55,12 +54,12 @@ from rabbitry.stack.model import Stack
 @dataclass(frozen=True)
 class Outcome:
     """Whether a release is in use (`is_done`), or no service was changed and the playbook has to deploy it.
-    `notes` are warnings in both cases; `judged` are the runs of tasks that were judged, by host.
+    `notes` are warnings in both cases; `switched` has the result of each host with workers.
     """
 
     is_done: bool
     notes: Sequence[Fault] = ()
-    judged: Mapping[str, Mapping[str, Judged]] = field(default_factory=dict)
+    switched: Mapping[str, StepResult] = field(default_factory=dict)
 
 
 def deploy(
@@ -94,7 +93,7 @@ def deploy(
             hint = paging(log)
             raise StackError("the deployment was interrupted", hint, exit_code=INTERRUPTED) from error
     # The playbook's preflight would repeat the warnings about the hosts.
-    return Outcome(is_done, [*(notes if is_done else ()), *events.notes(steps.results)], steps.judged)
+    return Outcome(is_done, [*(notes if is_done else ()), *events.notes(steps.results)], steps.switched)
 
 
 def turns(workers: Sequence[Connection]) -> Iterator[Sequence[Connection]]:
@@ -106,7 +105,7 @@ def turns(workers: Sequence[Connection]) -> Iterator[Sequence[Connection]]:
 
 @dataclass
 class _Steps:
-    """The steps of one deployment; `results` and `judged` grow with them."""
+    """The steps of one deployment; `results` and `switched` grow with them."""
 
     environment: Environment
     stack: Stack
@@ -117,7 +116,7 @@ class _Steps:
     progress: Progress
     log: Path
     results: list[Result] = field(default_factory=list)
-    judged: dict[str, Mapping[str, Judged]] = field(default_factory=dict)
+    switched: dict[str, StepResult] = field(default_factory=dict)
 
     def lock_build_and_switch(self) -> bool:
         """Lock the hosts, build the release and put it in use. False if that needs the playbook."""
@@ -238,10 +237,9 @@ class _Steps:
 
         for turn in turns(workers):
             self.progress.hear(Play("Workers", in_turn=True))
-            results = self._call_each(
+            self.switched |= self._call_each(
                 turn, "Restart the workers", lambda host: call(host, "all" if alone else "workers")
             )
-            self.judged |= {host: result["judged"] for host, result in results.items() if result["judged"]}
         if others := [host for host in _in_groups(hosts, "scheduler", "dashboard") if host not in alone]:
             self.progress.hear(Play("Beat and Flower"))
             self._call_each(others, "Restart beat and Flower", lambda host: call(host, "others"))

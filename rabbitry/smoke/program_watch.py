@@ -32,8 +32,14 @@ STARTING = ("running", "starting", "crashing")
 Place = tuple[str, str]
 
 
-def watch(environment: Environment, stack: Stack, places: Collection[Place], phase: Phase) -> list[Finding]:
-    """Return the findings about the programs' pages; raises StackError for programs that do not work."""
+def watch(
+    environment: Environment,
+    stack: Stack,
+    places: Collection[Place],
+    phase: Phase,
+    is_excused: Callable[[Place], bool],
+) -> list[Finding]:
+    """Return the findings about pages and excused programs; StackError for other programs that fail."""
     asked = replace(stack, hosts=tuple(host for host in stack.hosts if host.name in dict(places)))
 
     def look() -> list[Evidence]:
@@ -41,7 +47,7 @@ def watch(environment: Environment, stack: Stack, places: Collection[Place], pha
         report.warnings(faults)
         return [Evidence.from_data(answer) for answer in answers.values()]
 
-    programs = Watch(stack, places, WATCHED + ask.import_seconds(environment))
+    programs = Watch(stack, places, WATCHED + ask.import_seconds(environment), is_excused)
     try:
         findings = programs.until_decided(look)
     except StackError as error:
@@ -49,7 +55,7 @@ def watch(environment: Environment, stack: Stack, places: Collection[Place], pha
         phase.is_unproven, phase.remark = True, "not checked"
         report.warnings([Fault(f"the programs could not be checked: {error.message}", "./inv status")])
         return []
-    if down := [finding for finding in findings if finding.slug == DOWN]:
+    if down := programs.blamed(findings):
         sentence = Overview(stack, {}).sentence
         raise StackError.of(Fault(sentence(one), one.command, one.evidence) for one in down)
     phase.is_unproven = bool(findings) or programs.running < len(places)
@@ -67,6 +73,7 @@ class Watch:
     stack: Stack
     places: Collection[Place]
     seconds: float
+    is_excused: Callable[[Place], bool] = lambda _: False
     running: int = 0
     _earlier_restarts: dict[Place, int] = field(default_factory=dict)
 
@@ -85,9 +92,9 @@ class Watch:
                 for finding in judge.findings([*hosts.values()])
                 if (finding.host, finding.subject) in self.places or finding.blind
             ]
-            self.running = sum(evidence.runs(name) for evidence, name in seen)
+            self.running = sum(not evidence.fails(name) for evidence, name in seen)
             lost = {(evidence.host, name) for evidence, name in seen if self._has_failed(evidence, name)}
-            if failures := [one for one in found if one.slug == DOWN and (one.host, one.subject) in lost]:
+            if failures := [one for one in self.blamed(found) if (one.host, one.subject) in lost]:
                 return failures
             pauses = [self._pause(*one) for one in seen if (one[0].host, one[1]) not in lost]
             if not any(pauses) or waited > DEADLINE + self.seconds:
@@ -95,6 +102,10 @@ class Watch:
             # Each look requests the pages, and a page that fails may send a mail.
             sleep(pause := min(filter(None, pauses)))
             waited += pause
+
+    def blamed(self, findings: Sequence[Finding]) -> list[Finding]:
+        """The findings about programs that do not work and are not excused."""
+        return [one for one in findings if one.slug == DOWN and not self.is_excused((one.host, one.subject))]
 
     def _has_failed(self, evidence: Evidence, name: str) -> bool:
         """Whether the program will not start, or has ended again and again since the first look.

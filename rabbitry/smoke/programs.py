@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 
@@ -17,11 +17,12 @@ def check(
     stack: Stack,
     progress: Progress,
     started: Collection[tuple[str, str]] | None = None,
+    is_excused: Callable[[tuple[str, str]], bool] = lambda _: False,
 ) -> list[Finding]:
     """Watch the stack's programs, and return the findings about their pages.
 
     With `started`, only those (host, service) count. Raises StackError for a program that does not run, or
-    keeps ending.
+    keeps ending; if it `is_excused`, its finding is returned too.
     """
     every = [(program.host, program.service) for app in stack.apps for program in app.programs]
     if not (places := [place for place in every if started is None or place in started]):
@@ -30,11 +31,11 @@ def check(
     from rabbitry.smoke.program_watch import watch
 
     with progress.step("Programs") as phase:
-        return watch(environment, stack, places, phase)
+        return watch(environment, stack, places, phase, is_excused)
 
 
 def print_pages(findings: Sequence[Finding]) -> None:
-    """Print one line for each page that fails, or could not be checked."""
+    """Print one line for each page or excused program that fails, or could not be checked."""
     for finding in sorted(findings, key=lambda finding: not finding.blind):
         kind = "note:" if finding.blind else report.paint("warning:", "yellow")
         said = terminal_text.one_line(": ".join([finding.wrong, *finding.evidence]))

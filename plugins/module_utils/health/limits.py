@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from ..durations import CRASHES as CRASHES
+from ..durations import SHORT_LIFE as SHORT_LIFE
+
 # Seconds that a finding must last before the watcher alerts. A stalled worker's alert takes three minutes at
 # most: its ready file counts as old after 30 s, and the watcher looks every 15 s.
 AT_ONCE, SHORT, STALLED, LONG = 0.0, 60.0, 120.0, 300.0
 NEVER = float("inf")
 
-# A service is in a crash loop after this many restarts, if its last process has run for fewer seconds.
-CRASHES, SHORT_LIFE = 2, 20.0
 # Seconds that a worker may need to connect and answer, after its own start or that of a server.
 START_TIME = 20.0
 # Seconds beyond the longest task in which a busy worker must have ended one.

@@ -16,6 +16,7 @@ from functools import partial
 from pathlib import Path
 
 from .. import files
+from ..durations import CRASHES, SHORT_LIFE
 from ..services import readiness, started_with, supervisor
 from ..services.control import State, alive
 from ..services.deadlines import for_release
@@ -32,6 +33,8 @@ MARGIN = 30
 # Seconds for a failed worker to stop by itself, so that it returns its messages to the queues.
 PATIENCE = 10
 LINES = 30
+# Seconds for which a running service must fail its check: one slow answer is no failure.
+STEADILY = 3.0
 
 
 @dataclass(frozen=True)
@@ -78,6 +81,16 @@ class Rolling:
         return not state.pid or started_with.outdated(
             service, self.supervisor.files(service), state, self.records
         )
+
+    def is_failing(self, service: Service) -> bool:
+        """Whether the service crashes, or runs and fails its check. Of a stopped one that is not known."""
+        state = self.state(service)
+        if not state.pid:
+            return state.state in ("crashing", "failed")
+        if state.restarts >= CRASHES and not state.has_run(SHORT_LIFE):
+            return True
+        why_not_ready = partial(readiness.why_not_ready, service.ready, service.working_dir)
+        return bool(wait_while(why_not_ready, STEADILY, STEADILY / 2))
 
     def restart(
         self, service: Service, along: Sequence[Service] = (), *, is_covered: bool = True

@@ -60,6 +60,8 @@ class Rollout:
     """What judges the tasks of a new release; without it only its workers are checked."""
     replaced: list[str] = field(default_factory=list)
     removed: list[str] = field(default_factory=list)
+    failed_before: list[str] = field(default_factory=list)
+    """The programs that failed before the switch. The release is not rolled back because of them."""
 
     def services(self, part: str = ALL) -> list[Service]:
         """The application's services in start order; `part` selects `workers`, `others` or `all`.
@@ -98,7 +100,10 @@ class Rollout:
         if pair != before and not pair.is_there(self.home):
             missing = f"release {pair.release[:SHORT]} with environment {pair.venv[:SHORT]}"
             raise DeploymentError(f"{missing} is not on {socket.gethostname()}", "./inv deploy --list")
-        sealed = seal.current(self.ledgers)
+        sealed, services = seal.current(self.ledgers), self.services(part)
+        if self.by != UP:
+            programs = filter(is_program, services)
+            self.failed_before = [one.name for one in programs if self.rolling.is_failing(one)]
         if before != pair:
             if self.by == "rollback":
                 self.rolling.notes += self._undo_changes(pair)
@@ -106,7 +111,6 @@ class Rollout:
             with seal.resealed_afterwards(self.ledgers):
                 self._switch_to(pair, History(self.home))
         trial = self.trial if before != pair and part != OTHERS else None
-        services = self.services(part)
         failed = self._replace_on_trial(services, trial, before, pair) if trial else self._replace(services)
         if failed:
             self._roll_back(pair, failed, sealed)
@@ -203,7 +207,12 @@ class Rollout:
                 failed = self.rolling.restart(service, together if service == last_worker else ())
             elif not (failed := self.rolling.confirm(service) if self.by == UP else None):
                 self.rolling.handover.remove_temporary(service)
-            if failed:
+            if failed and service.name in self.failed_before:
+                message = f"{failed.fault.message}; it failed before the change of release too"
+                self.rolling.notes.append(
+                    {"message": message, "hint": failed.fault.hint, "subject": service.name}
+                )
+            elif failed:
                 return failed
             if trial:
                 trial.watch(service)

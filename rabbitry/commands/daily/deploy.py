@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import (
     IN_DOUBT,
     SMOKE_WAITS,
@@ -62,7 +63,7 @@ def deploy(
     --app: the application, if the stack has several; you can omit `--app` itself
     --list: only show which releases were in use, and when
     --json: print the list of releases as JSON
-    --despite-failures: keep the release even if its tasks fail, and skip `stack_app_smoke_tasks`
+    --despite-failures: keep the release even if tasks fail or programs exit, and skip `stack_app_smoke_tasks`
     --any-commit: do not ask if the running commit is not in the history of your source
     --verbose: print each step, hint and setting
     """
@@ -78,7 +79,7 @@ def deploy(
         with attempt.roll_back_on_failure():
             attempt.build_and_switch(any_commit=any_commit)
             result = attempt.send_test_tasks()
-            pages = programs.check(environment, attempt.stack, progress)
+            pages = attempt.check_programs(result)
     attempt.keep_release()
     attempt.print_summary()
     try:
@@ -89,7 +90,7 @@ def deploy(
 
 @dataclass
 class _Attempt:
-    """The steps of the deployment `run`; `notes` and `judged` are what its hosts have reported."""
+    """The steps of the deployment `run`; `notes` and the fields after it are what its hosts have reported."""
 
     environment: Environment
     stack: Stack
@@ -100,6 +101,7 @@ class _Attempt:
     began: float = field(default_factory=time.time)
     notes: list[Fault] = field(default_factory=list)
     judged: dict[str, Judged] = field(default_factory=dict)
+    failed_before: set[tuple[str, str]] = field(default_factory=set)
 
     @contextmanager
     def roll_back_on_failure(self) -> Iterator[None]:
@@ -132,7 +134,9 @@ class _Attempt:
             if not report.confirm("Replace that release?"):
                 raise StackError("nothing was changed", error.hint) from error
             outcome = self._put_in_use(any_commit=True)
-        self.notes, self.judged = [*outcome.notes], trial.judged(outcome.judged)
+        self.notes, hosts = [*outcome.notes], outcome.switched.items()
+        self.judged = trial.judged({host: result["judged"] for host, result in hosts})
+        self.failed_before = {(host, name) for host, result in hosts for name in result["failed_before"]}
         # The release may have brought other queues or another serializer.
         self.stack = Stack.load(self.environment.stack).only(self.stack.app.name)
 
@@ -146,6 +150,19 @@ class _Attempt:
             trusts_long_tasks=not _overdue(self.judged),
             is_excused=lambda task: self.despite_failures or task in excused,
         )
+
+    def check_programs(self, result: Result) -> list[Finding]:
+        """Watch the programs; one that failed before the deployment too only adds a doubt to `result`."""
+
+        def is_excused(place: tuple[str, str]) -> bool:
+            return self.despite_failures or place in self.failed_before
+
+        findings = programs.check(self.environment, self.stack, self.progress, is_excused=is_excused)
+        for finding in (one for one in findings if not one.blind and is_excused((one.host, one.subject))):
+            before = ", as it did before" if (finding.host, finding.subject) in self.failed_before else ""
+            result.doubts.append(f"`{finding.subject}` keeps failing{before}")
+            self.notes = [note for note in self.notes if note.subject != finding.subject]
+        return findings
 
     def keep_release(self) -> None:
         """Record the release for the next command, and drop the messages that were saved for a rollback."""
@@ -197,7 +214,7 @@ class _Attempt:
         extra |= {"rabbitry_any_commit": "yes"} if any_commit else {}
         import_meanwhile()
         played = playbooks.run("deploy", self.environment, extra=extra, listen=self.progress.hear)
-        return code_deploy.Outcome(is_done=True, notes=[*outcome.notes, *played.notes], judged=played.answers)
+        return code_deploy.Outcome(True, [*outcome.notes, *played.notes], switched=played.answers)
 
 
 def _still_true(warnings: Iterable[Fault]) -> list[Fault]:

@@ -118,6 +118,16 @@ def test_a_release_whose_program_keeps_ending_is_taken_back(served: Checkout) ->
     assert "PermissionError" in refused.err and "`stack_app_writable: [logs]`" in refused.err
 
 
+def test_a_program_that_crashed_before_does_not_take_a_release_back(served: Checkout) -> None:
+    served.host.write(CONSUMER_FILE, "import time\ntime.sleep(2)\nraise ConnectionError('no partner')\n")
+    served.inv("deploy", "--despite-failures", seconds=300)
+    served.host.write(HEALTH, "three\n")
+    kept = served.inv("deploy", seconds=300)
+    assert page(served) == "three\n" and f"`{CONSUMER}` keeps failing" in kept.out
+    served.host.write(CONSUMER_FILE, CONSUMES)
+    assert "not proven" not in served.inv("deploy", seconds=300).out
+
+
 def test_doctor_names_one_that_was_stopped_and_its_command_starts_it(served: Checkout) -> None:
     HostService(served.host, WEB[0]).stop()
     said = served.inv("doctor", check=False)

@@ -42,6 +42,7 @@ class StepResult(TypedDict, total=False):
     import_seconds: float
     # Of `switch`.
     judged: dict[str, Judged]
+    failed_before: list[str]
 
 
 class Locked(TypedDict):

@@ -32,6 +32,7 @@ class Switched(TypedDict):
     notes: list[dict[str, str]]
     faults: list[dict[str, str]]
     judged: dict[str, Judged]
+    failed_before: list[str]
 
 
 def switch_services(params: RolloutArguments, check: bool = False) -> Switched:
@@ -107,4 +108,5 @@ def _switch(params: RolloutArguments, application: Application, rolling: Rolling
         "notes": rolling.notes + trial.notes + (killed if params["by"] == UP else []),
         "faults": killed,
         "judged": trial.judged,
+        "failed_before": rollout.failed_before,
     }

@@ -73,7 +73,7 @@ class Site:
         usual = {
             "lock": {"in_use": None, "offer": ""},
             "build": {"changed": True, "digest": "new", "venv": "same", "report": REPORT},
-            "switch": {"changed": True, "judged": {"tasks.add": {"ended": 1}}},
+            "switch": {"changed": True, "judged": {"tasks.add": {"ended": 1}}, "failed_before": []},
         }
         answer = self.answers.get((call.function, connection.host.name), usual.get(call.function))
         if isinstance(answer, BaseException):
@@ -112,7 +112,7 @@ def make(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
 def test_workers_come_host_by_host_then_beat_and_the_last_has_the_smoke_tasks(make) -> None:
     site = make()
     outcome = site.deploy()
-    assert outcome.is_done and outcome.notes == [NOTE] and outcome.judged.keys() == {"web1", "web2"}
+    assert outcome.is_done and outcome.notes == [NOTE] and outcome.switched.keys() == {"web1", "web2"}
     assert site.steps() == ["lock", "build", "switch", "finish"]
     assert {host for host, _ in site.given("lock")} == {*GROUPS}
     assert {host for host, _ in site.given("build")} == {"web1", "web2"}

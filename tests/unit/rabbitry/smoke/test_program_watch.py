@@ -67,6 +67,22 @@ def test_a_program_that_keeps_ending_is_found(life):
     assert [finding.slug for finding in Program((life,)).findings()] == [DOWN]
 
 
+def test_an_excused_program_does_not_end_the_watch_of_another():
+    plan, other = document(), "stack-program-bot"
+    plan["hosts"][0]["services"] += [{"name": name, "description": name} for name in (NAME, other)]
+    plan["apps"][0]["programs"] = [
+        {"name": name, "service": name, "host": "localhost", "port": 0} for name in (NAME, other)
+    ]
+    slow = Program((8,))
+
+    def look():
+        services = {**slow.look()[0].services, other: service(state="failed")}
+        return [host_evidence("localhost", NOW + 1 + slow.waited, {"pulse": {"services": services}})]
+
+    watch = Watch(Stack.from_data(plan), [PLACE, ("localhost", other)], WATCHED, lambda one: one != PLACE)
+    assert [finding.subject for finding in watch.until_decided(look, slow.sleep)] == [NAME]
+
+
 def test_a_slow_import_is_waited_out():
     assert [finding.slug for finding in Program((16,)).findings(seconds=WATCHED + 15)] == [DOWN]
 

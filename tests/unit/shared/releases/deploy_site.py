@@ -42,7 +42,7 @@ class Site:
         self.ready: dict[str, int] = {}
         self.said, self.result, self.notes = "", proof.Result(), ()
         self.redis, self.judged, self.commands, self.reports = FakeRedis(), {}, {}, {}
-        self.dies, self.failing = "", []
+        self.dies, self.failing, self.failed_before = "", [], {}
 
     def run(self, playbook: str, environment: Environment, **options: Any) -> playbooks.Run:
         extra = options["extra"]
@@ -66,7 +66,11 @@ class Site:
             for name, pair in extra["rabbitry_pairs"].items():
                 self.told[name] = told(*self.told[name]["uses"], use(pair, "rollback", extra["rabbitry_run"]))
         notes = Fault("undid changes made by hand"), Fault("stays at release", kind="needs_deploy")
-        return playbooks.Run(playbook, 0.0, (), Path("log"), (*notes, *self.notes), self.judged)
+        answers = {
+            host: {"judged": self.judged.get(host, {}), "failed_before": self.failed_before.get(host, [])}
+            for host in {*self.judged, *self.failed_before}
+        }
+        return playbooks.Run(playbook, 0.0, (), Path("log"), (*notes, *self.notes), answers)
 
     def ask(self, call: Any, names: Any) -> dict[str, Any]:
         return {"web1": self.commands} if call.function == "commands_run" else self.reports

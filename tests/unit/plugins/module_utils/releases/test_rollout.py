@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import time
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -53,6 +54,48 @@ def test_other_programs_come_one_by_one_after_the_workers(machine: Machine) -> N
     machine.hand.calls.clear()
     assert machine.rollout().put(B, "workers") and machine.starts() == ["one", "two", *names]
     assert machine.rollout().put(B, "others") and machine.starts()[4:] == ["beat"]
+
+
+@pytest.mark.parametrize("by", ["deploy", "rollback"])
+@pytest.mark.parametrize(
+    ("before", "answers", "stays"),
+    [
+        pytest.param({"state": "crashing", "pid": 0}, [], True, id="between two starts"),
+        pytest.param({"state": "failed", "pid": 0}, [], True, id="given up"),
+        pytest.param({"restarts": 5}, [], True, id="just started again"),
+        pytest.param({}, ["answers 503"] * 1000, True, id="unhealthy"),
+        pytest.param({}, [], False, id="healthy"),
+        pytest.param({}, ["timed out"], False, id="one slow answer"),
+        pytest.param({"restarts": 5, "since": time.time() - 3600}, [], False, id="crashed long ago"),
+        pytest.param({"state": "stopped", "pid": 0}, [], False, id="stopped by hand"),
+    ],
+)
+def test_a_program_takes_a_release_back_only_if_it_did_not_fail_before(
+    machine: Machine, monkeypatch, by, before, answers, stays
+) -> None:
+    bot, start, left = "stack-program-bot", machine.hand.start, iter(answers)
+    machine.define("celery_worker", (bot, ["/bin/launch", "--", "bot"]))
+    machine.hand.set(bot, **before)
+
+    def start_and_crash(services: Sequence[Service]) -> None:
+        start(services)
+        if bot in [service.name for service in services] and Release.linked(machine.home) == B:
+            machine.hand.set(bot, state="failed", pid=0)
+
+    monkeypatch.setattr(machine.hand, "start", start_and_crash)
+    monkeypatch.setattr(rolling, "STEADILY", 0.05)
+    monkeypatch.setattr(
+        rolling.readiness,
+        "why_not_ready",
+        lambda *_: next(left, "") if Release.linked(machine.home) == A else "",
+    )
+    attempt = machine.rollout(by=by)
+    if stays:
+        assert attempt.put(B, "all") and attempt.failed_before == [bot] and "beat" in attempt.replaced
+        assert [note["subject"] for note in attempt.rolling.notes] == [bot]
+    else:
+        assert "was taken back" in refused(attempt, B, "all").message
+    assert Release.linked(machine.home) == (B if stays else A)
 
 
 def test_a_second_time_changes_nothing(machine: Machine) -> None:

@@ -6,10 +6,11 @@ import json
 from contextlib import nullcontext
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 
 from rabbitry.commands.daily import deploy
 from rabbitry.errors import Fault, StackError
-from rabbitry.smoke import proof
+from rabbitry.smoke import programs, proof
 from tests.unit.shared.releases.deploy_site import site
 from tests.unit.shared.stack.local_environment import environment
 
@@ -38,3 +39,29 @@ def test_a_task_in_doubt_leaves_a_release_unproven_though_another_has_succeeded(
     site.result, site.notes = proof.Result([], True), [Fault("4 of 4 failed", kind=deploy.IN_DOUBT)]
     deploy.deploy(environment)
     assert capsys.readouterr().out.splitlines()[-1].startswith("not proven: a task looks worse")
+
+
+@pytest.mark.parametrize(
+    ("failed_before", "despite_failures", "stays"),
+    [
+        ({"web1": ["bot"]}, False, True),
+        ({}, True, True),
+        ({}, False, False),
+        ({"web2": ["bot"], "web1": ["web"]}, False, False),
+    ],
+    ids=["as before", "on request", "broken by the release", "others failed before"],
+)
+def test_a_failing_program_is_blamed_on_the_release_only_if_it_worked_before(
+    environment, site, monkeypatch, capsys, failed_before, despite_failures, stays
+):
+    def check(*_, is_excused):
+        if not is_excused(("web1", "bot")):
+            raise StackError("bot is crashing")
+        return [Finding("bot is crashing", host="web1", subject="bot")]
+
+    monkeypatch.setattr(programs, "check", check)
+    site.failed_before = failed_before
+    with nullcontext() if stays else pytest.raises(StackError, match="was rolled back"):
+        deploy.deploy(environment, despite_failures=despite_failures)
+    assert site.release("web1") == ("b" if stays else "a")
+    assert ("not proven: `bot` keeps failing" in capsys.readouterr().out) is stays
