@@ -33,6 +33,7 @@ from ..plugin_utils.preflight import (
     broker_change,
     deploy,
     encryption,
+    missing_records,
     python,
     questions,
     replacement,
@@ -339,6 +340,13 @@ def read_roles(
     if facts["package_manager"] == "dnf":
         # Only the command for firewalld needs the address of every host, and each takes time to resolve.
         target = replace(target, addresses=resolver.of_hosts("stack_address", inventory.hosts))
+    unanswered = [
+        warning
+        for app in applications(stack)
+        if app["label"] not in inventory.kept and not faults
+        for path in variable_files.of_application(given, inventory.state, app)
+        for warning in open_variables.warnings(path, app["environment"] or {})
+    ]
     host = ProbedHost(
         target=inventory.target,
         stack=stack,
@@ -351,13 +359,7 @@ def read_roles(
         facts=facts,
         engine=engine,
         current=gather.current_of(given),
-        open_variables=[
-            warning
-            for app in applications(stack)
-            if app["label"] not in inventory.kept and not faults
-            for path in variable_files.of_application(given, inventory.state, app)
-            for warning in open_variables.warnings(path, app["environment"] or {})
-        ],
+        of_variable_files=[*variable_files.hidden(given), *unanswered],
     )
     return host, resolver.values(["wiring_project"], given)[0].get("wiring_project", "")
 
@@ -388,6 +390,11 @@ def judge_host(inventory: Inventory, host: ProbedHost, project: str) -> list[str
             wanted = with_places(host, inventory.hosts, way, variable_files.append_command(given, wanted.env))
         of_system, warnings = judge(facts, wanted)
         faults += of_system
+        # `rebuild` deletes by the ledgers.
+        writes_anew = bool(given.get("rabbitry_full")) and not wanted.rebuilds
+        of_records, about_records = missing_records.judge(facts, wanted.host, writes_anew=writes_anew)
+        faults += of_records
+        warnings += about_records
     faults += host.faults()
     if not engine and not given.get("rabbitry_new_passwords"):
         faults += passwords.judge(

@@ -181,7 +181,7 @@ facts:
     A dictionary with the keys os, layout, uid, user, python, container, supervisor, cpus, memory, disks,
     host_name, addresses, resolve_error, package_manager, packages, applications, listeners, clients, ours,
     recorded, drift, suspicions, by_hand, standing, in_use, undeclared, additions, seal, env, run,
-    passwords, strangers, data, databases, managed, ports, limits_memory, seconds.
+    passwords, strangers, unrecorded, data, databases, managed, ports, limits_memory, seconds.
   returned: always
   type: dict
 """

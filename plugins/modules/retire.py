@@ -118,7 +118,7 @@ from ..module_utils.module import ansible_module
 from ..module_utils.packages import managers
 from ..module_utils.packages.errors import PackageError
 from ..module_utils.packages.transaction import STATE, Transactions
-from ..module_utils.probe import foreign_servers
+from ..module_utils.probe import foreign_servers, unrecorded
 from ..module_utils.uninstall import by_ledgers
 from ..module_utils.uninstall_report import UninstallReport
 
@@ -135,6 +135,7 @@ def main() -> None:
             with suppress(PackageError):  # the ledger also has what a failed transaction installed
                 transactions.join(TIMEOUT)
             transactions.settle()
+        unrecorded.refuse()
         env = seal.last().get("env", "")
         ledgers = AllLedgers(owners=owners)
         data = (module.params["data"] or ()) if owners is None else ()

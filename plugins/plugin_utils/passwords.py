@@ -152,7 +152,7 @@ def judge(seen: HostFacts, state: Path, env: str, host: str) -> list[Fault]:
             return []
         message = f"the stack on host {host} has passwords that another checkout has given it since"
         return [Fault(message, f"./inv secrets --fetch   # or, {replace}")]
-    if not (mine and is_new(state) and seen["env"] == env):
+    if not (mine and is_new(state) and (seen["env"] == env or seen["unrecorded"])):
         return []
     message = f"the stack on host {host} has passwords that only the checkout knows which set it up"
     return [Fault(message, f"scp -rp OTHER:rabbitry/.state/{env} .state/   # or, {replace}")]

@@ -91,7 +91,7 @@ def _state_of(
             return None, [status]
         inner = statuses(path)
     except OSError as error:
-        return (error.errno, path.is_symlink() and path.readlink()), []
+        return (error.errno, reads.kind(str(path))), []
     if unsent:
         inner = {
             name: status

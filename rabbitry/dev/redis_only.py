@@ -12,13 +12,14 @@ from rabbitry.detect import own_settings
 from rabbitry.stack import user_files
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
+from rabbitry.stack.variable_files import group_file
 
 LINE = "stack_broker: redis  # until `up`, or a project that needs RabbitMQ, removes this line\n"
 
 
 def path(environment: Environment) -> Path:
     """The file with the variables of the machine's own environment."""
-    return environment.root / "inventory" / "group_vars" / f"{environment.name}.yml"
+    return group_file(environment.inventory, environment.name, "stack_broker")
 
 
 def is_on(environment: Environment) -> bool:
@@ -38,11 +39,12 @@ def allow_rabbitmq(environment: Environment, *, when: bool) -> Iterator[None]:
     if not when:
         yield
         return
-    before = path(environment).read_bytes()
-    user_files.write(path(environment), before.replace(LINE.encode(), b""))
+    file = path(environment)
+    before = file.read_bytes()
+    user_files.write(file, before.replace(LINE.encode(), b""))
     try:
         yield
     except BaseException:
         if not ((stack := Stack.saved(environment.stack)) and stack.has_amqp):
-            user_files.write(path(environment), before)
+            user_files.write(file, before)
         raise

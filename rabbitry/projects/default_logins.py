@@ -7,7 +7,6 @@ import shlex
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from itertools import pairwise
-from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.default_logins import GUEST
 
@@ -16,6 +15,7 @@ from rabbitry.errors import Fault, StackError, editing
 from rabbitry.stack import user_files
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
+from rabbitry.stack.variable_files import group_file
 
 VARIABLE = "stack_default_logins"
 WHO = (
@@ -117,7 +117,7 @@ def write_variable(environment: Environment, is_on: bool | None) -> Iterator[Non
     if is_on is None:
         yield
         return
-    path = _variables_file(environment)
+    path = group_file(environment.inventory, environment.name, VARIABLE, "default_logins.yml")
     line = f"{VARIABLE}: {str(is_on).lower()}"
     text = user_files.text_to_rewrite(path, f"the line `{line}`")
     before = path.read_bytes() if path.exists() else None
@@ -144,19 +144,14 @@ def _with_line(text: str, line: str) -> str:
 
     with suppress(yaml.YAMLError):  # the run names that fault
         if isinstance(top := yaml.compose(text), yaml.MappingNode):
+            # A file in JSON stays valid JSON.
+            line = line.replace(VARIABLE, f'"{VARIABLE}"') if top.flow_style else line
             for key, value in reversed(top.value):
                 if key.value == VARIABLE and value.end_mark.index > key.end_mark.index:  # no alias
                     return text[: key.start_mark.index] + line + text[value.end_mark.index :]
             if top.flow_style:
                 at = text.index("{", top.start_mark.index) + 1
-                return f"{text[:at]}{line}, {text[at:]}"
+                return f"{text[:at]}{line}{', ' if top.value else ''}{text[at:]}"
             at, indent = top.end_mark.index, " " * top.start_mark.column
             return f"{text[:at].rstrip()}\n{indent}{line}\n{text[at:]}"
     return f"{text.rstrip()}\n{line}\n".lstrip()
-
-
-def _variables_file(environment: Environment) -> Path:
-    """A file with variables of the group that has the environment's name."""
-    place = environment.inventory if environment.inventory.is_dir() else environment.inventory.parent
-    folder = place / "group_vars" / environment.name
-    return folder / "default_logins.yml" if folder.is_dir() else folder.with_suffix(".yml")

@@ -59,6 +59,8 @@ def _error(path: Path, root: Path) -> StackError:
     except KeyError:
         owner = str(uid)
     folders = [root / name for name in GENERATED if (root / name).exists()]
+    # `sudo ./inv` makes it in a fresh clone.
+    folders += [venv for venv in [root / ".venv"] if os.path.lexists(venv) and _is_foreign(venv)]
     if not any(path.is_relative_to(folder) for folder in folders):
         folders = [path]
     return StackError(

@@ -9,6 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import files, projects
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import group_files
 
 # How texts speak of that file; hosts and plugins do not know it.
 PLACE = re.compile(r"your group_vars|(?<![\w/])inventory/group_vars/all/stack\.yml")
@@ -73,8 +74,7 @@ def file_for(variable: str, env: str, inventory: Path, settings: Path | None) ->
     # Imported here, because few texts need it.
     from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import DECISIONS
 
-    folder = (inventory if inventory.is_dir() else inventory.parent) / "group_vars"
-    own, common = _group_file(folder / env), _group_file(folder / "all")
+    own, common = (group_file(inventory, group, variable) for group in (env, "all"))
     is_of_app = variable in DECISIONS.values()
     if settings and projects.project_of(inventory.parent):
         by_rank = (own, inventory, settings)
@@ -83,6 +83,11 @@ def file_for(variable: str, env: str, inventory: Path, settings: Path | None) ->
     if settings and is_of_app:
         return settings
     return own if _has_key(inventory, env) or own.exists() else common
+
+
+def group_file(inventory: Path, group: str, variable: str = "", new: str = "stack.yml") -> Path:
+    """The file of a group that Ansible reads for `variable`; `new` is its name if it is new in a folder."""
+    return group_files.file_for(group_files.folder_of(inventory), group, variable, new)
 
 
 def _with_entries(added: str, key: str, app: str | None, path: Path) -> str:
@@ -102,10 +107,6 @@ def _with_entries(added: str, key: str, app: str | None, path: Path) -> str:
         names += [name for name in yaml.safe_load(added) if name not in names]
         return yaml.safe_dump(names, default_flow_style=True, width=math.inf).strip()
     return added
-
-
-def _group_file(group: Path) -> Path:
-    return group / "stack.yml" if group.is_dir() else group.with_name(f"{group.name}.yml")
 
 
 def _has_key(path: Path, key: str) -> bool:

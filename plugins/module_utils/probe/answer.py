@@ -161,7 +161,12 @@ class ManagedFault(TypedDict, total=False):
     commands: str
 
 
-class Contents(TypedDict, total=False):
+class _Place(TypedDict):
+    port: int
+    addresses: list[str]
+
+
+class Contents(_Place, total=False):
     """Where a server of somebody else listens, and what it shows without a password.
 
     `addresses` is empty for a stopped one. `keys` is by Redis database, and `database` one without keys.
@@ -169,8 +174,6 @@ class Contents(TypedDict, total=False):
     the Redis databases in which Celery has declared queues, and `has_clients` says that one is connected.
     """
 
-    port: int
-    addresses: list[str]
     has_password: bool
     keys: dict[str, int]
     database: int
@@ -183,12 +186,12 @@ class Contents(TypedDict, total=False):
     vhost: str
 
 
-class ForeignServer(TypedDict, total=False):
+class ForeignServer(TypedDict):
     """A RabbitMQ or Redis that Rabbitry did not set up.
 
     `evidence` has a sentence for each process or file that the stack's own server would replace. Without any,
-    the server only holds a port, and lacks the keys after `contents`. `paths` are the files to rename, and
-    `suffix` is a free ending for them.
+    the server only holds a port, and the values after `contents` are empty. `paths` are the files to rename,
+    and `suffix` is a free ending for them.
     """
 
     server: str
@@ -264,6 +267,8 @@ class HostFacts(LedgerFacts, HostName, _AddedByPreflight):
     limits_memory: bool
     managed: list[ManagedFault]
     strangers: list[ForeignServer]
+    # Rabbitry's own services whose ledgers are missing.
+    unrecorded: list[str]
     # {server: whether it has data on the host}
     data: dict[str, bool]
     cookie: Cookie | None

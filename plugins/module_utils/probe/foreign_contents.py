@@ -48,8 +48,20 @@ def with_contents(
         place = _place(PORTS[server], at_port)
         contents = _in_redis(place) if server == "redis" else place if _speaks_amqp(place) else None
         if contents:
-            other: ForeignServer = {"server": server, "title": TITLES[server], "package": "", "evidence": []}
-            described.append({**other, "contents": contents})
+            described.append(
+                {
+                    "server": server,
+                    "title": TITLES[server],
+                    "package": "",
+                    "evidence": [],
+                    "contents": contents,
+                    "pids": [],
+                    "unit": "",
+                    "is_installed": False,
+                    "paths": [],
+                    "suffix": "",
+                }
+            )
     return described
 
 

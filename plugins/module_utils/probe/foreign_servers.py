@@ -99,6 +99,7 @@ def find(root: Path, servers: list[str], ours: set[str], node: str = "") -> list
                 "title": signs["title"],
                 "package": signs["package"],
                 "evidence": evidence,
+                "contents": {"port": 0, "addresses": []},
                 "pids": list(running),
                 "unit": unit if running else _installed_unit(root, signs),
                 "is_installed": (root / signs["start"]).exists(),

@@ -6,7 +6,7 @@ import os
 import platform
 import sys
 import time
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import cast
@@ -23,7 +23,7 @@ from ..rabbitmq import erlang_cookie
 from ..rabbitmq.deprecated_features import LINES
 from ..services import resting
 from . import foreign_servers, guarded_ports, peers
-from .answer import AppOnHost, Cookie, DatabaseFault, HostFacts, LedgerFacts, ManagedFault
+from .answer import AppOnHost, Cookie, DatabaseFault, ForeignServer, HostFacts, LedgerFacts, ManagedFault
 from .request import AppRequest, AppUrl, FormerBrokers, ManagedServers, ProbeRequest
 
 LEDGERS = f"{HERE.state}/ledger"
@@ -95,6 +95,7 @@ def collect(params: ProbeRequest, check: bool = False, *, is_quick: bool = True)
         "limits_memory": False,
         "managed": [],
         "strangers": [],
+        "unrecorded": [],
         "data": {},
         "cookie": None,
         "permits_deprecated": _permits_deprecated(),
@@ -110,14 +111,7 @@ def collect(params: ProbeRequest, check: bool = False, *, is_quick: bool = True)
         facts["managed"] = managed_faults(arguments["managed"])
         facts["limits_memory"] = limits_memory()
         facts["tasks_left"] = waiting_tasks(Path(arguments["ledgers"]), arguments["brokers"])
-        if HERE.system == "Darwin":
-            set_services(facts["listeners"], Path(arguments["ledgers"]))
-    ours, lent = set(facts["ours"]), resting.ports(root / resting.FOLDER.relative_to("/"))
-    for listener in facts["listeners"]:
-        name = listener["service"] or listener["unit"].rpartition(".")[0]
-        is_hidden_process = listener["pid"] is None and listener["user"] in facts["accounts"]
-        listener["ours"] = bool(listener["service"]) or name in ours or is_hidden_process
-        listener["ours"] |= listener["port"] in lent
+    ours = set(facts["ours"])
     # Without its ledgers, nobody can tell a host's foreign servers from ours.
     if not ours and any(one["kind"] == CLOSED for one in facts["drift"]):
         arguments["servers"] = []
@@ -125,6 +119,14 @@ def collect(params: ProbeRequest, check: bool = False, *, is_quick: bool = True)
     if sys.version_info >= PYTHON or HERE.system != "Darwin":
         facts["strangers"] = foreign_servers.find(root, arguments["servers"], ours, arguments["node_name"])
         facts["data"] = foreign_servers.data_of(root, arguments["servers"])
+    if sys.version_info >= PYTHON:
+        ours |= find_own_services(facts, root, Path(arguments["ledgers"]))
+    lent = resting.ports(root / resting.FOLDER.relative_to("/"))
+    for listener in facts["listeners"]:
+        name = listener["service"] or listener["unit"].rpartition(".")[0]
+        is_hidden_process = listener["pid"] is None and listener["user"] in facts["accounts"]
+        listener["ours"] = bool(listener["service"]) or name in ours or is_hidden_process
+        listener["ours"] |= listener["port"] in lent
     if sys.version_info >= PYTHON and (missing := [one for one in arguments["servers"] if one not in ours]):
         from .foreign_contents import with_contents
 
@@ -217,18 +219,44 @@ def databases(given: Sequence[AppUrl]) -> dict[str, DatabaseFault]:
     return {url["name"]: fault for url in given if (fault := database.connection_fault(url["url"]))}
 
 
-def set_services(sockets: list[Listener], ledgers: Path) -> None:
+def find_own_services(facts: HostFacts, root: Path, ledgers: Path) -> set[str]:
+    """Correct `facts` for Rabbitry's services that no ledger lists, and return their names. On a Mac, also
+    fill in the listeners' services.
+    """
+    names: list[str] = []
+    own: list[ForeignServer] = []
+    # Only a complete run seals a host, and the first one after a loss of the ledgers may be interrupted.
+    if not facts["seal"] or facts["strangers"]:
+        from . import unrecorded
+
+        names, own = unrecorded.services(root), unrecorded.own_servers(root, facts["strangers"])
+        table = foreign_servers.table_of_servers()
+        lost = {table[server["title"]]["service"] for server in own}
+        facts["unrecorded"] = sorted(lost.union(unrecorded.without_any_ledger(root, ledgers)))
+        facts["strangers"] = [server for server in facts["strangers"] if server not in own]
+    if HERE.system == "Darwin":
+        pids = {pid: table[server["title"]]["service"] for server in own for pid in server["pids"]}
+        set_services(facts["listeners"], ledgers, names, pids)
+    return {*names, *(server["server"] for server in own)}
+
+
+def set_services(
+    sockets: list[Listener], ledgers: Path, names: Sequence[str] = (), known: Mapping[int, str] | None = None
+) -> None:
     """Fill in the `service` of each listening socket, by the service whose process owns it or is an ancestor
     of its owner. This is for a Mac, where a process does not know its service.
+
+    `names` are further services beside those of the `ledgers`, and `known` further ones by their pids.
     """
     from ..host import processes
     from ..services.control import SupervisorError
     from ..services.supervisor import recorded, states
 
     try:
-        pids = {state["pid"]: name for name, state in states(list(recorded(root=ledgers)), ledgers).items()}
+        found = states(list(dict.fromkeys([*recorded(root=ledgers), *names])), ledgers)
     except SupervisorError:
         return  # `verify` has reported this as drift
+    pids = {**{state["pid"]: name for name, state in found.items()}, **(known or {})}
     table = processes.table()
     for entry in sockets:
         service_pids = processes.ancestors(entry["pid"] or 0, table) & pids.keys() - {0}

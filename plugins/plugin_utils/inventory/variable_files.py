@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
@@ -19,9 +19,9 @@ from ...module_utils import projects
 from ..collection import COLLECTION
 from ..schema.app_types import App
 from ..stack.description import stack_hosts
+from . import group_files
 from .variables import PREFIX
 
-SUFFIXES = ("", ".yml", ".yaml", ".json")
 # A file that a further line would spoil: a vault, a mapping in braces, or a document that has ended.
 CLOSED = re.compile(r"(?m)^(?:\$ANSIBLE_VAULT|(?:--- *)?\{|\.\.\.\s*$)")
 # Where a playbook of the user's own usually has variables, from its folder.
@@ -80,10 +80,7 @@ def append_command(given: Mapping[str, Any], env: str) -> str:
         return ""
     groups = given["groups"]
     group = env if set(stack_hosts(groups)) <= set(groups.get(env, ())) else "all"
-    # Ansible reads only the first of these, and a folder's files in the order of their names.
-    places = [inventory.parent / "group_vars" / f"{group}{suffix}" for suffix in SUFFIXES]
-    path = next((place for place in places if place.exists()), places[1])
-    path = path / "used_servers.yml" if path.is_dir() else path
+    path = group_files.file_for(group_files.folder_of(inventory), group, new="used_servers.yml")
     text = _read(path)
     is_unreadable = path.exists() and path.stat().st_size and not text
     if is_unreadable or path.suffix == ".json" or CLOSED.search(text):
@@ -100,39 +97,42 @@ def of_application(given: Mapping[str, Any], state: Path, app: App) -> list[Path
     return [] if app["name"] else [path for path in dict.fromkeys(_paths(given)) if path.is_file()]
 
 
+def hidden(given: Mapping[str, Any]) -> list[str]:
+    """Return a warning for each file of the host or of its groups that Ansible ignores."""
+    return [text for folder, names in _places(given) for text in group_files.warnings(folder, names)]
+
+
 def _paths(given: Mapping[str, Any]) -> Iterator[Path]:
-    sources = [Path(source) for source in given.get("ansible_inventory_sources", ())]
-    folders = [source if source.is_dir() else source.parent for source in sources if source.exists()]
     yield from _inventory_files(given)
     yield from [Path(given["rabbitry_settings"])] if "rabbitry_settings" in given else []
-    playbooks = Path(given.get("playbook_dir") or COLLECTION)
-    if not playbooks.resolve().is_relative_to(COLLECTION):
-        folders.append(playbooks)
+    for playbooks in _own_playbooks(given):
         yield from (path for pattern in BESIDE_PLAYBOOK for path in sorted(playbooks.glob(pattern)))
-    names = [f"host_vars/{given.get('inventory_hostname')}"]
-    names += [f"group_vars/{group}" for group in (*given.get("group_names", ()), "all")]
-    for folder in dict.fromkeys(folders):
-        for name in names:
-            yield from _files(folder / f"{name}{suffix}" for suffix in SUFFIXES)
+    for folder, names in _places(given):
+        yield from (path for name in names for path in group_files.read_by_ansible(folder, name))
+
+
+def _own_playbooks(given: Mapping[str, Any]) -> list[Path]:
+    """The folder of the running playbook, unless that is one of Rabbitry's."""
+    playbooks = Path(given.get("playbook_dir") or COLLECTION)
+    return [] if playbooks.resolve().is_relative_to(COLLECTION) else [playbooks]
+
+
+def _places(given: Mapping[str, Any]) -> Iterator[tuple[Path, list[str]]]:
+    """Yield each folder host_vars and group_vars with the names that the host has in it."""
+    sources = [Path(source) for source in given.get("ansible_inventory_sources", ())]
+    existing = [*filter(Path.exists, sources), *_own_playbooks(given)]
+    for folder in dict.fromkeys(map(group_files.folder_of, existing)):
+        yield folder.with_name("host_vars"), [str(given.get("inventory_hostname"))]
+        yield folder, [*given.get("group_names", ()), "all"]
 
 
 def _inventory_files(given: Mapping[str, Any]) -> Iterator[Path]:
     for source in map(Path, given.get("ansible_inventory_sources", ())):
         paths = sorted(source.iterdir()) if source.is_dir() else [source]
         # Ansible passes over other files of a folder, such as README.md and hosts.yml~.
-        yield from (path for path in paths if path == source or path.suffix in (*SUFFIXES, ".ini"))
-
-
-def _files(paths: Iterable[Path]) -> Iterator[Path]:
-    """Those of the paths that are files, and the files of variables below those that are folders."""
-    for path in paths:
-        if path.is_dir():
-            below = (
-                child for child in sorted(path.iterdir()) if child.name[0] != "." and child.name[-1] != "~"
-            )
-            yield from _files(file for file in below if file.suffix in SUFFIXES)
-        elif path.is_file():
-            yield path
+        yield from (
+            path for path in paths if path == source or path.suffix in (*group_files.SUFFIXES, ".ini")
+        )
 
 
 def _read(path: Path) -> str:

@@ -7,12 +7,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Final, cast
 
+from ...module_utils.errors import editing
 from ..fault import Fault
 from ..schema.app_types import App
 from ..schema.option import MODEL, Option, read, unknown
 from ..schema.stack import GROUPS, STACK
 from ..schema.stack_types import StackVariables
 from ..stack.apps import of_project, variable_of
+from . import group_files
 
 PREFIX = "stack_"
 ACCOUNTS: Final = ("stack_admin_user", "stack_monitor_user")
@@ -95,7 +97,7 @@ def check_shadowed(
     return [
         Fault(
             f"`{name}` in the `vars` of `{groups[0]}` in {inventory} has no effect: group_vars/all wins",
-            f"$EDITOR {Path(inventory).parent}/group_vars/{groups[0]}.yml",
+            editing(group_files.file_for(group_files.folder_of(Path(inventory)), groups[0], name)),
         )
         for name, groups in sorted(by_name.items())
         if name.startswith(PREFIX) and all(in_file[group][name] != given.get(name) for group in groups)

@@ -13,6 +13,7 @@ from ...module_utils import projects
 from ...module_utils.errors import editing
 from ...module_utils.projects import Project
 from ..fault import Fault
+from ..inventory import group_files
 from ..inventory.resolve import Resolver
 from ..inventory.variables import PREFIX
 from ..schema.app_keys import DECISIONS
@@ -165,7 +166,7 @@ def _ignored_keys(text: str, path: str) -> Iterator[Fault]:
 
 def _of_whole_stack(name: str, around: Vars) -> Fault:
     inventory = Path(str(around.get("inventory_file") or "inventory/local.yml"))
-    place = inventory.parent / "group_vars" / f"{inventory.stem}.yml"
+    place = group_files.file_for(group_files.folder_of(inventory), inventory.stem, name)
     message = f"`{name}` differs from the value of the stack, which all projects share"
     return Fault(message, f"{editing(place, name)}   # to change it for all of them; or remove it")
 

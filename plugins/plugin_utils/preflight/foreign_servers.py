@@ -56,7 +56,7 @@ def judge_foreign_servers(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault],
         else:
             continue
         others = [listener for listener in others if listener not in own]
-        if _as_broker(server, wanted) or server.get("contents", {}).get("has_clients"):
+        if _as_broker(server, wanted) or server["contents"].get("has_clients"):
             choices[-1] = Choice("move the programs that use it to other servers first: docs/moving.md")
         choices = [*_use(server, seen, wanted), *choices]
         is_beside = any(_as_broker(one, wanted) for one in seen["strangers"] if one["server"] == "redis")
@@ -72,8 +72,8 @@ def judge_foreign_servers(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault],
 
 def _as_broker(server: ForeignServer, wanted: Wanted) -> Named | None:
     """The project's broker at this server. If its files name none, one with Celery's queues."""
-    contents = server.get("contents", {})
-    port, used = contents.get("port", 0), contents.get("with_queues", [])
+    contents = server["contents"]
+    port, used = contents["port"], contents.get("with_queues", [])
     known = wanted.own_brokers or [Named("redis", "", port, database, "") for database in used]
     here = (one for one in known if (one.server, one.port) == (server["server"], port))
     return max(here, key=lambda one: one.part in used, default=None)
@@ -81,8 +81,8 @@ def _as_broker(server: ForeignServer, wanted: Wanted) -> Named | None:
 
 def _listeners_of(server: ForeignServer, listeners: Sequence[Listener], wanted: Wanted) -> list[Listener]:
     """The sockets of a server's processes, and of the proxies by which a container publishes its ports."""
-    contents, pids = server.get("contents", {}), set(server.get("pids", ()))
-    main = [one for one in listeners if contents.get("addresses") and one["port"] == contents["port"]]
+    contents, pids = server["contents"], set(server["pids"])
+    main = [one for one in listeners if contents["addresses"] and one["port"] == contents["port"]]
     pids |= {holder["pid"] for one in main for holder in (one, *one["suspects"]) if holder["pid"]}
     own = [port for port in SERVER_PORTS if port.group == GROUPS[server["server"]]]
     variables = {name for port in own for name in (port.variable, port.tls_variable) if name}
@@ -101,7 +101,7 @@ def _listeners_of(server: ForeignServer, listeners: Sequence[Listener], wanted: 
 
 
 def _holdings(server: ForeignServer) -> tuple[str, ...]:
-    contents = server.get("contents", {})
+    contents = server["contents"]
     if "keys" in contents:
         keys = [
             f"database {number} holds {counted(count, 'key')}" for number, count in contents["keys"].items()
@@ -115,16 +115,16 @@ def _holdings(server: ForeignServer) -> tuple[str, ...]:
         ]
         more = contents["more_vhosts"]
         return (*lines, *([f"and {counted(more, 'more virtual host')}"] if more else []))
-    if not contents.get("addresses"):
+    if not contents["addresses"]:
         return ("it answers at no port, so what it holds was not counted",)
     return ("what it holds was not counted, since that takes a login",)
 
 
 def _use(server: ForeignServer, seen: HostFacts, wanted: Wanted) -> list[Choice]:
     """The choices to use a server as a managed one; [] if it cannot start, or has no port."""
-    contents = server.get("contents", {})
-    is_stopped = bool(server["evidence"]) and not server.get("pids")
-    if not contents.get("port") or (is_stopped and not server.get("is_installed")):
+    contents = server["contents"]
+    is_stopped = bool(server["evidence"]) and not server["pids"]
+    if not contents["port"] or (is_stopped and not server["is_installed"]):
         return []
     addresses = contents["addresses"]
     reachable = [address for address in addresses if not is_loopback(address)]

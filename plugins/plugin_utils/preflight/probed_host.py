@@ -74,8 +74,8 @@ class ProbedHost:
     """The managed servers and logins that the probe has tried."""
     current: str = ""
     """The project or application that the run is for."""
-    open_variables: Sequence[str] = ()
-    """The warnings about variables for which `init` has asked in vain."""
+    of_variable_files: Sequence[str] = ()
+    """The warnings about files that Ansible ignores, and variables for which `init` has asked in vain."""
 
     def faults(self) -> list[Fault]:
         """Return the faults that keep the host from working with the stack's other servers or from running
@@ -120,7 +120,7 @@ class ProbedHost:
             *between_hosts.judge_brokers(groups.get("brokers", []), host),
             *encryption.plain_text_notes(self.stack, groups, host),
             *self._of_handshake[1],
-            *self.open_variables,
+            *self.of_variable_files,
             *self.without_copies(),
         ]
 

@@ -9,8 +9,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ...module_utils import files
 from ...module_utils.errors import not_reached
 from ..fault import Fault
+from ..inventory import group_files
 
 ENTERED, PASSWORD, WRONG, REFUSED = "entered", "password", "wrong", "refused"
 PREFIX = re.compile(r"^(Task failed: )?(Failed to connect to the host via ssh: )?(ssh: )?")
@@ -85,7 +87,11 @@ def judge(access: HostAccess, text: str) -> tuple[str, Fault | None]:
     """
     method, host, who = access.method, access.host, access.who
     if f"Missing {method} password" in text or "password is required" in text:
-        vault = f".venv/bin/ansible-vault create {access.inventory}/host_vars/{host}.yml"
+        path = group_files.file_for(Path(access.inventory, "host_vars"), host, new="vault.yml")
+        is_encrypted = files.text_or_empty(path).startswith("$ANSIBLE_VAULT")
+        # The vault refuses to create a file that exists, and to edit one that is not encrypted.
+        verbs = ["edit"] if is_encrypted else ["encrypt", "edit"] if path.exists() else ["create"]
+        vault = " && ".join(f".venv/bin/ansible-vault {verb} {shlex.quote(str(path))}" for verb in verbs)
         hint = f"{vault}   # ansible_become_password: …"
         return PASSWORD, Fault(f"{method} on {host} wants the password of {who}", hint)
     if f"Incorrect {method} password" in text:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import errno
+import json
 import os
 from dataclasses import replace
 from pathlib import Path
@@ -90,3 +91,22 @@ def test_a_file_that_the_user_may_not_write_gets_a_hint_that_allows_it(
     with pytest.raises(StackError) as refused, default_logins.write_variable(environment, True):
         pass
     assert refused.value.hint == hint.format(path=path)
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        ("local", "stack_watch: true\n"),
+        ("local.yaml", "stack_watch: true\n"),
+        ("local.json", '{"stack_watch": true}'),
+        ("local/more/z.yaml", "stack_watch: true\nstack_default_logins: false\n"),
+    ],
+)
+def test_the_variable_goes_into_the_file_that_ansible_reads(tmp_path: Path, name, text) -> None:
+    path = tmp_path / "group_vars" / name
+    path.parent.mkdir(parents=True)
+    path.write_text(text)
+    with default_logins.write_variable(Environment("local", tmp_path / "local.yml", tmp_path), True):
+        assert [one for one in tmp_path.rglob("*") if one.is_file()] == [path]
+    load = json.loads if path.suffix == ".json" else yaml.safe_load
+    assert load(path.read_text()) == {"stack_watch": True, "stack_default_logins": True}

@@ -149,6 +149,7 @@ SEEN: dict[str, Any] = {
     "packages": {"rabbitmq-server": {"installed": "", "candidate": ""}},
     "listeners": [],
     "strangers": [],
+    "unrecorded": [],
     "data": {"rabbitmq": False},
     "recorded": {},
     "running": [],

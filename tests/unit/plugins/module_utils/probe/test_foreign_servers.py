@@ -7,7 +7,8 @@ import json
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.probe import foreign_servers
+from ansible_collections.rabbitry.stack.plugins.module_utils.probe import foreign_contents, foreign_servers
+from ansible_collections.rabbitry.stack.plugins.module_utils.probe.answer import ForeignServer
 from ansible_collections.rabbitry.stack.plugins.module_utils.probe.foreign_contents import with_contents
 
 from tests.unit.shared.hosts.proc_files import process, write
@@ -76,3 +77,12 @@ def test_without_guest_the_login_is_a_user_of_the_fullest_virtual_host(tmp_path:
     contents = rabbitmq["contents"]
     assert (contents["port"], contents["user"], contents["vhost"]) == (5700, "shop", "shop")
     assert contents["messages"] == {"/": 0, "shop": 12}
+
+
+def test_two_servers_that_only_hold_the_usual_ports_are_both_described_with_all_keys(monkeypatch, tmp_path):
+    monkeypatch.setattr(foreign_contents, "clients_of", lambda *_: {})
+    monkeypatch.setattr(foreign_contents, "_speaks_amqp", lambda _: True)
+    monkeypatch.setattr(foreign_contents, "_in_redis", lambda place: place)
+    servers = with_contents(tmp_path, [], BOTH, [listener(port, "docker-proxy") for port in (5672, 6379)])
+    assert [one["contents"]["port"] for one in servers] == [5672, 6379]
+    assert all(one.keys() == ForeignServer.__annotations__.keys() for one in servers)

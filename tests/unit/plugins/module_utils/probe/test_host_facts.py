@@ -136,6 +136,7 @@ def test_a_broker_that_nobody_recorded_is_a_stranger(tmp_path: Path) -> None:
         "server": "rabbitmq",
         "title": "RabbitMQ",
         "package": "rabbitmq-server",
+        "contents": {"port": 0, "addresses": []},
         "pids": [12],
         "unit": "rabbitmq-server.service",
         "is_installed": False,

@@ -128,12 +128,13 @@ def test_every_example_of_the_spec_is_a_good_value() -> None:
             assert faults == [] and value is not None, name
 
 
-def test_a_decision_that_group_vars_overrule_is_named() -> None:
+def test_a_decision_that_group_vars_overrule_is_named(tmp_path, monkeypatch) -> None:
     in_file: dict[str, dict[str, object]] = {
         "all": {"stack_amqp_port": 5673, "ansible_user": "deploy"},
         "mine": {"stack_vhost": "mine"},
     }
     given = {"stack_amqp_port": 5672, "stack_vhost": "mine", "ansible_user": "deploy"}
+    monkeypatch.chdir(tmp_path)
     (fault,) = variables.check_shadowed(in_file, given, "inventory/mine.yml")
     assert fault.message == (
         "`stack_amqp_port` in the `vars` of `all` in inventory/mine.yml has no effect: group_vars/all wins"

@@ -56,7 +56,7 @@ def test_valkey_and_dnf_get_their_own_names() -> None:
 
 
 def test_a_server_in_a_container_can_be_used_or_get_a_neighbour_on_other_ports() -> None:
-    contained = {"server": "rabbitmq", "title": "RabbitMQ", "package": "", "evidence": []}
+    contained = {**RABBITMQ, "package": "", "evidence": [], "pids": [], "unit": "", "is_installed": False}
     contained["contents"] = {"port": 5672, "addresses": ["0.0.0.0"]}
     proxies = [listener(port, "docker-proxy", pid=port) for port in (5672, 15672)]
     (fault,) = faults(contained, listeners=proxies)
