@@ -35,6 +35,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history im
 
 from rabbitry.stack.model import BACKEND, BROKER, EPMD, App, Host, Stack, Worker
 from rabbitry.status.status_document import StatusDocument, TaskEntry, verdict_entry
+from rabbitry.status.work_notes import failed_chords, overlaps
 
 
 @dataclass(frozen=True)
@@ -205,6 +206,13 @@ class Overview:
     def long_tasks(self) -> list[str]:
         """A sentence for each worker behind whose long tasks others wait; these may end, or hang."""
         return [str(wait) for flow in self._flows for wait in flow.long]
+
+    @property
+    def notes(self) -> list[str]:
+        """The sentences on what is no finding, but worth knowing."""
+        works = [(flow.stack, Work.of(flow.stack.app, flow.evidence)) for flow in self._flows]
+        of_work = [note for work in works for notes in (failed_chords, overlaps) for note in notes(*work)]
+        return [*self.not_checked, *self.long_tasks, *of_work]
 
     @cached_property
     def _flows(self) -> list[Flow]:

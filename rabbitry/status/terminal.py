@@ -106,7 +106,7 @@ class Screen:
         return f"{self.overview.stack.env}: {first}"
 
     def _top(self, most: int) -> list[str]:
-        notes = (*self.overview.not_checked, *self.overview.long_tasks) if most else ()
+        notes = self.overview.notes if most else []
         lines = [self._verdict, *self.sentences, *(f"note: {one}" for one in shortened(notes, most, VERBOSE))]
         return report.wrapped("\n".join(map(terminal_text.one_line, lines))).split("\n")
 

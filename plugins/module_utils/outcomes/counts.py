@@ -33,6 +33,8 @@ class Counts:
     """How many of the failures have an exception that the task lists in `throws`."""
     shifted: int = 0
     """What must be added to `succeeded` to count the successes by their start, and not by their end."""
+    chords: Mapping[str, int] = field(default_factory=dict)
+    """The failures and discards that have kept a chord's body from running, by that body's name."""
 
     @property
     def discarded(self) -> int:
@@ -88,6 +90,7 @@ class Counts:
             dict(Counter(self.reasons) + Counter(other.reasons)) if other.reasons else self.reasons,
             self.expected + other.expected,
             self.shifted + other.shifted,
+            dict(Counter(self.chords) + Counter(other.chords)) if other.chords else self.chords,
         )
 
     def __sub__(self, earlier: Counts) -> Counts:
@@ -103,6 +106,7 @@ class Counts:
             dict(Counter(self.reasons) - Counter(earlier.reasons)),
             max(0, self.expected - earlier.expected),
             self.shifted - earlier.shifted,
+            dict(Counter(self.chords) - Counter(earlier.chords)),
         )
 
 

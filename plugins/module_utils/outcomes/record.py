@@ -249,6 +249,7 @@ def _counts(measures: Mapping[str, int]) -> Counts:
         by_cause("discarded:"),
         measures.get("expected", 0),
         measures.get(ENDED_LATER, 0) - measures.get(BEGAN_EARLIER, 0),
+        by_cause("chord:"),
     )
 
 

@@ -60,7 +60,7 @@ def entry_overdue(stack: Stack, evidence: Evidence) -> list[Finding]:
     return sorted(found, key=lambda finding: finding.blind)[:MOST_FINDINGS]
 
 
-def _gap(entry: Entry) -> float:
+def gap(entry: Entry) -> float:
     """The seconds from a schedule entry's last run to its next; infinite if either time is unknown."""
     if entry.last_run is None or entry.next_run is None:
         return math.inf
@@ -76,7 +76,7 @@ def entry_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
         outcome, least = outcomes.get(entry.name), stack.alerts.schedule_failures
         if (entry.next_run is None and not entry.fault) or outcome is None:
             continue
-        if (count := outcome.failures_in_a_row) < (1 if _gap(entry) >= RARE_ENTRY else least):
+        if (count := outcome.failures_in_a_row) < (1 if gap(entry) >= RARE_ENTRY else least):
             continue
         runs = "its last run" if count == 1 else f"its last {count:,} runs"
         exception = f": {outcome.error.partition(':')[0]}" if outcome.error else ""

@@ -95,6 +95,18 @@ def place_of(error: BaseException) -> dict[str, str]:
     return {"place": f"{file}:{frame.lineno} in {frame.name}", "code": frame.line or ""}
 
 
+def with_chord(cause: dict[str, str], request: Any) -> dict[str, str]:
+    """Add the name of the chord's body that a task's bad end keeps from running, if any. Raises nothing."""
+    with suppress(Exception):
+        # Of a chain in a header, only the last task has the body.
+        bodies = [request.chord, *(link.get("options", {}).get("chord") for link in request.chain or ())]
+        if body := next(filter(None, bodies), None):
+            while body["task"] in ("celery.chain", "celery.group"):
+                body = body["kwargs"]["tasks"][0]
+            return {**cause, "chord": str(body["task"])}
+    return cause
+
+
 def waiting_time(request: Any) -> float | None:
     """Seconds since the task was sent, or since its countdown has ended; None if the sender did not say."""
     sent = getattr(request, SENT, None)
@@ -145,6 +157,8 @@ def end(sender: Any, task_id: str, retval: Any = None, state: str | None = None,
         if not type(error).__module__.startswith("gevent"):
             return
         state, cause = states.FAILURE, {**cause_of(sender.name, error), "exception": "TimeLimitExceeded"}
+    if state == states.FAILURE and cause:
+        cause = with_chord(cause, request)
     mark = "" if is_redelivered(request) else message_mark(vars(request))
     post(sender.name, task_id, request.retries, state, waited, ran, cause, mark, time.time())
 
@@ -247,7 +261,7 @@ def revoke(sender: Any, request: Any, terminated: bool, expired: bool, **_: obje
     if not sender.name.startswith(PROBES):
         cause = cause_named(EXPIRED, "no worker began it in time") if expired else cause_named(WAS_REVOKED)
         state = states.REVOKED if terminated else DISCARDED
-        post_discarded(sender.name, request.id, request.headers or {}, cause, state)
+        post_discarded(sender.name, request.id, request.headers or {}, with_chord(cause, request), state)
 
 
 def post_discarded(

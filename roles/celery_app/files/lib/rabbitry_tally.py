@@ -295,6 +295,8 @@ class Tally:
             if start // 60 < now // 60:
                 measures[BEGAN_EARLIER] += 1
                 self.minute(start)[task][ENDED_LATER] += 1
+        if cause and (body := cause.get("chord")):
+            measures[f"chord:{self.names.get(body) or self.new_name(body)}"] += 1
         if state == states.RETRY and cause and "expected" not in cause:
             streak.add_retry(now)
         else:
