@@ -28,7 +28,8 @@ short_description: Declare users, vhosts, queues and other objects of a RabbitMQ
 description:
   - Compares the declared users, virtual hosts, permissions, exchanges, queues, bindings and policies with
     those of a running broker in one call, and sends only the differences.
-  - Undeclared objects are reported and kept, users with a warning. Only an undeclared C(guest) is deleted.
+  - Undeclared objects are reported and kept; users, and objects that the last run declared, with a warning.
+    Only an undeclared C(guest) is deleted.
   - With O(prune) undeclared objects are deleted. Those that hold messages or are in use are kept, with a
     warning.
   - A queue that an earlier run declared with other arguments is replaced if it is empty and only Celery
@@ -112,7 +113,8 @@ kept:
   elements: str
   returned: success
 unlisted:
-  description: With O(remove_unlisted), undeclared objects that stay and that no client has made.
+  description: Objects that the last run declared and that stay, except users. With O(remove_unlisted) also
+    other undeclared ones that no client has made.
   type: list
   elements: str
   returned: success
@@ -189,9 +191,11 @@ def deletions(
     spare = surplus(params["definitions"], exported)
     if params["prune"] and spare and not params["username"]:
         raise needs_administrator(f"`rabbitmq_prune` for the {spare[0]}")
-    if params["prune"] or not params["remove_unlisted"]:
-        return Pruning(broker, spare if params["prune"] else (), exported), []
+    if params["prune"]:
+        return Pruning(broker, spare, exported), []
     former = unlisted(spare, ledger.find("definitions", "rabbitmq"))
+    if not params["remove_unlisted"]:
+        return Pruning(broker, (), exported), [str(change) for change in former if change.kind != "users"]
     rules = [change for change in former if change.kind in RULES]
     staying = [change for change in spare if change.kind in (*RULES, "vhosts") or change in former]
     names = [str(change) for change in staying if change not in rules and change.kind != "users"]
@@ -299,8 +303,10 @@ def main() -> None:
         result = run(module)
         for user in (name for name in result["undeclared"] if name.startswith("user ")):
             module.warn(f"the {user} is not declared and can log in to RabbitMQ; it was not deleted")
+        # A stack turns `remove_unlisted` off, and has a variable of its own.
+        prune = "`rabbitmq_prune`" if module.params["remove_unlisted"] else "`stack_prune: true`"
         for name in result.get("unlisted", ()):
-            module.warn(f"RabbitMQ has the undeclared {name}, which only `rabbitmq_prune` deletes")
+            module.warn(f"RabbitMQ has the undeclared {name}, which only {prune} deletes")
         for name_and_reason in result.get("kept", ()):
             module.warn(f"did not delete the undeclared {name_and_reason}")
         module.exit_json(**result)

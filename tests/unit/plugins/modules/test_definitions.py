@@ -1,0 +1,29 @@
+"""What the last run has declared in RabbitMQ, and this one does not, is deleted or named."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import document
+from ansible_collections.rabbitry.stack.plugins.modules import definitions
+
+
+def declared(*vhosts):
+    permissions = [{"vhost": vhost, "configure": ".*", "write": ".*", "read": ".*"} for vhost in vhosts]
+    return {
+        "vhosts": [{"name": "reports"}, {"name": "payroll"}, {"name": "other"}],
+        "users": [{"name": "analyst", "password": "word", "tags": [], "permissions": permissions}],
+    }
+
+
+@pytest.mark.parametrize(("now", "named"), [(["reports"], 1), (["reports", "payroll"], 0)])
+def test_a_stack_names_a_removed_permission_and_not_one_that_was_given_by_hand(tmp_path, now, named):
+    ledger, exported = Ledger("rabbitmq", tmp_path), document(declared("reports", "payroll", "other"))
+    definitions.record(ledger, "", declared("reports", "payroll"), exported)
+    params = {"definitions": declared(*now), "prune": False, "remove_unlisted": False, "username": "admin"}
+    broker = SimpleNamespace(username="admin")
+    pruning, staying = definitions.deletions(broker, SimpleNamespace(params=params), ledger, exported)
+    assert not pruning.changes and len(staying) == named
+    assert all("payroll" in name and "analyst" in name for name in staying)
