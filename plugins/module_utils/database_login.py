@@ -8,6 +8,7 @@ import hashlib
 import hmac
 import re
 import secrets
+import shlex
 import socket
 import ssl
 import struct
@@ -26,6 +27,8 @@ PROTOCOL, ASK_FOR_TLS = 196608, 80877103
 CLEAR, MD5, SASL, SASL_MORE, SASL_END = 3, 5, 10, 11, 12
 # PostgreSQL's codes of errors, and `why` for each; no other one is a fault of the address.
 CODES = {"28P01": "login", "28000": "access", "3D000": "database", "42501": "access", "08P01": "login"}
+PAGE = "docs/database.md has the commands for PostgreSQL on the same host"
+LOOPBACK = ("", "localhost", "127.0.0.1", "::1")
 
 
 class DatabaseFault(TypedDict):
@@ -82,6 +85,28 @@ def connection_fault(url: str) -> DatabaseFault | None:
         return None
     faults = [_try(address, host, port) for host, port in address.places]
     return faults[0] if all(faults) else None
+
+
+def diagnosis(seen: DatabaseFault, address: Address, variable: str, host: str) -> tuple[str, str]:
+    """What the database at `address` does wrong, and a hint. `variable` has the address, tried on `host`."""
+    server, port = address.places[0]
+    user, name = shlex.quote(address.user), shlex.quote(address.name or address.user)
+    is_here = address.kind in POSTGRESQL and (server in LOOPBACK or seen["why"] == "socket")
+    reach = f"nc -zv {shlex.quote(server)} {port}   # on {host}"
+    start = f"sudo systemctl start postgresql   # {PAGE}" if is_here else reach
+    return {
+        "name": ("has no address", f"getent hosts {shlex.quote(server)}   # on {host}"),
+        "refused": ("refuses connections", start),
+        "socket": ("does not exist", start),
+        "silent": ("does not answer", reach),
+        "tls": ("has no usable TLS", f"correct `sslmode` in `{variable}`"),
+        "login": ("refuses the login", f"correct the user and the password in `{variable}`"),
+        "access": ("refuses this host or user", f"allow {user} from {host} in the server's pg_hba.conf"),
+        "database": (
+            "lacks the database",
+            f"sudo -u postgres createdb --owner {user} {name}   # on its server",
+        ),
+    }.get(seen["why"], ("does not answer as PostgreSQL does", f"correct the port in `{variable}`"))
 
 
 def _try(address: Address, host: str, port: int) -> DatabaseFault | None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import socket
 import sys
 import threading
 import time
@@ -11,10 +12,10 @@ from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
 from typing import Any
-from urllib.parse import unquote, urlsplit
+from urllib.parse import quote, unquote, urlsplit
 
 from ..masking import masked, secrets_of
-from .addresses import CACHE, REDIS, Address, addresses_of
+from .addresses import CACHE, DATABASE, REDIS, Address, addresses_of
 from .fact_types import TriedAddress
 from .setting_values import own_names
 from .stack_servers import SECONDS, place_of, stack_urls
@@ -66,10 +67,47 @@ def unused_database() -> str:
     return ""
 
 
+def server_remedy(address: Address, *, is_silent: bool = False) -> str:
+    """The hint for a database that cannot be used through no fault of the application's settings, as `up`
+    gives it for the stack's DATABASE_URL; "" if the settings may be at fault.
+
+    The server is asked once more, unless it `is_silent`.
+    """
+    from .. import database_login
+
+    if address.kind != DATABASE:
+        return ""
+    declared = os.environ.get("DATABASE_URL", "")
+    host, port = address.place[0], address.place[1] or database_login.PORTS.get(address.scheme, 0)
+    login = address.user, address.password, address.database
+    user, password, name = (quote(part, safe="") for part in login)
+    server = f"[{host}]" if ":" in host else quote(host, safe="")
+    own = f"{address.scheme}://{user}:{password}@{server}:{port}/{name}"
+    try:
+        given, tried = database_login.Address.of(declared), database_login.Address.of(own)
+    except ValueError:
+        return ""
+    is_same_server = (host, port) in {place_of(*place) for place in given.places}
+    is_declared = is_same_server and login == (given.user, given.password, given.name)
+    if not is_declared and (not address.scheme or (declared and address.is_needed and not is_same_server)):
+        return ""
+    silence: database_login.DatabaseFault = {"why": "silent", "text": "", "place": ""}
+    fault = silence if is_silent else database_login.connection_fault(declared if is_declared else own)
+    if not fault:
+        # Only at PostgreSQL was the login tried.
+        is_sure = is_declared or address.scheme in database_login.POSTGRESQL
+        return f"mend what the error names at the database on {host}; its log says more" if is_sure else ""
+    if not is_declared and fault["why"] not in ("refused", "socket", "silent"):
+        return ""
+    tried = given if is_declared else tried
+    return database_login.diagnosis(fault, tried, "stack_app_database_url", socket.gethostname())[1]
+
+
 def _try_all(addresses: Sequence[Address]) -> list[TriedAddress]:
     stack = stack_urls()
     sentinels = {place for place, url in stack.items() if url.scheme == "sentinel"}
     errors: dict[int, str] = {}
+    remedies: dict[int, str] = {}
 
     def attempt(number: int, address: Address) -> None:
         try:
@@ -82,6 +120,7 @@ def _try_all(addresses: Sequence[Address]) -> list[TriedAddress]:
         except Exception as error:
             text = " ".join(f"{type(error).__name__}: {error}".split())
             errors[number] = masked(text, [address.password, *secrets_of(os.environ, 8)])[:300]
+            remedies[number] = server_remedy(address)
 
     threads = [threading.Thread(target=attempt, args=pair, daemon=True) for pair in enumerate(addresses)]
     for thread in threads:
@@ -89,7 +128,7 @@ def _try_all(addresses: Sequence[Address]) -> list[TriedAddress]:
     end = time.monotonic() + PATIENCE
     for thread in threads:
         thread.join(max(0, end - time.monotonic()))
-    return [
+    tried: list[TriedAddress] = [
         {
             "name": address.name,
             "kind": address.kind,
@@ -103,3 +142,8 @@ def _try_all(addresses: Sequence[Address]) -> list[TriedAddress]:
         for number, address in enumerate(addresses)
         for error in [errors.get(number, f"timed out after {PATIENCE:g} s")]
     ]
+    for number, result in enumerate(tried):
+        is_late = number not in remedies and result["error"]
+        if remedy := server_remedy(addresses[number], is_silent=True) if is_late else remedies.get(number):
+            result["remedy"] = remedy
+    return tried

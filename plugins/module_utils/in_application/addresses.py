@@ -36,7 +36,7 @@ class Address:
     has its address, and `connect` is a function that logs in to it.
 
     It `is_needed` if the project's code holds a client for it, or if it is Django's default. `database` is a
-    name, or a number of Redis.
+    name, or a number of Redis. `scheme` is that of a database's URL.
     """
 
     name: str
@@ -47,6 +47,7 @@ class Address:
     user: str = ""
     password: str = ""
     is_needed: bool = False
+    scheme: str = ""
 
 
 def addresses_of(app: Any) -> list[Address]:
@@ -113,7 +114,9 @@ def _of_django() -> Iterator[Address]:
             place = place_of(given.get("HOST"), int(given.get("PORT") or 0))
             database, user, password = (str(given.get(key) or "") for key in ("NAME", "USER", "PASSWORD"))
             name, connect = f"DATABASES['{alias}']", partial(_connect_django, alias)
-            yield Address(name, DATABASE, place, connect, database, user, password, alias == "default")
+            is_needed, engine = alias == "default", DATABASE_URL.search(f"{given['ENGINE']}://")
+            scheme = engine[1] if engine else ""
+            yield Address(name, DATABASE, place, connect, database, user, password, is_needed, scheme)
     for alias, given in getattr(settings, "CACHES", {}).items():
         yield from _of_cache(alias, given)
     for alias, given in getattr(settings, "CHANNEL_LAYERS", {}).items():
@@ -241,6 +244,7 @@ def of_url(
             unquote(url.username or ""),
             unquote(url.password or ""),
             is_needed,
+            "" if is_redis else url.scheme.partition("+")[0],
         )
 
 

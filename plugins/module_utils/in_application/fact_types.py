@@ -23,7 +23,13 @@ class UnknownTask(TypedDict):
     """Whether the code sends it by `send_task` or `signature`."""
 
 
-class TriedAddress(TypedDict):
+class ServersFault(TypedDict, total=False):
+    """The key that an address has only if its server is at fault, and not the application's settings."""
+
+    remedy: str
+
+
+class TriedAddress(ServersFault):
     """The result of connecting to a database, cache, Redis or broker that the application uses. `name` is the
     setting or variable that has the address; the login is left out.
     """

@@ -55,6 +55,8 @@ def address_fault(module: str, address: TriedAddress, host: str = "") -> Fault:
     server = f"the stack's {kind}" if address["is_of_stack"] else f"the {kind}"
     source = f" from {host}" if host else ""
     message = f"`{module}` cannot use {server} at {address['place']}{source}, by `{name}`: {address['error']}"
+    if "remedy" in address:
+        return Fault(message, address["remedy"])
     if kind == "broker":
         return Fault(message, f"correct or delete `{name}` in the application's settings")
     if kind == "cache":

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterable, Iterator, Sequence
 
-from ...module_utils.database_login import PORTS, POSTGRESQL, Address, DatabaseFault
+from ...module_utils.database_login import LOOPBACK, PAGE, PORTS, Address, DatabaseFault, diagnosis
 from ...module_utils.phrases import some
 from ...module_utils.probe.request import AppUrl
 from ...module_utils.releases.archive import Entry
@@ -13,9 +12,6 @@ from ..fault import Fault
 from ..schema.app_types import App
 from ..source import dotenv_databases
 from ..stack.apps import variable_of
-
-PAGE = "docs/database.md has the commands for PostgreSQL on the same host"
-LOOPBACK = ("", "localhost", "127.0.0.1", "::1")
 
 
 def check(apps: Sequence[App], runs_on: str) -> Iterator[Fault]:
@@ -85,24 +81,7 @@ def judge(seen: DatabaseFault | None, app: App, host: str) -> Iterator[Fault]:
     if not seen:
         return
     variable, address = variable_of(app, "database_url"), Address.of(app["database_url"])
-    server, port = address.places[0]
-    user, name = shlex.quote(address.user), shlex.quote(address.name or address.user)
-    is_here = address.kind in POSTGRESQL and (server in LOOPBACK or seen["why"] == "socket")
-    reach = f"nc -zv {shlex.quote(server)} {port}   # on {host}"
-    start = f"sudo systemctl start postgresql   # {PAGE}" if is_here else reach
-    what, hint = {
-        "name": ("has no address", f"getent hosts {shlex.quote(server)}   # on {host}"),
-        "refused": ("refuses connections", start),
-        "socket": ("does not exist", start),
-        "silent": ("does not answer", reach),
-        "tls": ("has no usable TLS", f"correct `sslmode` in `{variable}`"),
-        "login": ("refuses the login", f"correct the user and the password in `{variable}`"),
-        "access": ("refuses this host or user", f"allow {user} from {host} in the server's pg_hba.conf"),
-        "database": (
-            "lacks the database",
-            f"sudo -u postgres createdb --owner {user} {name}   # on its server",
-        ),
-    }.get(seen["why"], ("does not answer as PostgreSQL does", f"correct the port in `{variable}`"))
+    what, hint = diagnosis(seen, address, variable, host)
     words = f": {seen['text']}" if seen["text"] else ""
     yield Fault(
         f"the database of `{variable}` cannot be used from host {host}: {seen['place']} {what}{words}", hint

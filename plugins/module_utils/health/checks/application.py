@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
+from dataclasses import replace
 
 from ...in_application.fact_types import Project, UnknownTask
 from ...model import BACKEND, BROKER, Stack, Worker
@@ -280,7 +281,10 @@ def address_unusable(stack: Stack, evidence: Evidence) -> Finding | None:
     project = _project(evidence)
     failed = [address for address in project.addresses if address["error"]] if project else []
     faults = [address_fault(stack.app.module, address) for address in failed]
-    return _first([fault.message for fault in faults], faults[0].hint) if faults else None
+    if not faults:
+        return None
+    found = _first([fault.message for fault in faults], faults[0].hint)
+    return replace(found, why="the database is down, or refuses it") if "remedy" in failed[0] else found
 
 
 def left_behind(stack: Stack, evidence: Evidence) -> Finding | None:

@@ -9,6 +9,7 @@ import threading
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import database_login as database
+from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import address_trial, addresses
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import database as preflight
 
 SECRET = "s3cret"
@@ -76,6 +77,31 @@ def test_a_port_that_nobody_listens_on() -> None:
         place = f"127.0.0.1:{closed.getsockname()[1]}"
         assert f"host web1: {place} refuses connections\nnc -zv" in said(f"mysql://u:{SECRET}@{place}/shop")
         assert "docs/database.md" in said(f"postgresql://u:{SECRET}@{place}/shop")
+
+
+@pytest.mark.parametrize(
+    ("declared", "why", "hint"),
+    [
+        ("shop:a@localhost/shop", "refused", "sudo systemctl start postgresql"),
+        ("shop:a@localhost/shop", "login", "correct the user and the password in `stack_app_database_url`"),
+        ("shop:a@localhost/shop", "", "mend what the error names at the database"),
+        ("", "refused", "sudo systemctl start postgresql"),
+        ("", "login", ""),
+        ("shop:other@localhost/shop", "login", ""),
+        ("shop:a@db1/shop", "refused", ""),
+    ],
+)
+def test_the_applications_trial_blames_its_settings_only_where_they_may_be_at_fault(
+    monkeypatch, declared, why, hint
+):
+    fault = {"why": why, "text": "", "place": "127.0.0.1:5432"} if why else None
+    monkeypatch.setattr(database, "connection_fault", lambda _: fault)
+    monkeypatch.setenv("DATABASE_URL", declared and f"postgresql://{declared}")
+    (address,) = addresses.of_url("URL", "postgresql://shop:a@127.0.0.1:5432/shop", is_needed=True)
+    remedy = address_trial.server_remedy(address)
+    assert remedy.startswith(hint) and bool(remedy) == bool(hint)
+    if declared and why and hint:
+        assert said(f"postgresql://{declared}").endswith(remedy)
 
 
 def error(code: str, text: str) -> bytes:
