@@ -54,10 +54,12 @@ def dead_letters_full(stack: Stack, evidence: Evidence) -> Finding | None:
         )
         wrong = f"{start}: it has no limit, and fills the broker's disk"
         return Finding(wrong, subject=subject, lines=lines) if count >= KEPT_DEAD_LETTERS else None
+    variable = ("`stack_dead_letter_limit` sets this limit",)
     if count >= NEARLY_FULL * limit:
-        return Finding(f"{start}: RabbitMQ deletes the oldest beyond {limit:,}", subject=subject)
+        return Finding(f"{start}: RabbitMQ deletes the oldest beyond {limit:,}", variable, subject=subject)
     if queue.bytes >= NEARLY_FULL * (most := dead_letter_bytes(limit)):
-        return Finding(f"{start}: RabbitMQ deletes the oldest beyond {most / 2**30:.1f} GiB", subject=subject)
+        wrong = f"{start}: RabbitMQ deletes the oldest beyond {most / 2**30:.1f} GiB"
+        return Finding(wrong, variable, subject=subject)
     return None
 
 

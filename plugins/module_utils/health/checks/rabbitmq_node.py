@@ -64,6 +64,7 @@ def resource_alarm(stack: Stack, evidence: Evidence) -> list[Finding]:
     return [_alarm(stack, alarm, nodes) for alarm in evidence.broker.alarms] + [
         Finding(
             f"{_disk(node)}: RabbitMQ will block publishers there",
+            _variable_of(stack, "disk"),
             subject=f"{node.name} disk",
             harmless=True,
             patience=LONG,
@@ -83,10 +84,17 @@ def _alarm(stack: Stack, alarm: str, nodes: Sequence[Node]) -> Finding:
     where = f" on {hosts}" if hosts and max(len(nodes), len(stack.brokers)) > 1 else ""
     return Finding(
         f"RabbitMQ{where} has its {alarm} alarm and blocks publishers{_at_limit(alarm, raising or nodes)}",
+        _variable_of(stack, kind),
         subject=alarm,
         command=_free_disk(hosts) if kind == "disk" and stack.brokers else "",
         patience=AT_ONCE,
     )
+
+
+def _variable_of(stack: Stack, kind: str) -> tuple[str, ...]:
+    """The line that names the variable of the limit for `memory` or `disk`, if the broker is the stack's."""
+    variable = {"memory": "stack_memory_high_watermark", "disk": "stack_disk_free_limit"}.get(kind)
+    return (f"the inventory sets this limit by `{variable}`",) if variable and stack.brokers else ()
 
 
 def _free_disk(hosts: str) -> str:

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import math
 import re
+from dataclasses import replace
 
 from ...model import Stack
 from ..evidence import Evidence
 from ..finding import Finding
-from ..limits import LONG, NEARLY_FULL, NEVER, STALLED
+from ..limits import LONG, NEARLY_FULL, NEVER, SHORT, STALLED
 from ..server_sections import NO_UNACKNOWLEDGED
 from ..servers import REFUSED, WRITES
 from .service import down, reason_line, server_finding, service_of
@@ -119,7 +120,8 @@ def server_down(stack: Stack, evidence: Evidence) -> Finding | None:
     fault = "" if evidence.redis.code in REFUSED else evidence.redis.fault
     if "loading" in fault.lower() and not evidence.fails(REDIS):
         # That may take minutes, and would begin anew after a restart.
-        return Finding(fault, service=REDIS, command="./inv status", by_hand=True, patience=LONG)
+        command = "./inv logs redis   # wait until it is ready"
+        return Finding(fault, service=REDIS, command=command, by_hand=True, patience=LONG)
     if fault and REDIS in stack.managed:
         return Finding(fault, service=REDIS, unless=(REDIS,), by_hand=True, patience=STALLED)
     found = down(evidence, REDIS, start_error(evidence) or reason_line(evidence, REDIS))
@@ -166,15 +168,21 @@ def out_of_memory(stack: Stack, evidence: Evidence) -> Finding | None:
     used, most = evidence.redis.used_memory, evidence.redis.maxmemory
     if not most or used <= NEARLY_FULL * most or evidence.redis.maxmemory_policy != "noeviction":
         return None
-    sizes = f"it uses {used / MIB:.1f} MiB, and maxmemory allows {most / MIB:.1f} MiB"
-    lines = (f"used_memory:{used}", f"maxmemory:{most}")
-    if used >= most:
-        return Finding(f"Redis has no room: {sizes}", lines, service=REDIS)
-    # The fix ends a limit that was lowered by hand, and not one that is nearly used up.
-    return Finding(
-        f"Redis is nearly full: {sizes}", lines, service=REDIS, harmless=True, patience=LONG,
-        command='./inv explain "command not allowed when used memory"', by_hand=True,
+    is_full, is_own = used >= most, REDIS not in stack.managed and not stack.found
+    is_changed = bool(evidence.drift("", "settings"))
+    limit = "`redis_max_memory`" if is_own and not is_changed else "maxmemory"
+    sizes = f"it uses {used / MIB:.1f} MiB, and {limit} allows {most / MIB:.1f} MiB"
+    found = Finding(
+        f"Redis {'has no room' if is_full else 'is nearly full, and may refuse large values'}: {sizes}",
+        (f"used_memory:{used}", f"maxmemory:{most}"), service=REDIS, harmless=not is_full,
+        patience=SHORT if is_full else LONG,
     )  # fmt: skip
+    # The fix only undoes a limit that was set by hand.
+    if is_changed:
+        return found
+    more = "raise `redis_max_memory` in your group_vars" if is_own else "raise this server's `maxmemory`"
+    command = f"{more}, or shorten the application's `result_expires`; then: ./inv up"
+    return replace(found, command=command, by_hand=True)
 
 
 def eviction(stack: Stack, evidence: Evidence) -> Finding | None:

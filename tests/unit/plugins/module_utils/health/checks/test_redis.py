@@ -100,7 +100,7 @@ SIGN = "`/etc/redis/redis.conf` makes Redis write to `/etc/crontab`, and `/var/l
         (host(NO_FORK, info=FAILED, system={"overcommit": "1"}), "misconf", ""),
         (host(system={"overcommit": "0"}), "", ""),
         (host(info={"maxmemory": "1048576", "maxmemory_policy": "noeviction"}), "out_of_memory",
-         "uses 2.0 MiB, and maxmemory allows 1.0 MiB"),
+         "uses 2.0 MiB, and `redis_max_memory` allows 1.0 MiB"),
         (host(info={"maxmemory": "4194304", "maxmemory_policy": "noeviction"}), "", ""),
         (host(settings={"maxmemory-policy": "allkeys-lru"}, drift=(("settings", "x", "set by hand"),)),
          "eviction", "`allkeys-lru`"),
@@ -219,3 +219,12 @@ def test_a_countdown_that_is_longer_than_redis_was_told() -> None:
 
 def test_checks_say_nothing_of_a_host_without_redis() -> None:
     assert not named(app_evidence("web2", NOW, {"pulse": {"services": {}}, "redis": None}))
+
+
+@pytest.mark.parametrize("most", ["1048576", "2200000"], ids=["full", "nearly full"])
+def test_the_inventorys_limit_names_its_variable_and_one_set_by_hand_has_a_fix(most: str) -> None:
+    info = {"maxmemory": most, "maxmemory_policy": "noeviction"}
+    found = named(host(info=info))["out_of_memory"]
+    assert found.by_hand and "`redis_max_memory`" in found.wrong and "`redis_max_memory`" in found.command
+    found = named(host(info=info, drift=(("settings", "redis", "Redis runs with that"),)))["out_of_memory"]
+    assert not found.by_hand and not found.command and "redis_max_memory" not in found.wrong
