@@ -77,6 +77,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 changes: {description: Settings that were different., type: list, elements: str, returned: success}
+remarks: {description: A line with the reason for a restart., type: list, elements: str, returned: success}
 restarted: {description: Whether Redis was restarted., type: bool, returned: success}
 undeclared: {description: Undeclared users of Redis., type: list, elements: str, returned: success}
 """
@@ -132,7 +133,10 @@ def main() -> None:
             raise HintedError(str(error), hint) from error
         for user in outcome.undeclared:
             module.warn(f"the {user} is not declared and can log in to Redis; it was not deleted")
+        reasons = ", ".join(change.name for change in outcome.changes)
+        restart = f"{module.params['service']} restarts, since only that corrects: {reasons}"
         module.exit_json(
+            remarks=[restart] if outcome.restarted else [],
             changed=bool(outcome.changes),
             changes=[str(change) for change in outcome.changes],
             restarted=outcome.restarted,

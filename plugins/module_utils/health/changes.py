@@ -7,7 +7,8 @@ import shlex
 from collections import Counter
 from collections.abc import Collection, Iterable
 
-from ..ledger_entry import PERMISSIONS, Difference
+from ..ledger_entry import CLOSED, PERMISSIONS, Difference
+from ..phrases import UNREADABLE
 from .finding import Finding
 
 CHANGED, FIX_PERMISSIONS = "host/changed_by_hand", "./inv fix permissions"
@@ -26,6 +27,7 @@ ROLES = {
     "stack-flower": ("celery_app", "flower"),
     "flower/": ("celery_app", "flower"),
     "stack-program": APPLICATION,
+    "stack-watch": ("watch",),
     "host/command_not_found": ("shell_path",),
     "host/disk_full": ("rabbitmq", "redis"),
 }
@@ -60,6 +62,15 @@ def of_service(changes: Iterable[Difference], service: str) -> list[str]:
     roles = next((ROLES[key] for key in ROLES if service.startswith(key)), ())
     found = [one for one in changes if is_damage(one) and one["owner"].startswith((*roles, "service"))]
     return [sentence for sentences in by_subject(found).values() for sentence in sentences]
+
+
+def differences(changes: Iterable[Difference], service: str) -> list[str]:
+    """The sentences of all that `up` would put back for a service, other than that it does not run."""
+    roles = next((ROLES[key] for key in ROLES if service.startswith(key)), ())
+    own = [one for one in changes if one["owner"].startswith((*roles, "service"))]
+    # A broker that is down cannot list its objects.
+    unasked = [one for one in own if one["kind"] in ("definitions", "plugins") and UNREADABLE in one["why"]]
+    return [one["why"] for one in own if one["kind"] not in ("service", CLOSED) and one not in unasked]
 
 
 def by_subject(changes: Iterable[Difference]) -> dict[str, list[str]]:
