@@ -69,11 +69,16 @@ class Checkout:
         (self.bin / name).write_text(text, encoding="utf-8")
         (self.bin / name).chmod(0o755)
 
-    def start(self, *words: str, **variables: str) -> subprocess.Popen[str]:
+    def start(self, *words: str, program: Path | None = None, **variables: str) -> subprocess.Popen[str]:
         environment = {"PATH": str(self.bin), "NOTES": str(self.notes), **variables}
         pipe = subprocess.PIPE
         return subprocess.Popen(
-            [self.root / "inv", *words], env=environment, cwd="/", stdout=pipe, stderr=pipe, encoding="utf-8"
+            [program or self.root / "inv", *words],
+            env=environment,
+            cwd="/",
+            stdout=pipe,
+            stderr=pipe,
+            encoding="utf-8",
         )
 
     def run(self, *words: str, **variables: str) -> tuple[int, str, str]:
@@ -126,6 +131,14 @@ def test_the_callers_python_is_not_ours(checkout: Checkout) -> None:
 
 def test_without_a_command_the_commands_are_listed(checkout: Checkout) -> None:
     assert checkout.run()[1] == "verb tasks.py --help"
+
+
+def test_it_works_through_links_and_hints_name_the_link(checkout: Checkout, tmp_path: Path) -> None:
+    checkout.give("python3", PYTHON.replace('echo "verb ', 'echo "$RABBITRY_TYPED '))
+    (tmp_path / "between").symlink_to("my checkout/inv")
+    (checkout.bin / "stack").symlink_to("../between")
+    assert checkout.run("status", program=checkout.bin / "stack")[:2] == (0, "stack tasks.py status")
+    assert (checkout.root / ".venv").is_dir() and not [*checkout.bin.glob(".*"), *tmp_path.glob(".*")]
 
 
 def test_the_collection_is_linked(checkout: Checkout) -> None:
