@@ -30,7 +30,15 @@ from invoke.tasks import Task
 from rabbitry import report
 from rabbitry.ansible import vault_password
 from rabbitry.cli import completion, help_text, short_options, wrong_turns
-from rabbitry.cli.words import WORDS, as_invoke_reads, own_and_passed_on, value_options, with_option_names
+from rabbitry.cli.nearest_option import corrected
+from rabbitry.cli.words import (
+    WORDS,
+    as_invoke_reads,
+    own_and_passed_on,
+    value_options,
+    with_option_names,
+    without_comment,
+)
 from rabbitry.errors import StackError
 from rabbitry.events import unprinted
 from rabbitry.installation import IS_INSTALLED, ROOT, check_version, for_this_installation, version
@@ -320,9 +328,9 @@ class CommandLine(Program):
             return error
         word = found[1]
         if word.startswith("-"):
-            options = (error.context or self.initial_context).flag_names()
-            close = difflib.get_close_matches(word, options, 1) or ["--help"]
-            return StackError(f"there is no option `{word}`", f"./inv {command}{close[0]}")
+            context = error.context or self.initial_context
+            hint = corrected(self.argv[2:], word, context.flag_names()) or f"./inv {command}--help"
+            return StackError(f"there is no option `{word}`", hint)
         close = difflib.get_close_matches(word, tuple(self.collection.task_names), 1) or ["--help"]
         return StackError(f"there is no command `{word}`", f"./inv {ELSEWHERE.get(word, close[0])}")
 
@@ -346,6 +354,7 @@ def start(tasks: ModuleType) -> None:
         version=version(),
     )
     try:
+        sys.argv[1:] = without_comment(sys.argv[1:], commands)
         words = as_invoke_reads(sys.argv[1:])
         if words[0] == "--help" and words[1:]:
             from rabbitry.cli import reading

@@ -51,6 +51,17 @@ def value_options(one: Task[Any]) -> set[str]:
     }
 
 
+def without_comment(typed: Sequence[str], commands: Collection) -> list[str]:
+    """Drop a lone `#` and what follows, as zsh passes them on; not after `--`, or as an option's value."""
+    words = list(typed)
+    for at, word in enumerate(words[: words.index("--")] if "--" in words else words):
+        if word == "#":
+            name = as_invoke_reads(words[:at])[0]
+            if name not in commands.task_names or words[at - 1] not in value_options(commands[name]):
+                return words[:at]
+    return words
+
+
 def with_option_names(argv: Iterable[str], commands: Collection | None = None) -> list[str]:
     """Rewrite a command's positional words as one option, since Invoke has none: `logs x` becomes `logs
     --service=x`.

@@ -1,0 +1,43 @@
+"""Replaces an unknown option by the one that does what it does in other tools, or is spelt nearly so."""
+
+from __future__ import annotations
+
+import difflib
+import shlex
+from collections.abc import Collection, Sequence
+
+# Each line has the names for one purpose; the first one that a command has is the answer.
+# A name with `=` has a value that ours does not take.
+SAME_PURPOSE = (
+    "check plan dry-run dryrun noop no-act simulate pretend preview what-if diff",
+    "lines tail last max-count number count",
+    "follow watch reload autoreload",
+    "json format= output= o= porcelain",
+    "verbose v loglevel= log-level=",
+    "yes assume-yes auto-approve no-input noinput non-interactive no-confirm",
+    "limit host hosts hostname node",
+    "env environment stage destination",
+    "app application project",
+    "to file output out dest revision release",
+    "no-wait detach background async",
+    "countdown delay",
+    "drain graceful timeout wait",
+    "delete-data purge volumes",
+)
+
+
+def corrected(typed: Sequence[str], unknown: str, options: Collection[str]) -> str:
+    """The `typed` command with the nearest of its `options` in place of `unknown`; "" if none is near."""
+    name, own = unknown.lstrip("-"), [option[2:] for option in options if option.startswith("--")]
+    purposes = [names for names in map(str.split, SAME_PURPOSE) if {name, f"{name}="} & {*names}]
+    # Spelling decides only for a name that is not known: `--tail` is no slip for `--all`.
+    near = [(other, f"{name}=" in names) for names in purposes for other in names]
+    near = near or [(other, False) for other in difflib.get_close_matches(name, own, 1, cutoff=0.7)]
+    for at, word in enumerate(typed):
+        option, sign, value = word.partition("=")
+        for other, drops_value in near if option == unknown else ():
+            if other in own:
+                rest = typed[at + (2 if drops_value and not sign else 1) :]
+                new = f"--{other}" if drops_value else f"--{other}{sign}{value}"
+                return shlex.join(["./inv", *typed[:at], new, *rest])
+    return ""
