@@ -8,6 +8,7 @@ import json
 import sys
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.hints import printed
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError, refusal
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import pythons, requirements, uv
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.install import PackageInstaller
@@ -36,7 +37,7 @@ def main(program: str, home: str) -> None:
             given["lock"], given["own"], given["wanted"], given["leading"], install
         )
     except DeploymentError as error:
-        hint = [f"hint: {error.hint}"] if error.hint else []
+        hint = [f"hint: {printed(error.hint)}"] if error.hint else []
         sys.exit("\n".join([refusal(error), *error.log, f"error: {error}", *hint]))
     Path(path, ".lock").unlink(missing_ok=True)
 

@@ -17,6 +17,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TextIO
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import hints
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 
 from rabbitry import terminal_text
@@ -57,6 +58,11 @@ def wrapped(text: str, margin: int = 0) -> str:
     """`text` with its commands completed, and its lines broken `margin` columns before the `width`."""
     lines = completed(text).split("\n")
     return "\n".join(part for text in lines for part in terminal_text.wrapped(text, width() - margin))
+
+
+def sentence_or_command(text: str, margin: int = 0) -> str:
+    """A sentence `wrapped`; or a command with a remark, which stays whole and has the remark below it."""
+    return wrapped(text, margin) if (shown := hints.printed(text, 2)) == text else completed(shown)
 
 
 def plain(text: str) -> str:
@@ -140,8 +146,8 @@ def warnings(notes: Iterable[Fault]) -> None:
     """
     for each in notes:
         unprinted.drop(each)
-        message, _, hint = (each.message, "", each.hint) if each.hint else each.message.partition("\nhint: ")
-        finding(Fault(message, hint, each.log), "warning" if hint else "note")
+        message, _, mend = (each.message, "", each.hint) if each.hint else each.message.partition("\nhint: ")
+        finding(Fault(message, mend, each.log), "warning" if mend else "note")
 
 
 def finding(fault: Fault, kind: str) -> None:
@@ -158,8 +164,14 @@ def block(fault: Fault, kind: str = "error", gap: str = "\n\n") -> str:
     if fault.log:
         parts.append("\n".join(f"  {text}" for text in fault.log))
     if fault.hint:
-        parts.append(f"{paint('hint:', 'yellow', sys.stderr)} {fault.hint}")
+        parts.append(hint(fault.hint, stream=sys.stderr))
     return gap.join(parts)
+
+
+def hint(text: str, margin: str = "", stream: TextIO | None = None) -> str:
+    """A hint as the lines of a screen, each after `margin`: `hint:` and the command, and its remark below."""
+    lines = f"{paint('hint:', 'yellow', stream)} {hints.printed(text, len('hint: '))}".split("\n")
+    return "\n".join(margin + one for one in lines)
 
 
 def table(rows: Sequence[Sequence[str]], head: Sequence[str] = ()) -> None:

@@ -23,9 +23,8 @@ CONTROLS = re.compile(
 )
 # The first words of a command of ours.
 PROGRAM = r"(?:\./inv|\b(?:uv run )?(?:rabbitry|invoke|inv)|\beval)"
-# A word with the blanks before it. What stands in backticks is one word, and so are a command of
-# ours, a shell's line with a comment, and that comment.
-WORD = re.compile(rf"^.*?\S(?=   # )|   # .*| *(?:`[^`]*`|{PROGRAM} [^;`]*|[^ ])+")
+# A word with the blanks before it. What stands in backticks is one word, and so is a command of ours.
+WORD = re.compile(rf" *(?:`[^`]*`|{PROGRAM} [^;`]*|[^ ])+")
 
 
 def coloured(text: str, colour: str) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
+from ..module_utils.hints import printed
 from ..module_utils.releases import archive, transfer
 from ..plugin_utils import send_file
 from ..plugin_utils.collection import resolve_inventory_path
@@ -35,7 +36,7 @@ class ActionModule(ModuleRunner):
         try:
             answer = self._install(source, arguments, task_vars)
         except (archive.BundleError, CommandError) as error:
-            hint = error.hint or f"ls -la {source}"
+            hint = printed(error.hint) or f"ls -la {source}"
             return {**result, "failed": True, "msg": f"celery_app_source: {error}", "hint": hint}
         if (missing := answer.pop("missing", "")) and (packages := arguments.get("packages")):
             answer["hint"] = groups.hint_for(missing, answer["hint"], packages["offered"], packages["origin"])

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from ..module_utils.current_run import LEASE
+from ..module_utils.hints import for_ansible
 from ..plugin_utils import dry_state, passwords, run_owner
 from .from_disk import ModuleRunner
 
@@ -42,7 +43,7 @@ class ActionModule(ModuleRunner):
                 arguments["directory"] = str(Path(state).resolve())
         answer = self.run_module("rabbitry.stack.seal", arguments, task_vars)
         if busy := answer.get("busy"):
-            answer |= busy_error(busy, str(given["inventory_hostname"]))
+            answer |= for_ansible(busy_error(busy, str(given["inventory_hostname"])))
         elif state and not answer.get("failed") and not self._task.check_mode:
             passwords.remember(Path(state))
         return {**result, **answer}

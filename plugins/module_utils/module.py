@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible.module_utils import basic
 
-from . import programs
+from . import hints, programs
 from .errors import REPORTED, as_hinted
 
 
@@ -39,4 +39,4 @@ def ansible_module(
         place = f" on {socket.gethostname()}"
         message = error.message + place if names_host and place not in error.message else error.message
         result = {"hostname": socket.gethostname(), **(so_far or {}), **error.result}
-        module.fail_json(msg=message, hint=error.hint, log=error.log, **result)
+        module.fail_json(msg=message, log=error.log, **hints.for_ansible({"hint": error.hint, **result}))

@@ -6,6 +6,7 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ..module_utils.hints import as_kept
 from .schema.app_keys import DECISIONS, variable_for
 
 # The variables of the roles, and the expressions that plugins/plugin_utils/plan/table.yml sets them to.
@@ -63,9 +64,12 @@ def explanation(result: Mapping[str, Any], host: str = "") -> dict[str, Any]:
 
     return {
         "msg": renamed(result.get("msg") or result.get("censored") or ""),
-        "hint": str(result.get("hint") or ""),
+        "hint": as_kept(str(result.get("hint") or "")),
         "log": [str(line) for line in ([log] if isinstance(log, str) else log)][-200:],
-        "faults": [{**fault, "message": renamed(fault.get("message", ""))} for fault in faults],
+        "faults": [
+            {**fault, "message": renamed(fault.get("message", "")), "hint": as_kept(fault.get("hint") or "")}
+            for fault in faults
+        ],
         "notes": [{**note, "message": renamed(note.get("message", ""))} for note in notes],
         **({"remarks": [*map(renamed, result["remarks"])]} if result.get("remarks") else {}),
     }

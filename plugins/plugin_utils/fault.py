@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ..module_utils.errors import Fault as Fault
+from ..module_utils.hints import for_ansible
 
 
 def refusal(faults: Sequence[Fault]) -> dict[str, Any]:
@@ -13,9 +14,5 @@ def refusal(faults: Sequence[Fault]) -> dict[str, Any]:
     its message.
     """
     more = f" (and {len(faults) - 1} more)" if len(faults) > 1 else ""
-    return {
-        "failed": True,
-        "msg": faults[0].message + more,
-        "hint": faults[0].hint,
-        "faults": [fault.as_dict() for fault in faults],
-    }
+    first = {"failed": True, "msg": faults[0].message + more, "hint": faults[0].hint}
+    return for_ansible({**first, "faults": [fault.as_dict() for fault in faults]})

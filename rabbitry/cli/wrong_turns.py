@@ -7,6 +7,8 @@ import sys
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.hints import without_remarks
+
 from rabbitry.cli.words import as_invoke_reads
 from rabbitry.errors import INTERRUPTED, NoStack, StackError, UnknownEnvironment, listed
 from rabbitry.installation import ROOT, link_around, project_around
@@ -48,7 +50,7 @@ def _with_other_stacks(error: NoStack, command: str) -> StackError:
     default = link.env if link else DEFAULT
     others = other_environments()
     elsewhere = None if link else machine.other_state(default, ROOT / ".state" / default)
-    message, hint = error.message, error.hint.partition("   #")[0]
+    message, hint = error.message, without_remarks(error.hint)
     if elsewhere and not project_around():
         folder = machine.folder_for_commands(elsewhere)
         message = f"this machine's stack `{default}` was not set up from `{ROOT}`, but from `{folder}`"

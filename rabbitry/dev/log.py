@@ -41,7 +41,7 @@ class Log:
     def say(self, text: str) -> None:
         """Print a message of `dev` itself."""
         margin = max(map(len, self._colours)) + len(" | ")
-        self.write(OWN, report.wrapped(text, margin))
+        self.write(OWN, report.sentence_or_command(text, margin))
 
     def failure(self, error: StackError, kind: str = "error") -> None:
         for fault in error.faults:

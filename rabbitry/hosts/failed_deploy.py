@@ -81,7 +81,7 @@ def _describe(faults: Sequence[Fault], *, verbose: bool) -> list[str]:
         lines += _wrapped([fault.message])
         if fault.log and fault.log not in logs:
             lines += ["", *(f"  {line}" for line in fault.log)]
-        lines += [f"  hint: {fault.hint}"] if verbose and fault.hint else []
+        lines += report.hint(fault.hint, "  ", sys.stderr).split("\n") if verbose and fault.hint else []
         logs.add(fault.log)
     return lines
 

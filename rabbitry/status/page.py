@@ -13,6 +13,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict impo
     NOTHING_WRONG,
     Verdict,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.hints import printed
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
 
 from rabbitry import report
@@ -76,7 +77,7 @@ class Page:
     def _findings(self) -> Iterator[str]:
         for finding in self.findings:
             detail = (tag("code", line, css="dim") for line in finding.log)
-            hint = tag("pre", report.completed(finding.hint)) if finding.hint else ""
+            hint = tag("pre", printed(report.completed(finding.hint))) if finding.hint else ""
             yield tag("section", tag("p", with_code(finding.message)), *detail, hint, css="finding")
         notes = (*self.overview.not_checked, *self.overview.long_tasks)
         yield from (tag("p", with_code(sentence), css="dim") for sentence in notes)

@@ -94,7 +94,7 @@ def test_another_folder_is_told_who_has_the_passwords(installed: Called, tmp_pat
     for verb in (["down"], ["destroy", "--yes"]):
         assert "knows" in other.inv(*verb, "--on", "compose", check=False).err
     assert ids(installed) == before
-    (command,) = re.findall(r"hint: (cp .*?) +#", refused.err)
+    (command,) = re.findall(r"hint: (cp .*)", refused.err)
     run(["sh", "-c", f"cd {tmp_path} && {command}"], seconds=30)
     other.inv("up", "--check")
 

@@ -192,8 +192,8 @@ def reads_own_text(node: ast.AST) -> bool:
             return True
         case ast.Call(ast.Attribute(_, method), arguments) if method in SEARCHES:
             return any(map(is_own_text, arguments))
-        case ast.Call(ast.Attribute(_, "partition"), [ast.Constant("   #" | "\nhint: ")]):
-            return False  # separators, not words
+        case ast.Call(ast.Attribute(_, "partition"), [ast.Constant("\nhint: ")]):
+            return False  # a separator, not a word
         case ast.Call(ast.Attribute(value, method), [_, *_]) if method in TAKES_APART:
             return is_own_text(value)
     return False

@@ -11,6 +11,7 @@ from types import MappingProxyType
 from ..health.finding import Finding
 from ..health.flow import Flow
 from ..health.verdict import Tally
+from ..hints import printed
 from ..model import Stack
 from .documents import MessageDocument
 from .findings import Alert, News
@@ -132,7 +133,7 @@ def _lines(
     if because := _because(finding, causes):
         yield f"  because {because}"
     command = restarted.get(finding.stalled) or causes.get(finding.key, finding).command
-    yield from (f"  {line}" for line in command.splitlines())
+    yield from (f"  {line}" for line in printed(command).splitlines())
 
 
 def _because(alert: Alert, causes: Mapping[str, Finding]) -> str:

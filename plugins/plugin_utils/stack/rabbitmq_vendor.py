@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from typing import Any, TypedDict
 from urllib.parse import urlsplit
 
+from ...module_utils.hints import for_ansible
 from ..fault import Fault
 from ..schema.stack_types import StackVariables
 from .rabbitmq_releases import erlang_mismatch
@@ -63,7 +64,7 @@ def rabbitmq_vendor(
         return nothing
     family = str(system.get("os_family", ""))
     if fault := vendor_fault(family, url, version, erlang_version) or refuse_key(key):
-        return {**nothing, "fault": fault.as_dict()}
+        return {**nothing, "fault": for_ansible(fault.as_dict())}
     erlang = {"Debian": "erlang-base", "RedHat": "erlang"}[family]
     files = debian(system, url, version, erlang_version) if family == "Debian" else redhat(url, version)
     path = APT_KEY if family == "Debian" else RPM_KEY

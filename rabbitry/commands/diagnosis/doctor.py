@@ -169,10 +169,7 @@ def _show_finding(finding: Finding) -> None:
     for line in finding.evidence:
         report.line(f"  evidence: {line}")
     report.line(f"  why: {finding.why}")
-    first, *more = finding.command.splitlines()
-    report.line(f"\n  {report.paint('hint:', 'yellow')} {first}")
-    for line in more:
-        report.line(f"    {line}")
+    report.line("\n" + report.hint(finding.command, "  "))
     if finding.page:
         report.line(f"  read: ./inv help {finding.slug}")
     report.line()

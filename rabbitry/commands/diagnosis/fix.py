@@ -104,7 +104,7 @@ def fix_all(environment: Environment, *, host: str = "", check: bool = False, ye
     left = findings if not check else [finding for finding in findings if not _is_safe(finding)]
     for finding in left:
         report.line(f"left to you: {finding.slug} on {finding.host}: {finding.wrong}")
-        report.line(f"  hint: {finding.command}")
+        report.line(report.hint(finding.command, "  "))
     if not findings and not done:
         report.line("nothing to fix")
     elif not left:

@@ -222,4 +222,4 @@ def _tell(stack: Stack, begun: InterruptedRebuild) -> None:
     kept = f"/var/lib/rabbitmq/mnesia.{begun.stamp}"
     report.line(f"RabbitMQ is new; its old data is kept beside the new, as …/mnesia.{begun.stamp}")
     report.line(f"its old definitions: {begun.export or 'not exported'}")
-    report.line(f"to delete the old data: sudo rm -r {kept}   # on {where}, by default")
+    report.line(f"to delete the old data on {where}, from its default place: sudo rm -r {kept}")

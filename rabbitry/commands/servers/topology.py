@@ -182,7 +182,7 @@ def _show(plans: Sequence[Plan], whole: str) -> None:
             for entry in listed[:MOST_LINES]:
                 report.line(f"  {entry}")
                 if entry.hint:
-                    report.line(f"    hint: {entry.hint}")
+                    report.line(report.hint(entry.hint, "    "))
             if len(listed) > MOST_LINES:
                 report.line(f"  {SIGNS[action]} {len(listed) - MOST_LINES} more: {whole}")
 

@@ -8,6 +8,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.hints import printed
+
 from rabbitry import report
 from rabbitry.ansible.inventory_files import faults_in_text
 from rabbitry.commands.setup.init_servers import add_environment
@@ -96,7 +98,7 @@ def _show(rows: Sequence[tuple[str, str]]) -> None:
     margin = max(len(label) for label, _ in rows) + 2
     lines: list[tuple[str, str]] = []
     for label, text in rows:
-        first, *rest = report.wrapped(text, margin).split("\n") if label else [text]
+        first, *rest = (report.sentence_or_command(text, margin) if label else printed(text)).split("\n")
         lines += [(label, first), *(("", line) for line in rest)]
     report.table(lines)
 

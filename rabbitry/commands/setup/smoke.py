@@ -106,4 +106,4 @@ def _tell(result: CheckResult, causes: set[str]) -> None:
     if not result.passed and result.cause and not is_known:
         report.line(f"    {result.cause}")
         if result.hint:
-            report.line(f"    hint: {result.hint}")
+            report.line(report.hint(result.hint, "    "))

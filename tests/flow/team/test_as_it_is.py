@@ -123,7 +123,7 @@ class TestFirstCommand:
             blog.enter("blog", OWN_COMMANDS)
             said = blog.start()
             assert "is used by the project `shop`" in said and 'eval "$(rabbitry env)"' in said
-            assert "worker: python manage.py celery worker -c 1   # Procfile" in said
+            assert "worker: python manage.py celery worker -c 1\n" in said and "#) Procfile" in said
             assert "not run: gunicorn blog.wsgi" in said
             assert blog.type("rabbitry call starter") == "manage.py"
             wait_until(

@@ -141,7 +141,7 @@ def test_state_that_root_made_is_named_with_its_fix(laptop: Laptop) -> None:
     laptop.host.run(["chown", "-R", "root:", f"{CLONE}/.state/local"])
     screen = laptop.shell.type("invoke status", check=False)
     assert screen.rc == 1 and "belongs to `root`" in screen.text
-    laptop.shell.type(screen.text.partition("hint: ")[2].strip())
+    laptop.shell.type(screen.text.partition("hint: ")[2].splitlines()[0])
     laptop.shell.type("invoke status")
 
 

@@ -58,7 +58,7 @@ def test_a_tutorials_commands_of_rabbitmq_lead_to_sudo(host: Host, shell: Shell)
     for command in ("rabbitmq-server", "rabbitmqctl status"):
         said = host.run(["su", "-", "dev", "-c", f"{command} 2>&1 | {CLONE}/inv explain"]).out
         assert said.startswith("rabbitmq/needs_sudo")
-    shell.type(re.search(r"hint: (.*?)   #", said)[1])
+    shell.type(re.search(r"hint: (.*)", said)[1])
 
 
 def test_a_refused_guest_leads_to_the_default_logins(host: Host, shell: Shell) -> None:

@@ -61,7 +61,7 @@ def test_an_up_that_was_killed_is_told_to_both(running: Checkout) -> None:
     running.host.run(f"kill -KILL -{group}")
     for found in (running.inv("doctor", check=False), second(running, "doctor", check=False)):
         assert found.rc == 1 and "the last `up` did not end on this host" in found.out, found
-    (hint,) = re.findall(r"hint: (RABBITRY_TAKE_OVER=1 \./inv up --full) +#", busy.err)
+    (hint,) = re.findall(r"hint: (RABBITRY_TAKE_OVER=1 \./inv up --full)\n", busy.err)
     running.host.run(hint, cwd=CLONE, seconds=UP, env=ENVIRONMENT)
     for found in (running.inv("doctor"), second(running, "doctor", check=False)):
         assert "no problem found" in found.out, found

@@ -40,11 +40,9 @@ def test_a_line_breaks_after_a_clause_and_in_no_name_or_command():
     ]
 
 
-def test_a_shells_line_loses_only_its_comment_to_the_next_line():
-    assert terminal_text.wrapped("celery beat -l INFO   # for tasks.py", 12) == [
-        "celery beat -l INFO",
-        "  # for tasks.py",
-    ]
+def test_a_command_stays_whole_and_has_its_remark_below():
+    shown = report.sentence_or_command("celery beat -l INFO   # for tasks.py", report.COLUMNS - 12)
+    assert shown == "celery beat -l INFO\n  #) for tasks.py"
 
 
 def test_in_a_pipe_a_note_is_wrapped_and_a_warning_is_not(capsys):

@@ -10,6 +10,7 @@ import pytest
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.rabbitry.stack.plugins.module_utils import module
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.explanation import explanation
 
 HOST = socket.gethostname()
 
@@ -29,7 +30,7 @@ def failure(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch)
 
 
 def test_a_failure_has_the_hint_the_log_and_what_was_done_before(failure: Any) -> None:
-    faults = [{"message": "one"}, {"message": "two"}]
+    faults = [{"message": "one", "hint": ""}, {"message": "two", "hint": "ls"}]
     result = failure(HintedError("Redis is down", "./inv up", ["last line"], faults=faults))
     wanted = {"msg": "Redis is down", "hint": "./inv up", "log": ["last line"], "faults": faults}
     assert result.items() >= {**wanted, "failed": True, "paths": ["/etc/redis"]}.items()
@@ -43,3 +44,11 @@ def test_an_error_of_the_system_names_its_file(failure: Any) -> None:
 @pytest.mark.parametrize("message", ["Redis is down", f"Redis is down on {HOST}"])
 def test_the_host_is_named_once(failure: Any, message: str) -> None:
     assert failure(HintedError(message), names_host=True)["msg"] == f"Redis is down on {HOST}"
+
+
+def test_a_plain_playbook_shows_each_remark_below_its_command(failure: Any) -> None:
+    hint = "./inv tasks   # or `./inv up`"
+    result = failure(HintedError("it waits", hint, faults=[{"message": "it waits", "hint": hint}]))
+    assert result["hint"] == result["faults"][0]["hint"] == "./inv tasks\n#) or `./inv up`"
+    for_commands = explanation(result)
+    assert for_commands["hint"] == for_commands["faults"][0]["hint"] == hint

@@ -75,7 +75,8 @@ def test_one_error_has_the_commit_the_cause_what_runs_and_the_command_for_the_fa
         "  release aaaaaaaa (main@11111111) runs on web1, web2",
         "  kept from the whole deployment, and not run again yet: 3 tasks that failed",
         "",
-        "hint: ./inv tasks --failed run-1 --again   # runs them again",
+        "hint: ./inv tasks --failed run-1 --again",
+        "      #) runs them again",
     ]
 
 
