@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import sys
+from functools import partial
 
 from rabbitry.cli import interrupts
 from rabbitry.cli.plain_invoke import hand_over
@@ -12,6 +13,7 @@ hand_over()
 interrupts.end_quietly()
 
 from rabbitry.cli.command import Command, start
+from rabbitry.stack.traits import Traits
 
 # Set a stack up.
 from rabbitry.tasks import up, init, new, smoke, down, destroy, describe, images
@@ -27,13 +29,13 @@ from rabbitry.tasks import backup, restore, secrets, certificates, topology
 from rabbitry.tasks import nodes, maintenance, reboot, rebuild, reset
 
 # Work on Rabbitry itself.
-PACKAGE = "rabbitry.contributing"
+own = partial(Command, package="rabbitry.contributing")
 
-test = Command("test", "Run Rabbitry's own tests, without the long ones.", PACKAGE)
-lint = Command("lint", "Run all linters on the files that were changed.", PACKAGE)
-molecule = Command("molecule", "Run the molecule scenarios of all roles or of one.", PACKAGE)
-bench = Command("bench", "Measure Rabbitry's speed beside something else.", PACKAGE)
-render = Command("render", "Write the parts of the manual that are made from code.", PACKAGE)
+test = own("test", "Run Rabbitry's own tests, without the long ones.")
+lint = own("lint", "Run all linters on the files that were changed.")
+molecule = own("molecule", "Run the molecule scenarios of all roles or of one.", Traits(word="role"))
+bench = own("bench", "Measure Rabbitry's speed beside something else.", Traits(word="name"))
+render = own("render", "Write the parts of the manual that are made from code.")
 
 if __name__ == "__main__":
     start(sys.modules[__name__])

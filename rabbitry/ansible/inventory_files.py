@@ -14,7 +14,9 @@ import yaml
 
 from rabbitry.ansible.yaml_limits import first_excess
 from rabbitry.errors import Fault, StackError, editing
+from rabbitry.stack import user_files
 from rabbitry.stack.environment import Environment
+from rabbitry.stack.variable_files import from_here
 
 LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 ENCRYPTED = b"$ANSIBLE_VAULT"
@@ -38,6 +40,29 @@ def check_files(environment: Environment) -> None:
     paths = [*files(environment.inventory), *(path for path in own if path.is_file())]
     if faults := [fault for path in paths for fault in faults_in(path)]:
         raise StackError.of(faults)
+
+
+def secrets_path(environment: Environment) -> Path:
+    """The file for an environment's secrets. Ansible reads either a file or a folder for a group."""
+    group = environment.root / "group_vars" / environment.name
+    return group / "secrets.yml" if group.is_dir() else group.with_name(f"{group.name}.yml")
+
+
+def secrets_remark(environment: Environment) -> str:
+    """The comment by which the environment's own file says that it needs the file of secrets."""
+    path = secrets_path(environment).relative_to(environment.root)
+    return f"# Secrets, such as a database's address, are in {path}."
+
+
+def require_secrets(environment: Environment) -> None:
+    """Raise StackError in a clone that lacks the environment's secrets: the servers would lose them."""
+    path, inventory = secrets_path(environment), environment.inventory
+    if not path.exists() and secrets_remark(environment) in user_files.text_of(inventory):
+        raise StackError(
+            f"`{from_here(inventory)}` needs the secrets in `{from_here(path)}`, and this clone lacks it",
+            "./inv help tls.md   # whoever has it encrypts and commits it; "
+            f"without secrets, delete the comment about them in {from_here(inventory)}",
+        )
 
 
 def files(inventory: Path) -> list[Path]:

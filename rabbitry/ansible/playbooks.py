@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
@@ -11,7 +12,7 @@ from typing import Any
 
 from rabbitry.ansible import host_lock, logins, process, run_log, ssh_access, ssh_login
 from rabbitry.ansible.inventory import is_local, without_hosts
-from rabbitry.ansible.inventory_files import check_files
+from rabbitry.ansible.inventory_files import check_files, require_secrets
 from rabbitry.ansible.process import INTERRUPTED as INTERRUPTED
 from rabbitry.ansible.process import Request
 from rabbitry.controller import sudo
@@ -65,6 +66,8 @@ def run(
     `absent.left_out`; the playbook gets their names as `rabbitry_without`. `only` is the name of a host.
     """
     check_files(environment)
+    if environment.project_folder and not check and applies_variables(process.path_of(playbook, environment)):
+        require_secrets(environment)
     request = Request(playbooks=[playbook], extra=extra or {}, check=check)
     if not only and _lacks_logins(environment):
         # Where every host lets the user in without a question, one start of Ansible does both.
@@ -76,6 +79,12 @@ def run(
     return _play(
         environment, replace(request, extra=extra, secret=secret, hosts=hosts), listen, is_here=is_here
     )
+
+
+def applies_variables(playbook: Path) -> bool:
+    """Whether a playbook writes the inventory's variables to the hosts. Each that does runs `validate`."""
+    imported = re.findall(r"^[ -]*[\w.]*import_playbook: (\S+)", playbook.read_text(encoding="utf-8"), re.M)
+    return playbook.stem == "validate" or any(applies_variables(playbook.parent / one) for one in imported)
 
 
 def enter(environment: Environment, hosts: Sequence[str]) -> None:

@@ -44,9 +44,11 @@ class Request:
         argv += ["--extra-vars", json.dumps(extra)] if extra else []
         argv += [f"--limit={','.join(self.hosts)}"] if self.hosts else []
         argv += ["--become-password-file=-"] if self.secret is not None else []
-        release = product(environment.root)
-        paths = (name if "/" in name else f"playbooks/{name}" for name in self.playbooks)
-        return [*argv, *(str(release / f"{path}.yml") for path in paths)]
+        return [*argv, *(str(path_of(name, environment)) for name in self.playbooks)]
+
+
+def path_of(playbook: str, environment: Environment) -> Path:
+    return product(environment.root) / f"{playbook if '/' in playbook else f'playbooks/{playbook}'}.yml"
 
 
 def play(

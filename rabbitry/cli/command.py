@@ -32,7 +32,6 @@ from rabbitry.ansible import vault_password
 from rabbitry.cli import completion, help_text, short_options, wrong_turns
 from rabbitry.cli.nearest_option import corrected
 from rabbitry.cli.words import (
-    WORDS,
     as_invoke_reads,
     own_and_passed_on,
     value_options,
@@ -42,10 +41,9 @@ from rabbitry.cli.words import (
 from rabbitry.errors import StackError
 from rabbitry.events import unprinted
 from rabbitry.installation import IS_INSTALLED, ROOT, check_version, for_this_installation, version
-from rabbitry.projects import WITH_ALL
-from rabbitry.roster import LEAVE_OUT
 from rabbitry.stack import state_access
 from rabbitry.stack.environment import Environment, find, find_or_machines
+from rabbitry.stack.traits import DECLARED, Invocation, Traits, declared
 
 # What commands that work on a stack have in common.
 CHOOSING = """
@@ -65,24 +63,25 @@ OPTION = re.compile(
 )
 # {a command of other tools: ours for the same purpose}.
 ELSEWHERE = {"start": "up", "install": "up", "stop": "down", "ps": "status", "uninstall": "destroy"}
-# {a command: its options that may be given several times}.
-REPEATED = {"init": ("host",)}
 # Invoke's words for what it does not know.
 UNKNOWN = re.compile(r"No idea what '(.+)' is!")
 WANTING = re.compile(r"Flag <Argument: ([\w-]+).*> needed value")
 
 
 class Command(Task[Any]):
-    """An Invoke task that runs the function `name` in the module `name` of `package`; `text` is its help.
+    """An Invoke task that runs the function of its name in `package`'s module `path`; `text` is its help.
 
     Its options are the function's parameters that have a line `--option: …` in `text` or in the function's
     docstring, and those that choose the environment, if the function wants one. The function is only imported
     when it is needed, because all of them together take half a second.
     """
 
-    def __init__(self, name: str, text: str, package: str = "rabbitry.commands") -> None:
-        super().__init__(self._run, name, positional=(), iterable=REPEATED.get(name), auto_shortflags=False)
-        self.text, self.package = inspect.cleandoc(text), package
+    def __init__(
+        self, path: str, text: str, traits: Traits | None = None, package: str = "rabbitry.commands"
+    ) -> None:
+        self.package, _, name = f"{package}.{path}".rpartition(".")
+        self.text, self.traits = inspect.cleandoc(text), DECLARED.setdefault(name, traits or Traits())
+        super().__init__(self._run, name, positional=(), iterable=self.traits.repeated, auto_shortflags=False)
         self.__doc__ = OPTION.sub("", for_this_installation(self.text)).rstrip()
 
     @property
@@ -106,8 +105,8 @@ class Command(Task[Any]):
     def option_help(self) -> dict[str, str]:
         """The help text of each of the command's options, by option name."""
         text = for_this_installation(self.help_text) + (CHOOSING if self.is_on_stack else "")
-        text += WITHOUT if self.name in LEAVE_OUT else ""
-        text += ALL if self.name in WITH_ALL else ""
+        text += WITHOUT if self.traits.hosts in ("most", "any") else ""
+        text += ALL if self.traits.projects == "one or all" else ""
         return {found["name"]: " ".join(found["help"].split()) for found in OPTION.finditer(text)}
 
     def get_arguments(self, ignore_unknown_help: bool | None = None) -> list[Argument]:
@@ -133,7 +132,7 @@ class Command(Task[Any]):
         """Return the signature from which Invoke makes options: the parameters that have a help text."""
         choosing = signature(self._on_stack).parameters.values() if self.is_on_stack else ()
         parameters = [*choosing, *signature(self.function).parameters.values()]
-        if self.name in WITH_ALL:
+        if self.traits.projects == "one or all":
             parameters.append(Parameter("all", Parameter.KEYWORD_ONLY, default=False))
         # The option `json` is called `as_json` in the functions, which use the module of that name.
         options = [parameter.replace(name=parameter.name.removeprefix("as_")) for parameter in parameters]
@@ -152,7 +151,7 @@ class Command(Task[Any]):
             with (
                 warnings_before_failure(),
                 state_access.explained(ROOT),
-                wrong_turns.explained(self.name, options),
+                wrong_turns.explained(Invocation(self.name, self.traits, options)),
                 vault_password.explained(),
             ):
                 code = (self._on_stack if self.is_on_stack else self.function)(*values, **options)
@@ -175,31 +174,10 @@ class Command(Task[Any]):
             if not report.confirm(f"`-{letter}` means `--{option}`: {self.option_help[option]}. Go on?"):
                 raise StackError("nothing was changed", f"./inv {self.name.replace('_', '-')} --help")
 
-    def _of_project(
-        self, env: str, inventory: str, on: str, options: Mapping[str, Any]
-    ) -> Environment | None:
-        """Return the environment that the folder's project gets where `find` would not know it; else None."""
-        from rabbitry.found.environment import for_command
-
-        starts_project = (self.name == "dev" or options.get("servers_only")) and not options.get("check")
-        if starts_project and IS_INSTALLED and not (env or inventory):
-            from rabbitry.commands.setup import first_start
-
-            # Whoever types `up` has asked for the servers, and a script cannot answer.
-            is_agreed = bool(options.get("yes")) or (self.name == "up" and not report.can_confirm())
-            return first_start.environment_here(on, is_agreed=is_agreed, may_find=self.name == "dev")
-        if not (env or inventory or on) and (found := for_command(self.name, options)):
-            return found
-        if self.name == "destroy" and (options.get("all") or options.get("app")) and not inventory:
-            # The folder of a deleted project leads to no stack any more.
-            return find_or_machines(env, on)
-        return None
-
     def _on_stack(
         self, env: str = "", inventory: str = "", on: str = "", without: str = "", **options: Any
     ) -> int | None:
-        if "json" in options:
-            options["as_json"] = options.pop("json")
+        """The entrance of all commands that work on a stack: choose the environment, and pass the guards."""
         # Imported here, because `--list` and `--help` need none of it.
         from rabbitry.found.environment import FoundEnvironment
         from rabbitry.hosts import guard
@@ -207,26 +185,52 @@ class Command(Task[Any]):
         from rabbitry.roster.around import around
         from rabbitry.stack import at_work
 
-        chosen = self._of_project(env, inventory, on, options)
-        is_whole = self.name in WITH_ALL and options.pop("all", False)
+        if "json" in options:
+            options["as_json"] = options.pop("json")
+        command = Invocation(self.name, traits := self.traits, dict(options))
+        is_whole = traits.projects == "one or all" and options.pop("all", False)
+        module = sys.modules[self.function.__module__]
+        if traits.first and getattr(module, traits.first)(env=env, inventory=inventory, on=on, **options):
+            return None
+        chosen = _of_project(command, env, inventory, on)
         if isinstance(chosen, FoundEnvironment):
             # It has no hosts to guard.
             run = partial(self.function, chosen.select(), **options)
-            if self.name != "dev":
+            if traits.found_servers != "finds":
                 return run()
             from rabbitry.commands.setup import first_start
 
             if not (chosen := first_start.on_found_servers(chosen, run)):
                 return None
         environment = scope.select_environment(chosen or find(env, inventory, on=on), is_whole=is_whole)
-        from_hosts.learn_stack(environment, self.name)
-        guard.check(environment, self.name)
+        from_hosts.learn_stack(environment, traits)
+        guard.check(environment, command)
         with (
-            at_work.around(environment, self.name, options),
-            around(environment, self.name, without, options),
-            from_hosts.kept_in_step(environment, self.name, options),
+            at_work.around(environment, command),
+            around(environment, command, without),
+            from_hosts.kept_in_step(environment, command),
         ):
             return self.function(environment, **options)
+
+
+def _of_project(command: Invocation, env: str, inventory: str, on: str) -> Environment | None:
+    """Return the environment that the folder's project gets where `find` would not know it; else None."""
+    from rabbitry.found.environment import for_command
+
+    may_find = command.traits.found_servers == "finds"
+    starts_project = (may_find or command.has(["servers_only"])) and not command.has(["check"])
+    if starts_project and IS_INSTALLED and not (env or inventory):
+        from rabbitry.commands.setup import first_start
+
+        # Whoever types `--servers-only` has asked for the servers, and a script cannot answer.
+        is_agreed = command.has(["yes"]) or not (may_find or report.can_confirm())
+        return first_start.environment_here(on, is_agreed=is_agreed, may_find=may_find)
+    if not (env or inventory or on) and (found := for_command(command)):
+        return found
+    if command.traits.projects == "removes" and command.has(["all", "app"]) and not inventory:
+        # The folder of a deleted project leads to no stack any more.
+        return find_or_machines(env, on)
+    return None
 
 
 @contextmanager
@@ -273,7 +277,7 @@ class CommandLine(Program):
         """Print the help of the command `name`, without the one-letter forms of risky options."""
         command = self.collection[name]
         options = command.arguments(short_options.public_letters(command.name))
-        report.line(help_text.of_command(name, command.__doc__ or "", options, WORDS.get(name, "")))
+        report.line(help_text.of_command(name, command.__doc__ or "", options, command.traits.word))
 
     def print_help(self) -> None:
         """Print all commands by their purpose, in the order in which they were defined."""
@@ -317,7 +321,7 @@ class CommandLine(Program):
             return None
         from rabbitry.cli import completion_values
 
-        return completion_values.of(words, WORDS.get(words[0], ""), lambda: value_options(commands[words[0]]))
+        return completion_values.of(words, declared(words[0]).word, lambda: value_options(commands[words[0]]))
 
     def _unknown(self, error: ParseError) -> Exception:
         command = f"{error.context.name} " if error.context and error.context.name else ""

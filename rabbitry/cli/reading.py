@@ -15,6 +15,7 @@ from rabbitry.doctor.entries import entries
 from rabbitry.errors import NoStack, StackError, listed
 from rabbitry.installation import IS_INSTALLED, MARK, ROOT, project_around
 from rabbitry.stack.environment import DEFAULT, find, other_environments
+from rabbitry.stack.traits import Invocation, Traits
 
 
 def print_page(typed: Sequence[str], commands: Container[str]) -> bool:
@@ -28,7 +29,7 @@ def print_page(typed: Sequence[str], commands: Container[str]) -> bool:
         report.foreign(pages.without_comments(help_text.page(name)))
     elif "/" in name or ("_" in name and name.replace("_", "-") not in commands):
         env = "" if options.env == pages.PLACEHOLDER else options.env
-        with wrong_turns.explained("help", {"env": env}):
+        with wrong_turns.explained(Invocation("help", Traits(), {"env": env})):
             _print_problem(pages.slug_of(name), env, options.inventory, options.on)
     else:
         return False

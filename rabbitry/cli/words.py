@@ -10,31 +10,8 @@ from invoke.collection import Collection
 from invoke.tasks import Task
 
 from rabbitry.cli import help_text
+from rabbitry.stack.traits import declared
 
-# Commands whose first bare word is the value of an option, which Invoke's own parser cannot express.
-WORDS = {
-    "new": "what",
-    "logs": "service",
-    "restart": "service",
-    "secrets": "name",
-    "restore": "source",
-    "deploy": "app",
-    "rollback": "app",
-    "run": "app",
-    "destroy": "app",
-    "env": "app",
-    "dev": "app",
-    "maintenance": "host",
-    "reboot": "hosts",
-    "bench": "name",
-    "fix": "name",
-    "doctor": "slug",
-    "explain": "text",
-    "molecule": "role",
-    "dead-letters": "id",
-    "tasks": "name",
-    "call": "task",
-}
 # The arguments of a task that begin as options do: a negative number, a text with a blank, standard input.
 NO_OPTION = re.compile(r"-\.?\d|-[^=]*\s|-$")
 # What is an option of `explain`. Any other word is text, such as `-bash:` or Redis's `-NOAUTH`.
@@ -76,7 +53,7 @@ def with_option_names(argv: Iterable[str], commands: Collection | None = None) -
         return whole
     valued = value_options(commands[words[0]]) if commands else set()
     words = _with_bare_help(words, valued)
-    if not (option := WORDS.get(words[0])):
+    if not (option := declared(words[0]).word):
         return words + rest
     changed, place, is_value = words[:1], 0, False
     for word in words[1:]:

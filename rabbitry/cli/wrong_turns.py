@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import shlex
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from contextlib import contextmanager
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.hints import without_remarks
@@ -14,14 +14,11 @@ from rabbitry.errors import INTERRUPTED, NoStack, StackError, UnknownEnvironment
 from rabbitry.installation import ROOT, link_around, project_around
 from rabbitry.stack import machine
 from rabbitry.stack.environment import DEFAULT, other_environments
-
-# The commands whose hint may be the same command for servers: those that only look, and `deploy`, which is
-# for servers. Any other was meant for this machine, and must not reach production by a pasted hint.
-FOR_SERVERS_TOO = ("status", "logs", "doctor", "describe", "deploy")
+from rabbitry.stack.traits import Invocation
 
 
 @contextmanager
-def explained(command: str, options: Mapping[str, object]) -> Iterator[None]:
+def explained(command: Invocation) -> Iterator[None]:
     """Give an error of the block a hint for the environment that was misspelt or left out."""
     try:
         yield
@@ -30,12 +27,12 @@ def explained(command: str, options: Mapping[str, object]) -> Iterator[None]:
             raise
         raise StackError(error.message, _repeated(command, error.meant)) from error
     except NoStack as error:
-        if options.get("env") or options.get("inventory"):
+        if command.has(["env", "inventory"]):
             raise
         raise _with_other_stacks(error, command) from error
     except (StackError, KeyboardInterrupt) as error:
         code, more = (error.exit_code, error.more) if isinstance(error, StackError) else (INTERRUPTED, ())
-        if command != "up" or code != INTERRUPTED or options.get("check") or options.get("watch"):
+        if command.changes != "everything" or code != INTERRUPTED or command.has(["watch"]):
             raise
         message = (
             "`up` was interrupted; an installation of packages that has begun finishes in the background"
@@ -44,7 +41,7 @@ def explained(command: str, options: Mapping[str, object]) -> Iterator[None]:
         raise StackError(message, hint, more=more, exit_code=code) from error
 
 
-def _with_other_stacks(error: NoStack, command: str) -> StackError:
+def _with_other_stacks(error: NoStack, command: Invocation) -> StackError:
     """The error of a command without `--env`, with the stacks that the user may have meant instead."""
     link = link_around()
     default = link.env if link else DEFAULT
@@ -60,18 +57,18 @@ def _with_other_stacks(error: NoStack, command: str) -> StackError:
     if not others:
         return StackError(message, hint)
     message += f"; other environments: {listed(others)}"
-    if command not in FOR_SERVERS_TOO:
+    if not command.traits.may_hint_servers:
         return StackError(f"{message} (with `--env`)", hint if elsewhere else error.hint)
     return StackError(message, f"{_repeated(command, others[0])}   # or, for this machine: {hint}")
 
 
-def _repeated(command: str, env: str) -> str:
+def _repeated(command: Invocation, env: str) -> str:
     """The typed command for the environment `env`, or with "" for the default one. It asks again."""
     name, *typed = as_invoke_reads(sys.argv[1:])
     name = name.removeprefix("--")  # `help` is an option for Invoke.
-    if name != command.replace("_", "-"):
+    if name != command.name.replace("_", "-"):
         # A task of the user's own has started it.
-        name, typed = command.replace("_", "-"), []
+        name, typed = command.name.replace("_", "-"), []
     end = typed.index("--") if "--" in typed else len(typed)
     own, kept = iter(typed[:end]), []
     for word in own:

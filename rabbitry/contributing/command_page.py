@@ -10,8 +10,6 @@ from rabbitry.cli import short_options
 from rabbitry.cli.command import ALL, CHOOSING, OPTION, WITHOUT, Command
 from rabbitry.errors import listed
 from rabbitry.installation import CALL, PRODUCT
-from rabbitry.projects import WITH_ALL
-from rabbitry.roster import LEAVE_OUT
 
 PAGE = "docs/reference/commands.md"
 # Imported by its name: it knows the command that writes the page.
@@ -46,19 +44,17 @@ def page() -> str:
     """Return the text of the page, which lists each command with its options."""
     common = {match["name"]: match["help"] for match in OPTION.finditer(CHOOSING)}
     shared = {}
-    for line, commands in ((WITHOUT, LEAVE_OUT), (ALL, WITH_ALL)):
-        (match,) = OPTION.finditer(line)
+    commands = [one for one in vars(importlib.import_module(TASKS)).values() if isinstance(one, Command)]
+    for match in OPTION.finditer(WITHOUT + ALL):
+        names = [one.name for one in commands if one.option_help.get(match["name"]) == match["help"]]
         common[match["name"]] = match["help"]
-        shared[match["name"]] = f"{match['help']} (only for {listed(commands)})"
+        shared[match["name"]] = f"{match['help']} (only for {listed(names)})"
     text = ""
-    for name, command in sorted(vars(importlib.import_module(TASKS)).items()):
-        if isinstance(command, Command):
-            own = {
-                option: about for option, about in command.option_help.items() if common.get(option) != about
-            }
-            text += f"\n## {name.replace('_', '-')}\n\n{OPTION.sub('', command.text).strip()}\n"
-            text += f"\n{_table(own, name)}" if own else ""
-            text += _smoke_checks() if name == "smoke" else ""
+    for name, command in sorted((one.name, one) for one in commands):
+        own = {option: about for option, about in command.option_help.items() if common.get(option) != about}
+        text += f"\n## {name.replace('_', '-')}\n\n{OPTION.sub('', command.text).strip()}\n"
+        text += f"\n{_table(own, name)}" if own else ""
+        text += _smoke_checks() if name == "smoke" else ""
     return HEAD + _table(common | shared, "") + CALL.sub("rabbitry", text) + COMPLETION
 
 

@@ -7,7 +7,7 @@ import json
 import os
 import re
 import shlex
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -23,9 +23,8 @@ from rabbitry.stack import abilities, machine, project_folder
 from rabbitry.stack.environment import DEFAULT, Environment
 from rabbitry.stack.model import Stack
 from rabbitry.stack.project_folder import SETTINGS, Project
+from rabbitry.stack.traits import Invocation
 
-# These work before `dev` knows the project's addresses; `call` waits for that.
-WITHOUT_SERVERS = ("dev", "call", "destroy")
 # Only the playbook `client` reads it, for a project's settings and its lists of packages.
 INVENTORY = """\
 local:
@@ -112,28 +111,28 @@ def is_in_stack(folder: Path) -> bool:
     return known.copy(link.state).exists() and project_folder.linked(link) is not None
 
 
-def for_command(command: str, options: Mapping[str, object]) -> FoundEnvironment | None:
+def for_command(command: Invocation) -> FoundEnvironment | None:
     """Return the environment of the current folder's project, if it is on found servers and `command` is
     for these. StackError for a command that needs a stack which the project lacks.
     """
-    folder = project_around()
+    folder, traits, options = project_around(), command.traits, command.options
     found = of_folder(folder) if folder else None
-    if found and command == "call" and os.path.isdir(found.state):  # noqa: PTH112 - never raises
+    is_waiting = traits.found_servers == "awaits"
+    if found and is_waiting and os.path.isdir(found.state):  # noqa: PTH112 - never raises
         # The first `dev` has yet to decide whether the project stays on found servers.
         DevWatch(found, found.app()).prepared()
     if not (found and os.path.isfile(found.stack)) or is_in_stack(found.folder):  # noqa: PTH113 - never raises
         return None
-    needed = abilities.needed_by(command)
-    if abilities.can(found, needed):
+    if abilities.can(found, traits.needs):
         is_for_others = options.get("all") or options.get("app") not in (None, "", found.app())
         if is_for_others and machine_stack(found.folder):
             return None
-        if command not in WITHOUT_SERVERS and not found.agreed():
+        if traits.found_servers == "known" and traits.projects != "removes" and not found.agreed():
             unknown = Fault(f"`dev` has not found the servers of `{found.app()}` yet", "./inv dev")
             raise StackError.of(dev_state.faults(found, found.app()) or [unknown])
         return found
     if not (read_link(found.folder) or options.get("servers_only")):
-        abilities.require(found, needed, command=command)
+        abilities.require(found, traits.needs, command=command.name)
     return None
 
 

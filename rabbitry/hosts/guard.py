@@ -12,31 +12,38 @@ import shlex
 
 from rabbitry.ansible import playbooks
 from rabbitry.ansible.inventory import is_local
+from rabbitry.ansible.inventory_files import require_secrets
 from rabbitry.connections import connect
 from rabbitry.errors import NoStack, StackError, listed
 from rabbitry.stack import abilities, machine, project_folder
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import COMPOSE, Stack
+from rabbitry.stack.traits import Invocation
 
 PLAYBOOK_FILE = playbooks.GUARD
 
 
-def check(environment: Environment, command: str) -> None:
+def check(environment: Environment, command: Invocation) -> None:
     """Raise StackError before `command` runs if it would reach the stack of another environment, or needs a
-    project or a release that the stack lacks.
+    project, a release or the file of secrets, and that is missing.
     """
-    if command in ("up", "dev", "destroy"):
+    traits = command.traits
+    # `playbooks.run` refuses this too, but the command may have stopped or deleted something by then.
+    if environment.project_folder and command.applies_variables:
+        require_secrets(environment)
+    changes_projects = traits.projects in ("adds", "removes")
+    if changes_projects:
         _refuse_projects_of_another_folder(environment)
     # `up` follows the inventory and not the model. Its short way compares the host's seal.
-    if command == "up":
+    if traits.changes == "everything":
         return
     if not (stack := Stack.saved(environment.stack)):
         return  # without a model only playbooks reach a host
     name = environment.app()
-    if name and command not in ("dev", "destroy") and name not in {app.name for app in stack.apps}:
+    if name and not changes_projects and name not in {app.name for app in stack.apps}:
         raise NoStack(f"the project `{name}` is not in the stack of this machine", "./inv up")
-    abilities.require(environment, abilities.needed_by(command), stack, command=command)
-    if command == "env":
+    abilities.require(environment, traits.needs, stack, command=command.name)
+    if traits.hosts == "none":
         return  # it reaches no host, and must not ask for root
     connections = connect.to_all(environment, stack)
     answers = connect.at_once(connections, lambda connection: connection.whose_stack())

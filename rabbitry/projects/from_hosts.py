@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 import os
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 
@@ -22,26 +22,22 @@ from rabbitry.connections import connect
 from rabbitry.connections.connection import WHOSE_STACK, Connection
 from rabbitry.controller import programs
 from rabbitry.errors import StackError
-from rabbitry.projects import secrets_file, sharing
+from rabbitry.projects import sharing
 from rabbitry.stack import absent, user_files
-from rabbitry.stack.at_work import SHOWING
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
+from rabbitry.stack.traits import Invocation, Traits
 from rabbitry.stack.variable_files import from_here
 
-# The commands that begin with the inventory, and need no model.
-WITHOUT_MODEL = ("up", "destroy", "describe", "dev")
-# The commands that find out facts about the application.
-IMPORTING = ("up", "deploy", "rollback")
 FACTS = "applications.json"
 SECONDS = 20.0
 
 
-def learn_stack(environment: Environment, command: str) -> None:
+def learn_stack(environment: Environment, traits: Traits) -> None:
     """Write the model of a project's servers that another clone has set up, and copy their passwords."""
-    if not environment.project_folder or command in WITHOUT_MODEL or environment.stack.exists():
+    if traits.writes_model or traits.projects in ("adds", "removes") or environment.stack.exists():
         return
-    if _may_have_stack(environment):
+    if environment.project_folder and _may_have_stack(environment):
         with report.progress() as progress:
             playbooks.run("describe", environment, listen=progress.hear, all_or_none=False)
         environment.mark_described()
@@ -61,19 +57,16 @@ def _may_have_stack(environment: Environment) -> bool:
 
 
 @contextmanager
-def kept_in_step(environment: Environment, command: str, options: Mapping[str, object]) -> Iterator[None]:
+def kept_in_step(environment: Environment, command: Invocation) -> Iterator[None]:
     """Around a command that changes a project's servers: begin with the facts of the last clone that did so,
     and leave the new ones on the hosts. With other facts, such as the queues of earlier releases, `deploy`
     would find the variables changed.
     """
-    only_shows = any(map(options.get, (*SHOWING, "as_json")))
-    if not environment.project_folder or command not in IMPORTING or only_shows:
+    if not environment.project_folder or command.changes not in ("releases", "everything"):
         yield
         return
-    if command in ("up", "deploy"):
-        secrets_file.require(environment)
     # `up` finds all facts anew.
-    before = b"" if command == "up" else _take_facts(environment)
+    before = b"" if command.changes == "everything" else _take_facts(environment)
     try:
         yield
     except StackError as error:
@@ -84,7 +77,7 @@ def kept_in_step(environment: Environment, command: str, options: Mapping[str, o
     has_changed = absent.has_begun_change(environment)
     if has_changed:
         _leave_facts(environment, before)
-    if command == "up":
+    if command.changes == "everything":
         if has_changed or not (environment.root / projects.HOST_KEYS).exists():
             _record_host_keys(environment)
         report.warnings(sharing.warnings(environment))

@@ -9,10 +9,10 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import hints
 
 from rabbitry import report
 from rabbitry.errors import StackError, listed
-from rabbitry.projects import WITH_ALL
 from rabbitry.stack import owners, project_folder
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import App, Stack
+from rabbitry.stack.traits import declared
 
 
 def select_environment(environment: Environment, *, is_whole: bool) -> Environment:
@@ -27,8 +27,8 @@ def select_environment(environment: Environment, *, is_whole: bool) -> Environme
 
 
 def _for_all(command: re.Match[str]) -> str:
-    is_open = command["name"] in (*WITH_ALL, "restore") and not re.search(" --a(ll|pp)", command["words"])
-    return command[0] + (" --all" if is_open else "")
+    has_option = declared(command["name"]).projects == "one or all"
+    return command[0] + (" --all" if has_option and not re.search(" --a(ll|pp)", command["words"]) else "")
 
 
 def for_project(environment: Environment, name: str) -> Environment:

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import textwrap
 from collections.abc import Iterator, Sequence
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.projects import SECRET_ENVIRONMENT
 
-from rabbitry.errors import StackError
+from rabbitry.ansible.inventory_files import secrets_path
 from rabbitry.installation import for_this_installation
 from rabbitry.stack import user_files
 from rabbitry.stack.environment import Environment
@@ -29,12 +28,6 @@ HEAD = f"""\
 EXAMPLE = "USER:PASSWORD@HOST/NAME"
 
 
-def path_of(environment: Environment) -> Path:
-    """The file's path. Ansible reads either a file or a folder for a group."""
-    group = environment.root / "group_vars" / environment.name
-    return group / "secrets.yml" if group.is_dir() else group.with_name(f"{group.name}.yml")
-
-
 def prepare(environment: Environment, entries: Sequence[Entry], scheme: str) -> Iterator[tuple[str, str]]:
     """Write the file unless it exists, and yield the rows (label, text) that ask for its values.
 
@@ -44,7 +37,7 @@ def prepare(environment: Environment, entries: Sequence[Entry], scheme: str) -> 
     from rabbitry.detect.decisions import entry_line
     from rabbitry.detect.summary import asked_values
 
-    path, shown = path_of(environment), from_here(path_of(environment))
+    path, shown = secrets_path(environment), from_here(secrets_path(environment))
     if path.exists() or path.is_symlink():
         yield "exists", shown
     else:
@@ -59,20 +52,3 @@ def prepare(environment: Environment, entries: Sequence[Entry], scheme: str) -> 
     if scheme:
         yield "edit", f"{shown}: the address in {DATABASE} (docs/database.md)"
     yield from (("edit", f"{shown}: {what}") for what in asked_values(entries))
-
-
-def remark(environment: Environment) -> str:
-    """The comment by which the environment's own file says that it needs the file of secrets."""
-    path = path_of(environment).relative_to(environment.root)
-    return f"# Secrets, such as a database's address, are in {path}."
-
-
-def require(environment: Environment) -> None:
-    """Raise StackError in a clone that lacks the environment's secrets: the servers would lose them."""
-    path, inventory = path_of(environment), environment.inventory
-    if not path.exists() and remark(environment) in user_files.text_of(inventory):
-        raise StackError(
-            f"`{from_here(inventory)}` needs the secrets in `{from_here(path)}`, and this clone lacks it",
-            "./inv help tls.md   # whoever has it encrypts and commits it; "
-            f"without secrets, delete the comment about them in {from_here(inventory)}",
-        )

@@ -17,9 +17,8 @@ from rabbitry.hosts.releases import SHORT, ReleaseHistory
 from rabbitry.roster.record import SECONDS, Missed, Roster
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import App, Stack
+from rabbitry.stack.traits import Change, declared
 
-# The commands that change only the releases.
-OF_RELEASES = ("deploy", "rollback")
 HINT = "./inv up"
 
 
@@ -44,11 +43,11 @@ def warnings(roster: Roster, stack: Stack) -> Iterator[Fault]:
         yield Fault(message, f"{HINT}   # when {host.name} is back")
 
 
-def hosts_changed_by(stack: Stack, command: str) -> list[str]:
-    """Return the names of the hosts that `command` would change."""
-    if command in OF_RELEASES:
+def hosts_changed_by(stack: Stack, change: Change) -> list[str]:
+    """Return the names of the hosts that a change is for."""
+    if change == "releases":
         return releases.hosts(stack)
-    return [host.name for host in stack.hosts if command != "topology" or "brokers" in host.groups]
+    return [host.name for host in stack.hosts if change != "brokers" or "brokers" in host.groups]
 
 
 def tell_refusals(environment: Environment, stack: Stack, roster: Roster, hosts: Collection[str]) -> None:
@@ -67,14 +66,16 @@ def tell_refusals(environment: Environment, stack: Stack, roster: Roster, hosts:
 
 
 def caught_up(
-    environment: Environment, stack: Stack, roster: Roster, hosts: Sequence[str], command: str
+    environment: Environment, stack: Stack, roster: Roster, hosts: Sequence[str], *, is_whole: bool
 ) -> tuple[Roster, list[Fault]]:
-    """After `command` has run on `hosts`, which had missed earlier changes, stop recording them as behind.
+    """After a command has run on `hosts`, which had missed earlier changes, stop recording them as behind.
     Returns the new roster, and a fault for each host that still runs another release than the others.
 
-    After `up`, a host that is still on a release which the others have rolled back is rolled back too.
+    If it has changed everything (`is_whole`), a host that is still on a release which the others have rolled
+    back is rolled back too.
     """
-    done = [host for host in hosts if command == "up" or set(roster.behind[host].verbs) <= set(OF_RELEASES)]
+    missed = {host: {declared(verb).changes for verb in roster.behind[host].verbs} for host in hosts}
+    done = [host for host in hosts if is_whole or missed[host] <= {"releases"}]
     faults: dict[str, Fault] = {}
     for own in stack.per_app() if done else ():
         histories = releases.histories(environment, own)
@@ -85,9 +86,7 @@ def caught_up(
             if host in histories and wanted not in ("", _release(histories[host]))
         }
         pairs = {
-            host: pair
-            for host, history in differing.items()
-            if command == "up" and (pair := history.to(wanted))
+            host: pair for host, history in differing.items() if is_whole and (pair := history.to(wanted))
         }
         if pairs:
             from rabbitry.smoke.proof import prove
@@ -96,8 +95,8 @@ def caught_up(
                 releases.roll_back(environment, own, pairs, releases.new_run(), progress)
                 prove(environment, own, progress)
         for host in differing.keys() - pairs.keys():
-            faults[host] = _differs(own.app, host, histories, wanted, command)
-    behind = {host: missed for host, missed in roster.behind.items() if host not in done or host in faults}
+            faults[host] = _differs(own.app, host, histories, wanted, is_whole)
+    behind = {host: what for host, what in roster.behind.items() if host not in done or host in faults}
     return replace(roster, behind=behind), list(faults.values())
 
 
@@ -112,11 +111,11 @@ def _release_of_the_others(histories: Mapping[str, ReleaseHistory], behind: Coll
 
 
 def _differs(
-    app: App, host: str, histories: Mapping[str, ReleaseHistory], wanted: str, command: str
+    app: App, host: str, histories: Mapping[str, ReleaseHistory], wanted: str, is_whole: bool
 ) -> Fault:
     own = _release(histories[host])[:SHORT]
     message = f"host {host} runs release {own} of `{app.name}`, and the other hosts run {wanted[:SHORT]}"
-    if command != "up":
+    if not is_whole:
         return Fault(message, HINT)
     return Fault(
         f"{message}, which {host} never had",

@@ -17,9 +17,6 @@ from rabbitry.stack.model import Host, Stack
 
 SECONDS = 20.0
 PRINT = record.print_file_script(out_of_service.FILE)
-# The commands that leave a host in maintenance out, and those that are refused meanwhile.
-LEAVING_OUT = ("up", "deploy", "rollback", "restart", "topology", "smoke")
-NEEDING_ALL = ("restore", "reset", "rebuild")
 
 
 def host_named(stack: Stack, name: str) -> Host:
@@ -86,12 +83,8 @@ def write(environment: Environment, stack: Stack, host: Host, absence: Absence |
     ).faults
 
 
-def left_out(environment: Environment, command: str, *, needs_all: bool) -> list[str]:
-    """Return the hosts that `command` leaves out because they are in maintenance; raises StackError if the
-    command cannot run without them.
-    """
-    if command not in (*LEAVING_OUT, *NEEDING_ALL):
-        return []
+def left_out(environment: Environment, *, needs_all: bool) -> list[str]:
+    """Return the hosts that are in maintenance; raises StackError if the command cannot run without them."""
     if not (stack := Stack.saved(environment.stack)):
         return []
     out = {
@@ -100,7 +93,7 @@ def left_out(environment: Environment, command: str, *, needs_all: bool) -> list
         if not absence.returning
     }
     for name, absence in out.items():
-        if absence.stops_stack or needs_all or command in NEEDING_ALL or len(out) == len(stack.hosts):
+        if absence.stops_stack or needs_all or len(out) == len(stack.hosts):
             error = out_of_service.refusal(name, absence)
             raise StackError(error.message, error.hint)
         report.note(f"{name} is in maintenance, and is left out")

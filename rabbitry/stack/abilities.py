@@ -13,17 +13,6 @@ from rabbitry.installation import IS_INSTALLED
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
-# What a command needs before it begins, unless that is just a stack. It requires anything else by itself.
-NEEDS: dict[str, Ability] = {
-    **dict.fromkeys(("dev", "call", "destroy", "env", "schedule", "tasks", "status", "doctor"), "servers"),
-    **dict.fromkeys(("deploy", "rollback", "smoke"), "deployed code"),
-    "run": "one-off commands",
-}
-
-
-def needed_by(command: str) -> Ability:
-    return NEEDS.get(command, "stack")
-
 
 def require(
     environment: Environment,

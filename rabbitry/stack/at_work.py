@@ -9,7 +9,7 @@ from __future__ import annotations
 import fcntl
 import os
 import tempfile
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -19,14 +19,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services.resting im
 from rabbitry import report
 from rabbitry.errors import Fault
 from rabbitry.stack.environment import Environment
+from rabbitry.stack.traits import Invocation
 
 PREFIX = "at-work-"
-CHANGING = (
-    *("up", "deploy", "rollback", "restart", "down", "destroy", "fix"),
-    *("topology", "maintenance", "reboot", "rebuild", "reset"),
-)
-# Options with which one of these changes nothing, and those with which any other command changes the stack.
-SHOWING, ACTING = ("check", "plan", "list"), ("remove", "replace", "recover", "renew", "new_ca")
 
 
 @dataclass(frozen=True)
@@ -38,12 +33,12 @@ class Change:
 
 
 @contextmanager
-def around(environment: Environment, command: str, options: Mapping[str, object]) -> Iterator[None]:
+def around(environment: Environment, command: Invocation) -> Iterator[None]:
     """Wrap the run of a command. A command that changes the stack is marked as running, for other commands to
     see; any other command first warns of those that are so marked.
     """
-    if any(map(options.get, ACTING)) or (command in CHANGING and not any(map(options.get, SHOWING))):
-        with marked(environment, command):
+    if command.changes:
+        with marked(environment, command.name):
             yield
         return
     for change in changes(environment):

@@ -17,6 +17,7 @@ from rabbitry.roster.around import around
 from rabbitry.stack import abilities
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
+from rabbitry.stack.traits import DECLARED, Invocation
 
 
 def maintenance(environment: Environment, host: str = "", *, end: bool = False, yes: bool = False) -> None:
@@ -93,7 +94,7 @@ def bring_back(one: Turn, out: dict[str, Absence]) -> None:
     if name in record.read(environment, one.stack).behind:
         from rabbitry.commands.setup.up import up
 
-        with around(environment, "up", "", {"limit": name}):
+        with around(environment, Invocation("up", DECLARED["up"], {"limit": name})):
             up(environment, limit=name)
     with report.progress() as progress:
         one.start_workers(out, progress)

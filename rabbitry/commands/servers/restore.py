@@ -20,14 +20,13 @@ from rabbitry.backup.shares import Shares
 from rabbitry.connections import connect
 from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import Fault, StackError, listed
-from rabbitry.hosts import guard
 from rabbitry.installation import OWN, project_around
-from rabbitry.projects import from_hosts, scope, uses
+from rabbitry.projects import scope, uses
 from rabbitry.servers import reach
 from rabbitry.servers.clients import Clients
 from rabbitry.smoke.proof import prove
 from rabbitry.stack import secrets
-from rabbitry.stack.environment import DEFAULT, ROOT, Environment, find, of_servers
+from rabbitry.stack.environment import DEFAULT, ROOT, Environment, of_servers
 from rabbitry.stack.model import BROKER, Stack
 from rabbitry.status import contents
 
@@ -35,44 +34,19 @@ ON_HOST = re.compile(r"(?P<host>[^/]+):(?P<place>/.*[^/])/*")
 
 
 def restore(
-    env: str = "",
-    inventory: str = "",
-    on: str = "",
-    source: str = "",
-    key: str = "",
-    yes: bool = False,
-    root: Path = ROOT,
-    *,
-    overwrite: bool = False,
-    all: bool = False,
+    environment: Environment, source: str = "", key: str = "", yes: bool = False, *, overwrite: bool = False
 ) -> None:
     """Show what a backup would change, and restore it if the user agrees; the stack is saved first.
 
     If this controller does not have the backup's environment, only inventory and passwords are restored;
     the user then runs `up` and `restore` again.
 
-    --env: the environment to use; its file is .rabbitry/NAME.yml in a project, or inventory/NAME.yml
-    --inventory: use this inventory file instead
-    --on: where the stack runs: `hosts`, or `compose` for containers on this machine
     --source: the backup to restore, as DIR or HOST:DIR, by default the newest; you can omit `--source` itself
     --key: the file with the key of an encrypted backup; `prompt` asks for the key
     --yes: do not ask for confirmation
     --overwrite: also overwrite users, permissions, policies, results and locks that changed after the backup
-    --all: in a project's folder, restore the whole stack with all projects
     """
-    options = (f" --key {shlex.quote(key)}" if key else "") + (" --overwrite" if overwrite else "")
-    if (
-        source
-        and not _on_host(source)
-        and (missing := _environment_to_restore(Path(source), env, inventory, root))
-    ):
-        again = f"./inv restore {shlex.quote(source)}{options}{missing.option}"
-        _restore_controller(open_backup(Path(source), key), missing, on, yes, again)
-        return
-    environment = scope.select_environment(find(env, inventory, root, on), is_whole=all)
-    from_hosts.learn_stack(environment, "restore")
-    guard.check(environment, "restore")
-    stack = current(environment)
+    stack, options = current(environment), _options(key, overwrite)
     source = source or _newest(environment, stack)
     with making.scratch(environment) as scratch:
         kept = open_backup(_local_directory(environment, stack, source, scratch), key)
@@ -89,6 +63,10 @@ def restore(
     undo = f"./inv restore {shlex.quote(str(saved))}{options if kept.key else ''}"
     report.line(f"the stack as it was before: {undo}{'' if '--overwrite' in undo else ' --overwrite'}")
     report.line("restored; to apply changes of the inventory since the backup: ./inv up")
+
+
+def _options(key: str, overwrite: bool) -> str:
+    return (f" --key {shlex.quote(key)}" if key else "") + (" --overwrite" if overwrite else "")
 
 
 def _introduce(kept: Backup, source: str, environment: Environment, key: str) -> None:
@@ -237,8 +215,23 @@ def _is_known(root: Path, name: str) -> bool:
     return (root / ".state" / name / "secrets").exists()
 
 
-def _restore_controller(kept: Backup, environment: Environment, on: str, yes: bool, again: str) -> None:
-    """Restore inventory and passwords on this controller, and print the next steps: `up`, then `again`."""
+def on_new_controller(
+    source: str = "",
+    key: str = "",
+    yes: bool = False,
+    overwrite: bool = False,
+    root: Path = ROOT,
+    **chosen: str,
+) -> bool:
+    """If this controller lacks the backup's environment, restore its inventory and passwords, print the next
+    steps, and return True. `chosen` are the options that choose an environment.
+    """
+    place, env, inventory = Path(source), chosen.get("env", ""), chosen.get("inventory", "")
+    environment = source and not _on_host(source) and _environment_to_restore(place, env, inventory, root)
+    if not environment:
+        return False
+    kept = open_backup(place, key)
+    again = f"./inv restore {shlex.quote(source)}{_options(key, overwrite)}{environment.option}"
     report.line(
         f"{kept.place}, made {catalog.age(kept.manifest['time'])} ago: "
         f"`{environment.name}` is unknown here, so its inventory and passwords come first"
@@ -248,7 +241,7 @@ def _restore_controller(kept: Backup, environment: Environment, on: str, yes: bo
     environment.prepare()
     top = environment.project_folder or environment.root
     report.warnings(controller_files.unpack(kept.read(controller_files.NAME), top, environment.state))
-    carrier = contents.on_option(on, kept.manifest["runs_on"])
+    carrier = contents.on_option(chosen.get("on", ""), kept.manifest["runs_on"])
     report.table(
         [
             ("inventory", str(environment.inventory)),
@@ -261,3 +254,4 @@ def _restore_controller(kept: Backup, environment: Environment, on: str, yes: bo
             ("then", again),
         ]
     )
+    return True

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import projects
 
+from rabbitry.ansible.inventory_files import secrets_remark
 from rabbitry.commands.setup.new import close_name, name_faults
 from rabbitry.detect import own_settings
 from rabbitry.detect.project import Project
@@ -64,7 +65,7 @@ def add_environment(folder: Path, name: str, hosts: Sequence[str], versions: str
         asked = (
             [*secrets_file.prepare(environment, secrets, database and scheme)] if secrets or database else []
         )
-        own = filter(None, [secrets_file.remark(environment) if asked else "", database])
+        own = filter(None, [secrets_remark(environment) if asked else "", database])
         text = servers.inventory(folder, name, named, [*own])
         user_files.write(environment.inventory, text.encode())
         rows += [("wrote", shown), *asked, *servers.summary(named)]

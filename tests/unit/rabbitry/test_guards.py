@@ -57,9 +57,9 @@ schedule                 x       .       x      x      .      .    .    .      .
 run                      x       .       x      x      .      .    .    .      .      .      .    .     .
 deploy                   x       .       x      x      x      x    x    o      b      x      .    x     .
 deploy --list            x       .       x      x      .      .    .    o      x      x      .    x     .
-deploy --json            x       .       x      x      .      .    x    o      x      x      .    x     .
+deploy --json            x       .       x      x      .      .    .    o      x      x      .    x     .
 rollback                 x       .       x      x      .      x    x    o      b      x      .    .     .
-rollback --json          x       .       x      x      .      .    x    o      x      x      .    .     .
+rollback --json          x       .       x      x      .      .    .    o      x      x      .    .     .
 restart                  x       .       x      x      .      .    x    o      x      .      x    .     .
 status                   x       .       x      x      .      .    .    .      .      x      x    x     .
 tasks                    x       .       x      x      .      .    .    .      .      .      x    .     .
@@ -70,22 +70,22 @@ doctor                   x       .       x      x      .      .    .    .      .
 fix                      x       .       x      x      .      .    x    .      .      .      .    .     .
 fix --check              x       .       x      x      .      .    .    .      .      .      .    .     .
 backup                   x       .       x      x      .      .    .    .      .      .      .    .     .
-restore                  x       .       x      x      .      .    .    .      .      .      x    .     .
+restore                  x       .       x      x      .      .    x    x      .      .      x    .     .
 secrets                  x       .       x      x      .      .    .    .      .      .      x    .     .
 certificates             x       .       x      x      .      .    .    .      .      .      .    .     .
-certificates --renew     x       .       x      x      .      .    x    .      .      .      .    .     .
-certificates --new-ca    x       .       x      x      .      .    x    .      .      .      .    .     .
-topology                 x       .       x      x      .      .    x    o      b      x      .    .     .
+certificates --renew     x       .       x      x      x      .    x    x      .      .      .    .     .
+certificates --new-ca    x       .       x      x      x      .    x    x      .      .      .    .     .
+topology                 x       .       x      x      x      .    x    o      b      x      .    .     .
 topology --plan          x       .       x      x      .      .    .    o      x      x      .    .     .
-topology --json          x       .       x      x      .      .    x    o      b      x      .    .     .
+topology --json          x       .       x      x      x      .    x    o      b      x      .    .     .
 nodes                    x       .       x      x      .      .    .    .      .      x      .    .     .
 nodes --remove h1        x       .       x      x      .      .    x    .      .      x      .    .     .
-nodes --replace h1       x       .       x      x      .      .    x    .      .      x      .    .     .
+nodes --replace h1       x       .       x      x      x      .    x    .      .      x      .    .     .
 nodes --recover h1       x       .       x      x      .      .    x    .      .      x      .    .     .
 maintenance              x       .       x      x      .      .    x    .      .      .      .    .     .
 reboot                   x       .       x      x      .      .    x    .      .      .      .    .     .
-rebuild                  x       .       x      x      .      .    x    x      .      .      .    .     .
-reset                    x       .       x      x      .      .    x    x      .      .      x    .     .
+rebuild                  x       .       x      x      x      .    x    x      .      .      .    .     .
+reset                    x       .       x      x      x      .    x    x      .      .      x    .     .
 """
 
 
@@ -99,7 +99,6 @@ class World:
         """What the hosts print, by the script that asks for it."""
         self.seal, self.playbooks, self.calls, self.work = '{"env": "prod"}', [], [], lambda: None
         patch.setattr(command, "find", lambda *_, **__: self.environment)
-        patch.setattr("rabbitry.commands.servers.restore.find", lambda *_, **__: self.environment)
         patch.setattr(ssh_login, "run_as_user", self._print)
         patch.setattr(Ssh, "call", lambda _, call, seconds=None: self.calls.append(call.function) or [])
         patch.setattr(playbooks, "run", self._play)
@@ -121,10 +120,7 @@ class World:
 
         self.patch.setattr(sys, "argv", ["inv", *words])
         with self.patch.context() as patch:
-            if task.name == "restore":
-                patch.setattr("rabbitry.commands.servers.restore.current", lambda _: (work(), sys.exit()))
-            else:
-                patch.setattr(sys.modules[task.function.__module__], task.name, work)
+            patch.setattr(sys.modules[task.function.__module__], task.name, work)
             with suppress(SystemExit, ParseError):
                 (parsed,) = Parser([ParserContext(words[0], args=task.get_arguments())]).parse_argv(words)
                 task(Context(Config(lazy=True)), **parsed.as_kwargs)
@@ -225,7 +221,6 @@ def prod(world):
         raise NoStack("there is no stack", "./inv up")
 
     world.patch.setattr(command, "find", find)
-    world.patch.setattr("rabbitry.commands.servers.restore.find", find)
     world.patch.setattr(wrong_turns, "other_environments", lambda: ["prod"])
     return not world.run() and "--env prod" in world.said
 
@@ -236,7 +231,6 @@ def early(world):
     found_model.write(found)
     world.patch.setattr(found_environment, "project_around", lambda: found.folder)
     world.patch.setattr(command, "find", lambda *_, **__: sys.exit())
-    world.patch.setattr("rabbitry.commands.servers.restore.find", lambda *_, **__: sys.exit())
     world.patch.setattr("rabbitry.commands.setup.first_start._prepare", lambda _: None)
     return world.run()
 
@@ -265,7 +259,7 @@ def test_each_command_has_a_row():
     on_stack = {
         one.name for one in vars(tasks).values() if isinstance(one, command.Command) and one.is_on_stack
     }
-    assert on_stack | {"restore"} == {typed.split()[0].replace("-", "_") for typed in ROWS}
+    assert on_stack == {typed.split()[0].replace("-", "_") for typed in ROWS}
 
 
 @pytest.mark.parametrize("name", GUARDS)

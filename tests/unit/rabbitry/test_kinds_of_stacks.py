@@ -22,13 +22,12 @@ from rabbitry import tasks
 from rabbitry.ansible import playbooks
 from rabbitry.cli import command
 from rabbitry.commands.daily.run import run
-from rabbitry.commands.servers import restore
 from rabbitry.connections.connection import Connection
 from rabbitry.detect.own_settings import OF_DEV
 from rabbitry.dev.session import Session
 from rabbitry.found import environment as found_environment
 from rabbitry.found import model as found_model
-from rabbitry.stack import abilities, machine
+from rabbitry.stack import machine
 from rabbitry.stack.environment import Environment, find
 from rabbitry.stack.model import Stack
 from tests.support.repository import ROOT
@@ -64,10 +63,7 @@ ROWS = {
     "doctor": {},
     "fix --all": FOUND | {"containers": "in containers `up` fixes problems"},
     "backup": FOUND,
-    "restore --source localhost:/backup": {
-        "found servers": "has no stack on this machine",
-        "containers": "has no host `localhost` with backups",
-    },
+    "restore --source localhost:/backup": FOUND | {"containers": "has no host `localhost` with backups"},
     "secrets": FOUND,
     "certificates --ca": FOUND,
     "topology": FOUND | {"Redis as broker": "has no virtual hosts"},
@@ -135,8 +131,7 @@ def set_up(kind: str, folder, monkeypatch) -> Environment:
         found.agree(["redis://localhost:6379/0"])
         for module in ("found", "stack"):
             monkeypatch.setattr(f"rabbitry.{module}.environment.project_around", lambda: found.folder)
-        for module in (command, restore):
-            monkeypatch.setattr(module, "find", lambda *_, **__: find(root=folder))
+        monkeypatch.setattr(command, "find", lambda *_, **__: find(root=folder))
         return found
     environment = Environment("local", folder / "inventory" / "local.yml", folder)
     environment.inventory.parent.mkdir()
@@ -145,8 +140,7 @@ def set_up(kind: str, folder, monkeypatch) -> Environment:
     environment.secrets.write_text(json.dumps(SECRETS))
     environment.in_use.write_text("{}")
     environment.stack.write_text(json.dumps(model_of(kind)))
-    for module in (command, restore):
-        monkeypatch.setattr(module, "find", lambda *_, on="": replace(environment, on=on))
+    monkeypatch.setattr(command, "find", lambda *_, on="": replace(environment, on=on))
     return environment
 
 
@@ -175,7 +169,6 @@ def test_each_command_has_a_row():
         "decide what each kind of stack does with the command, and write that into ROWS"
     )
     assert not any(getattr(tasks, name).is_on_stack for name in WITHOUT_STACK)
-    assert abilities.NEEDS.keys() <= commands
     assert {kind for row in ROWS.values() for kind in row} <= REFUSALS.keys() == set(get_args(Kind))
 
 

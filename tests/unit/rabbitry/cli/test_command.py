@@ -24,6 +24,7 @@ from rabbitry.cli.command import OPTION, Command, with_option_names
 from rabbitry.errors import Fault, NoStack, StackError
 from rabbitry.stack.environment import Environment
 from tests.support.repository import ROOT
+from tests.unit.shared.stack.invocations import invocation
 
 
 @pytest.mark.parametrize(
@@ -203,7 +204,6 @@ NO_OPTIONS = {
     "init": ["root"],
     "render": ["root"],
     "new": ["root"],
-    "restore": ["root"],
     "run": ["argv"],
     "smoke": ["only"],
 }
@@ -240,7 +240,7 @@ def test_the_text_of_explain_may_follow_two_dashes():
 def test_only_a_command_that_looks_is_hinted_for_production(monkeypatch, typed, hint):
     monkeypatch.setattr(sys, "argv", ["inv", *typed.split()])
     monkeypatch.setattr(wrong_turns, "other_environments", lambda: ["prod"])
-    with pytest.raises(StackError) as refused, wrong_turns.explained(sys.argv[1], {}):
+    with pytest.raises(StackError) as refused, wrong_turns.explained(invocation(sys.argv[1])):
         raise NoStack("no stack", "./inv dev")
     assert refused.value.hint == hint and "`prod`" in refused.value.message
 
@@ -248,7 +248,7 @@ def test_only_a_command_that_looks_is_hinted_for_production(monkeypatch, typed, 
 @pytest.mark.parametrize(("code", "hint"), [(130, "./inv up --full   # does the rest"), (1, "less site.log")])
 def test_an_interrupted_up_is_continued_by_itself(monkeypatch, code, hint):
     monkeypatch.setattr(sys, "argv", ["inv", "up", "--full"])
-    with pytest.raises(StackError) as ended, wrong_turns.explained("up", {}):
+    with pytest.raises(StackError) as ended, wrong_turns.explained(invocation("up")):
         raise StackError("it has ended", "less site.log", exit_code=code)
     assert (ended.value.hint, ended.value.exit_code) == (hint, code)
 

@@ -6,9 +6,9 @@ from functools import partial
 
 import pytest
 
+from rabbitry import tasks
 from rabbitry.call import names
 from rabbitry.cli import completion, completion_values
-from rabbitry.cli.command import WORDS
 from rabbitry.stack import environment
 from tests.unit.shared.stack.stack_document import document
 
@@ -32,7 +32,7 @@ def offered(tmp_path, monkeypatch):
 
     def offered(line):
         words = line.split(" ")
-        return completion_values.of(words, WORDS.get(words[0], ""), lambda: {"--countdown"})
+        return completion_values.of(words, getattr(tasks, words[0]).traits.word, lambda: {"--countdown"})
 
     return offered
 

@@ -13,6 +13,7 @@ from rabbitry.installation import Link
 from rabbitry.stack import machine, project_folder
 from rabbitry.stack.project_folder import SETTINGS, Project
 from tests.support import repository
+from tests.unit.shared.stack.invocations import invocation
 
 
 @pytest.fixture(autouse=True)
@@ -23,17 +24,17 @@ def in_its_folder(found, monkeypatch) -> None:
 
 
 def test_the_project_keeps_its_servers_until_it_is_in_a_stack(found) -> None:
-    assert environment.for_command("status", {"all": True}).state == found.state
+    assert environment.for_command(invocation("status", all=True)).state == found.state
     with pytest.raises(StackError, match="`dead-letters` needs a stack"):
-        environment.for_command("dead_letters", {})
+        environment.for_command(invocation("dead_letters"))
     link = Link(found.folder, machine.own_folder(), "local", "shop")
     project = Project("shop", str(found.folder), str(SETTINGS), 1)
     link.state.mkdir(parents=True)
     project.save(link.state)
     project_folder.write_link(link)
-    assert environment.for_command("up", {}) is None and environment.for_command("call", {})
+    assert environment.for_command(invocation("up")) is None and environment.for_command(invocation("call"))
     project.copy(link.state).touch()
-    assert environment.for_command("call", {}) is None
+    assert environment.for_command(invocation("call")) is None
 
 
 def test_no_hint_about_a_server_leads_to_up(found) -> None:
@@ -55,7 +56,7 @@ def test_settings_and_data_of_the_user_stay(found) -> None:
     (found.folder / SETTINGS).write_text(f"{OF_DEV}stack_app_module: shop\n")
     removal.destroy(found, yes=True)
     assert [path for path in found.root.rglob("*") if path.is_file()] == [data / "shop.sqlite3"]
-    assert (found.folder / SETTINGS).exists() and environment.for_command("status", {}) is None
+    assert (found.folder / SETTINGS).exists() and environment.for_command(invocation("status")) is None
 
 
 def test_only_a_project_with_settings_starts_ansible(found, monkeypatch) -> None:

@@ -14,6 +14,7 @@ from rabbitry.stack.model import Stack
 from rabbitry.status import terminal
 from rabbitry.status.health import Overview
 from tests.unit.shared.projects.under_dev import report
+from tests.unit.shared.stack.invocations import invocation
 
 REASON = "its worker ended with status 1: ModuleNotFoundError"
 
@@ -38,11 +39,11 @@ def chosen(found, servers, dev) -> Stack:
 def test_without_the_addresses_there_is_nothing_to_report(dev, command) -> None:
     dev("preparing")
     with pytest.raises(StackError, match="`dev` has not found the servers of `my-shop` yet"):
-        environment.for_command(command, {})
+        environment.for_command(invocation(command))
     dev("failed", REASON)
     with pytest.raises(StackError, match=REASON):
-        environment.for_command(command, {})
-    assert environment.for_command("call", {}) and environment.for_command("destroy", {})
+        environment.for_command(invocation(command))
+    assert environment.for_command(invocation("call")) and environment.for_command(invocation("destroy"))
 
 
 def test_a_worker_that_fails_later_is_a_finding_of_status(found, dev, chosen, monkeypatch) -> None:

@@ -15,6 +15,7 @@ from rabbitry.controller import programs
 from rabbitry.hosts import guard
 from rabbitry.stack.environment import Environment
 from tests.unit.shared.stack import stack_document
+from tests.unit.shared.stack.invocations import invocation
 
 OWN, OTHER = (f'{{"schema": 1, "env": "{name}"}}\n' for name in ("local", "local-2"))
 
@@ -42,7 +43,7 @@ class Hosts:
 
     def checked(self, verb: str = "restart") -> list[str]:
         self.played.clear()
-        guard.check(self.environment, verb)
+        guard.check(self.environment, invocation(verb))
         return self.played
 
 

@@ -20,6 +20,7 @@ from rabbitry.hosts import guard
 from rabbitry.stack import at_work
 from rabbitry.stack.environment import ROOT, Environment
 from tests.unit.shared.playbooks.small_checkout import PLAYBOOK, environment, no_password
+from tests.unit.shared.stack.invocations import invocation
 from tests.unit.shared.stack.stack_document import document
 
 __all__ = ["environment", "no_password"]
@@ -33,7 +34,8 @@ import sys
 from pathlib import Path
 from rabbitry.stack import at_work
 from rabbitry.stack.environment import Environment
-with at_work.around(Environment("local", Path(), Path(sys.argv[1])), "deploy", {}):
+from tests.unit.shared.stack.invocations import invocation
+with at_work.around(Environment("local", Path(), Path(sys.argv[1])), invocation("deploy")):
     print(flush=True)
     sys.stdin.read()
 """
@@ -107,16 +109,20 @@ def test_a_change_waits_for_the_reader_that_writes_the_model(stack: Environment,
 @pytest.mark.parametrize(("command", "options"), [("status", {}), ("nodes", {}), ("up", {"check": True})])
 def test_a_reader_names_the_change_for_as_long_as_it_lasts(stack, capsys, command, options) -> None:
     with deploying(stack) as process:
-        with at_work.around(stack, command, options):
+        with at_work.around(stack, invocation(command, **options)):
             assert [one.command for one in at_work.changes(stack)] == ["deploy"]
         assert f"`deploy` (pid {process.pid}) is changing the stack" in capsys.readouterr().err
         process.kill()
-    with at_work.around(stack, command, options):
+    with at_work.around(stack, invocation(command, **options)):
         assert capsys.readouterr().err == ""
 
 
 def test_a_second_change_is_refused_with_the_name_of_the_first_command(stack: Environment) -> None:
-    with at_work.around(stack, "up", {}), run_log.new(stack, "site"), pytest.raises(StackError) as caught:
+    with (
+        at_work.around(stack, invocation("up")),
+        run_log.new(stack, "site"),
+        pytest.raises(StackError) as caught,
+    ):
         playbooks.run("site", stack)
     assert caught.value.message.startswith(f"`up` (pid {os.getpid()}) is at work")
     assert not list(stack.state.glob("at-work*"))

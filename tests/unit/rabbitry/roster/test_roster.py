@@ -22,6 +22,7 @@ from rabbitry.roster.around import around
 from rabbitry.smoke import proof
 from rabbitry.stack import absent
 from tests.unit.shared.stack.cluster_document import NAMES, controller, document, lose, ssh
+from tests.unit.shared.stack.invocations import invocation
 
 
 @dataclass
@@ -77,7 +78,7 @@ class Hosts:
         environment = self.new_command(data)
         for name in filter(None, without.split(",")):
             lose(environment, name)
-        with around(environment, verb, without, options):
+        with around(environment, invocation(verb, **options), without):
             work()
 
 
@@ -168,7 +169,7 @@ def test_a_rollback_takes_all_hosts_to_one_release(hosts):
 @pytest.mark.parametrize("has_begun", [False, True])
 def test_a_failed_command_marks_the_host_if_it_had_begun(hosts, capsys, has_begun):
     environment = hosts.new_command()
-    with pytest.raises(StackError, match="fails"), around(environment, "deploy", "h1", {}):
+    with pytest.raises(StackError, match="fails"), around(environment, invocation("deploy"), "h1"):
         if has_begun:
             absent.begin_change(environment)
         raise StackError("fails")
@@ -190,7 +191,7 @@ def test_the_hint_of_a_refusal_leaves_the_host_out_if_the_stack_bears_that(
 ):
     monkeypatch.setattr(sys, "argv", ["inv", *words.split()])
     environment, without = hosts.new_command(), words.partition("--without ")[2]
-    with pytest.raises(StackError) as caught, around(environment, words.split()[0], without, {}):
+    with pytest.raises(StackError) as caught, around(environment, invocation(words.split()[0]), without):
         raise StackError.of([lose(environment, name) for name in lost])
     assert caught.value.hint == hint
 
@@ -199,7 +200,7 @@ def test_a_host_without_the_application_stops_no_deployment_and_misses_nothing(h
     data = document(workers=NAMES[1:])
     environment, stack = controller(hosts.root / "other", data)
     lose(environment, "h1")
-    with around(environment, "deploy", "", {}):
+    with around(environment, invocation("deploy")):
         releases.enter(environment, stack)
     assert absent.left_out(environment) == ["h1"] and "host h1 cannot be reached" in capsys.readouterr().err
     assert warned(hosts, capsys, data) == ""
@@ -236,7 +237,7 @@ def test_a_host_that_has_left_is_named_until_it_has_no_stack(hosts, capsys):
 def test_a_host_of_an_earlier_release_that_has_left_is_known_from_the_model(hosts, capsys):
     hosts.rosters.clear()
     environment = hosts.new_command(FOUR)
-    with around(environment, "up", "", {}):
+    with around(environment, invocation("up")):
         environment.stack.write_text(json.dumps(document()))
     assert "host h4 has left the inventory" in warned(hosts, capsys)
 

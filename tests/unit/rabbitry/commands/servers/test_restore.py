@@ -7,19 +7,13 @@ from pathlib import Path
 import pytest
 
 from rabbitry.backup.controller_files import NAME
-from rabbitry.commands.servers.restore import restore
+from rabbitry.commands.servers.restore import on_new_controller
 from rabbitry.errors import StackError
 from tests.unit.shared.stack.backups import written
 
 
 @pytest.fixture
-def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A checkout in which every command that goes on as for a known environment says so."""
-
-    def known(*_: object) -> None:
-        raise StackError("known")
-
-    monkeypatch.setattr("rabbitry.commands.servers.restore.current", known)
+def root(tmp_path: Path) -> Path:
     (tmp_path / "inventory").mkdir()
     (tmp_path / "inventory/local.yml").touch()
     return tmp_path
@@ -34,32 +28,30 @@ def kept(root: Path, env: str, inventory: str) -> str:
 
 def test_an_unknown_environment_gets_them(root: Path, capsys: pytest.CaptureFixture[str]) -> None:
     place = kept(root, "shop", "inventory/shop.yml")
-    restore(source=place, env="shop", yes=True, root=root)
+    assert on_new_controller(source=place, env="shop", yes=True, root=root)
     assert (root / "inventory/x.yml").exists() and (root / ".state/shop/secrets/redis").exists()
     assert "./inv up --env shop" in capsys.readouterr().out
 
 
 def test_so_does_one_whose_inventory_comes_with_the_checkout(root: Path) -> None:
-    restore(source=kept(root, "local", "inventory/local.yml"), yes=True, root=root)
+    assert on_new_controller(source=kept(root, "local", "inventory/local.yml"), yes=True, root=root)
     assert (root / ".state/local/secrets/redis").exists()
 
 
 def test_nobody_gets_them_unasked(root: Path) -> None:
     with pytest.raises(StackError, match="nothing was restored"):
-        restore(source=kept(root, "shop", "inventory/shop.yml"), env="shop", root=root)
+        on_new_controller(source=kept(root, "shop", "inventory/shop.yml"), env="shop", root=root)
     assert not (root / ".state").exists()
 
 
 def test_an_environment_that_is_known_gets_what_the_servers_held(root: Path) -> None:
     (root / ".state/local/secrets").mkdir(parents=True)
-    with pytest.raises(StackError, match="known"):
-        restore(source=kept(root, "local", "inventory/local.yml"), yes=True, root=root)
+    assert not on_new_controller(source=kept(root, "local", "inventory/local.yml"), yes=True, root=root)
 
 
 def test_another_environment_s_backup_brings_no_inventory(root: Path) -> None:
     (root / ".state/local/secrets").mkdir(parents=True)
-    with pytest.raises(StackError, match="known"):
-        restore(source=kept(root, "shop", "inventory/shop.yml"), yes=True, root=root)
+    assert not on_new_controller(source=kept(root, "shop", "inventory/shop.yml"), yes=True, root=root)
     assert not (root / "inventory/x.yml").exists()
 
 
@@ -67,14 +59,14 @@ def test_on_a_new_controller_the_backup_says_which_environment_is_meant(
     root: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     place = kept(root, "shop", "inventory/shop.yml")
-    restore(source=place, yes=True, root=root)
+    assert on_new_controller(source=place, yes=True, root=root)
     assert f"./inv restore {place} --env shop" in capsys.readouterr().out
     with pytest.raises(StackError, match="the backup is of `shop`") as refused:
-        restore(source=place, yes=True, root=root)
+        on_new_controller(source=place, yes=True, root=root)
     assert refused.value.hint == f"./inv restore {place} --env shop"
 
 
 def test_a_new_controller_is_told_that_a_backup_has_no_inventory(root: Path) -> None:
     with pytest.raises(StackError, match="has no inventory and no passwords") as refused:
-        restore(source=str(written(root / "kept", {})), yes=True, root=root)
+        on_new_controller(source=str(written(root / "kept", {})), yes=True, root=root)
     assert refused.value.hint.startswith("./inv new app shop && ./inv up --env shop")

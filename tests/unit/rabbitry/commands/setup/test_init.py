@@ -23,6 +23,7 @@ from rabbitry.stack.environment import Environment, find, find_or_machines, plai
 from rabbitry.stack.model import Stack
 from rabbitry.stack.project_folder import SETTINGS, recorded
 from tests.unit.shared.projects.user_machine import Machine, here
+from tests.unit.shared.stack.invocations import invocation
 
 __all__ = ["here"]
 
@@ -152,8 +153,8 @@ def test_a_project_replaces_no_stack_that_came_after_its_init(here: Machine, mon
     early, team = here.init(shop), here.team()
     monkeypatch.setattr(guard, "is_local", lambda environment: True)
     with pytest.raises(StackError, match=f"was set up from `{team}` meanwhile"):
-        guard.check(early, "up")
-    guard.check(here.init(shop), "up")
+        guard.check(early, invocation("up"))
+    guard.check(here.init(shop), invocation("up"))
     assert here.at(shop).root == team
 
 
@@ -247,8 +248,8 @@ def test_another_folder_may_not_remove_the_projects(here: Machine, two: Environm
     (here.home / "more").mkdir()
     monkeypatch.setattr(guard, "is_local", lambda environment: True)
     with pytest.raises(StackError, match="has the projects `shop`, `blog`"):
-        guard.check(here.init(here.home / "more"), "up")
-    guard.check(two, "up")
+        guard.check(here.init(here.home / "more"), invocation("up"))
+    guard.check(two, invocation("up"))
 
 
 def test_destroy_in_a_project_asks_and_removes_only_that(two: Environment, monkeypatch, capsys) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 import stat
+from contextlib import nullcontext
 
 import pytest
 import yaml
@@ -12,11 +13,13 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils import guard
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.controller_files import controller_files
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan import projects
 
-from rabbitry.commands.servers.restore import restore
+from rabbitry.ansible import playbooks
+from rabbitry.ansible.inventory_files import require_secrets
+from rabbitry.commands.servers.restore import on_new_controller
 from rabbitry.commands.setup import init as verb
 from rabbitry.commands.setup.init_servers import NOT_FOR_GIT
 from rabbitry.errors import StackError
-from rabbitry.projects import from_hosts, secrets_file, sharing
+from rabbitry.projects import sharing
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.project_folder import SETTINGS
 from tests.unit.shared.projects.user_machine import ENCRYPTED, Machine, here, in_git, servers, with_settings
@@ -154,7 +157,7 @@ def test_a_backup_brings_them_back_into_a_folder_without_any(here: Machine, caps
         here.home / "backup", {"inventory.json": packed}, env="prod", inventory=".rabbitry/prod.yml"
     )
     here.monkeypatch.chdir(other)
-    restore(source=str(backup), yes=True, root=other)
+    assert on_new_controller(source=str(backup), yes=True, root=other)
     restored = here.at(other, "prod")
     assert restored.inventory.read_text() == prod.inventory.read_text()
     assert (restored.state / "secrets/app").read_text() == "password"
@@ -248,15 +251,26 @@ def test_git_takes_the_secrets_once_they_are_encrypted(here):
     assert in_git(shop).count("prod.yml") == 2
 
 
-def test_a_clone_without_the_secrets_is_refused(here):
+@pytest.mark.parametrize(
+    ("playbook", "is_refused"),
+    [
+        *((name, True) for name in ("site", "deploy", "rebuild_prepare", "playbooks/steps/fit_to_earlier")),
+        ("troubleshooting/rabbitmq/guest_remote/fix", True),
+        *((name, False) for name in ("rollback", "down", "describe", "permissions", "node_recover")),
+        ("troubleshooting/rabbitmq/drained/fix", False),
+    ],
+)
+def test_nobody_applies_the_variables_of_a_clone_without_the_secrets(here, monkeypatch, playbook, is_refused):
     _, prod, secrets = with_secrets(here)
-    secrets_file.require(prod)
+    monkeypatch.setattr(playbooks, "_play", lambda *_, **__: "played")
+    assert playbooks.run(playbook, prod) == "played"
     secrets.unlink()
-    with pytest.raises(StackError, match="this clone lacks"), from_hosts.kept_in_step(prod, "deploy", {}):
-        pass
+    assert playbooks.run(playbook, prod, check=True) == "played"
+    with pytest.raises(StackError, match="this clone lacks") if is_refused else nullcontext():
+        playbooks.run(playbook, prod)
 
 
 def test_a_project_without_secrets_gets_no_file_for_them(here):
     prod = servers(here, here.project("shop"), "web1")
-    secrets_file.require(prod)
+    require_secrets(prod)
     assert not (prod.root / "group_vars").exists()
