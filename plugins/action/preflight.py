@@ -16,6 +16,7 @@ from ansible.utils.display import Display
 
 from ..module_utils.arguments.preflight import ARGUMENTS
 from ..module_utils.containers.engine import Engine
+from ..module_utils.hints import printed
 from ..module_utils.probe.answer import HostFacts
 from ..module_utils.probe.request import ProbeRequest
 from ..plugin_utils import dry_state, passwords, reads, tags
@@ -192,7 +193,7 @@ class ActionModule(ModuleRunner):
                 *(warning.as_dict() for warning in releases.warnings),
             ],
             "remarks": [*releases.remarks, *(text.partition("\n")[0] for text in host.without_copies())],
-            "warnings": [*warnings, *(warning.message for warning in releases.warnings)],
+            "warnings": [*map(printed, warnings), *(warning.message for warning in releases.warnings)],
             "ansible_facts": host_facts(facts, work, engine),
         }
 

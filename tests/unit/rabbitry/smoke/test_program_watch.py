@@ -127,7 +127,7 @@ def test_a_failing_page_is_a_warning_in_one_line_after_two_requests(capsys):
     assert [finding.slug for finding in findings] == [PAGE] and program.looks == 2
     programs.print_pages(findings)
     assert capsys.readouterr().out.strip() == (
-        f"warning: on localhost, `{NAME}` answers 500: KeyError: 'SECRET_KEY'; see ./inv logs {NAME}"
+        f"warning: on localhost, `{NAME}` answers 500: KeyError: 'SECRET_KEY'\nhint: ./inv logs {NAME}"
     )
 
 
