@@ -5,17 +5,21 @@ from __future__ import annotations
 import json
 import os
 import time
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TypedDict
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import SCHEMA, Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.facts_section import FailedTool
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import SHORT_LIFE
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import HostDocument
+from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 
+from rabbitry import report
 from rabbitry.ansible.current_model import current
 from rabbitry.connections import connect
+from rabbitry.connections.connection import Connection
 from rabbitry.controller import own_shell, programs
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import ask
@@ -24,6 +28,8 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import App, Stack
 
 ROLES = ("app", "admin", "monitor", "redis", "flower")
+# Seconds in which a host must have run its tools.
+TOOLS = 40.0
 
 
 class SavedEvidence(TypedDict):
@@ -51,9 +57,7 @@ def from_hosts(environment: Environment) -> StackEvidence:
     stack = current(environment)
     answers, faults = ask.all_hosts(environment, stack, "evidence.collect", ROLES)
     if (name := connect.broker_here(stack)) in answers and (facts := answers[name]["sections"].get("facts")):
-        # On Linux the role `shell_path` has a ledger unless the inventory turns it off.
-        is_wanted = programs.is_mac() or "shell_path" in facts.get("ours", ())
-        facts["caller"] = own_shell.look() if is_wanted else None
+        facts["caller"] = own_shell.look() if _has_tools_on_path(facts) else None
     document: SavedEvidence = {
         "schema": SCHEMA,
         "stack": json.loads(environment.stack.read_text(encoding="utf-8")),
@@ -64,6 +68,35 @@ def from_hosts(environment: Environment) -> StackEvidence:
         scope.other_apps(environment, stack),
     )
     return StackEvidence(stack.without_apps(others), evidence, faults, document, others)
+
+
+def _has_tools_on_path(facts: Mapping[str, object]) -> bool:
+    # On Linux the role `shell_path` has a ledger unless the inventory turns it off.
+    ours = facts.get("ours")
+    return isinstance(ours, list) and (programs.is_mac() or "shell_path" in ours)
+
+
+def with_tools(environment: Environment, collected: StackEvidence) -> StackEvidence:
+    """Run the servers' tools on each host that has them on PATH, and add those that fail to its evidence."""
+    documents = collected.document.get("evidence", [])
+    facts = {one["host"]: own for one in documents if (own := one["sections"].get("facts"))}
+    hosts = [host for host in collected.stack.hosts if _has_tools_on_path(facts.get(host.name, {}))]
+    hosts = [host for host in hosts if {"brokers", "backends"} & {*host.groups}]
+    if not hosts:
+        return collected
+
+    def run(connection: Connection) -> list[FailedTool]:
+        names = [service.name for service in connection.host.services]
+        failed: list[FailedTool] = connection.call(
+            Call("evidence.tools", "failing", {"services": names}), TOOLS
+        )
+        return failed
+
+    results = connect.each(connect.to_all(environment, collected.stack, hosts), run)
+    report.warnings(results.faults)
+    for name, failed in results.answers.items():
+        facts[name]["failed_tools"] = failed
+    return replace(collected, evidence=[Evidence.from_data(one) for one in documents])
 
 
 def after_fix(environment: Environment) -> StackEvidence:

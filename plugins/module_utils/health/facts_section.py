@@ -33,6 +33,18 @@ class CallersShell(TypedDict):
     """The PATH of a new shell, which was started as `shell`; None if new shells find the tool."""
 
 
+class FailedTool(TypedDict):
+    """A `command` with the tool of a `service` that has failed with these `lines`."""
+
+    service: str
+    command: str
+    lines: list[str]
+    expired: str
+    """The account to which the tool switches, if that has expired."""
+    path: str
+    """The PATH that the tool gets from /etc/environment, if that lacks the system's programs."""
+
+
 class FactsSection(TypedDict, total=False):
     """The facts of a host. A stack in containers has only `drift` and `additions`."""
 
@@ -47,6 +59,8 @@ class FactsSection(TypedDict, total=False):
     vendor: bool
     caller: CallersShell | None
     """The command adds it, for the machine on which it runs."""
+    failed_tools: Sequence[FailedTool]
+    """Only `doctor` adds it."""
 
 
 # What stands for absent keys, see sections.py.
@@ -56,5 +70,5 @@ NO_RUN: RunMark = {
 }  # fmt: skip
 NO_FACTS: FactsSection = {
     "listeners": (), "drift": (), "additions": (), "by_hand": (), "suspicions": (), "run": None, "env": None,
-    "vendor": False, "caller": None,
+    "vendor": False, "caller": None, "failed_tools": (),
 }  # fmt: skip

@@ -66,6 +66,8 @@ def doctor(
     except StackError as error:
         error.exit_code = BLIND
         raise
+    if not from_ and "host/tool_fails" in chosen:
+        collected = collect.with_tools(environment, collected)
     if save:
         collect.write(collected, Path(save))
     findings = examine(collected, chosen, host)

@@ -29,6 +29,7 @@ from . import (  # noqa: F401 - FILES has them
     host,
     host_memory,
     host_services,
+    host_tools,
     macos,
     once,
     rabbitmq_node,
