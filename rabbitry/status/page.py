@@ -79,8 +79,7 @@ class Page:
             detail = (tag("code", line, css="dim") for line in finding.log)
             hint = tag("pre", printed(report.completed(finding.hint))) if finding.hint else ""
             yield tag("section", tag("p", with_code(finding.message)), *detail, hint, css="finding")
-        notes = (*self.overview.not_checked, *self.overview.long_tasks)
-        yield from (tag("p", with_code(sentence), css="dim") for sentence in notes)
+        yield from (tag("p", with_code(sentence), css="dim") for sentence in self.overview.notes)
 
     def _apps(self) -> Iterator[str]:
         apps = self.overview.stack.apps
