@@ -6,6 +6,7 @@ import re
 from dataclasses import replace
 from pathlib import Path
 
+import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import SEVERITIES
@@ -45,8 +46,12 @@ def test_an_entry_is_whole(entry: Entry) -> None:
     assert entry.symptoms and entry.why and entry.services and entry.platforms
     assert not entry.why.endswith(".")
     assert matter
-    for path in (folder.parent / "break.yml", ROOT / f"{entry.playbook}.yml"):
-        assert path.is_file() or not entry.hosts
+    assert (folder.parent / "break.yml").is_file() or not entry.hosts
+    has_playbook, has_services = (ROOT / f"{entry.playbook}.yml").is_file(), entry.starts or entry.restarts
+    if entry.fix == "by hand":
+        assert (has_playbook or entry.check or not entry.hosts) and not has_services and not entry.outside
+    else:
+        assert has_playbook or (has_services and not entry.fixed_by)
     assert not (entry.fixed_by and (folder.parent / "fix.yml").exists())
 
 
@@ -132,6 +137,14 @@ def test_a_fix_has_a_check_and_says_what_it_does_without_markdown(slug: str) -> 
     said = fix.explanation(ENTRIES[slug])
     assert ENTRIES[slug].check and re.fullmatch(r"This .*\.", said)
     assert not re.search(r"```|\]\(|\*\*|\| -", said)
+
+
+@for_each([slug for slug, entry in ENTRIES.items() if entry.fix != "by hand"])
+def test_a_fixs_own_playbook_leaves_services_to_starts_and_restarts_or_takes_hosts_in_turn(slug: str) -> None:
+    book = ROOT / f"troubleshooting/{slug}/fix.yml"
+    for play in yaml.safe_load(book.read_text(encoding="utf-8")) if book.exists() else ():
+        controls = ["rabbitry.stack.services" in task for task in play.get("tasks", ())]
+        assert not any(controls) or (play.get("serial") == 1 and not all(controls))
 
 
 @every_entry

@@ -7,10 +7,13 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
+
 from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 from tests.support.docker import Result
 from tests.support.hosts import Boot, Host
 from tests.support.images import SUITES
+from tests.support.repository import ROOT
 from tests.support.wait import wait_until
 
 UP, BREAK, FIX, SHOW, SETTLE = 300, 180, 240, 90, 90
@@ -53,6 +56,15 @@ class Ward:
         """Run a playbook of the repository on the stack, as its inventory has it."""
         command = [".venv/bin/ansible-playbook", "-i", "inventory/local.yml", playbook]
         return self.host.run(command, seconds=seconds, check=check, env=ENVIRONMENT, cwd=CLONE)
+
+    def mend(self, entry: Entry, check: bool = True) -> None:
+        """End a problem by `fix`, or as a user would: by the playbook beside its page, or by its hint."""
+        if entry.fix != "by hand":
+            self.checkout.inv("fix", entry.slug, "--yes", seconds=FIX, check=check)
+        elif (ROOT / f"{entry.playbook}.yml").exists():
+            self.play(f"{entry.playbook}.yml", FIX, check)
+        elif hint := next((one["command"] for one in self.findings() if one["slug"] == entry.slug), ""):
+            self.host.run(hint.removeprefix("sudo "), seconds=FIX, check=check, env=ENVIRONMENT, cwd=CLONE)
 
     def show(self, command: str, text: str) -> str:
         """Return what `command` prints as soon as `text` is in it."""

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
 
 from rabbitry.doctor.entries import entries
-from tests.support.ward import BREAK, FIX, Ward
+from tests.support.ward import BREAK, Ward
 from tests.troubleshooting.hints import OnCall
 
 pytestmark = pytest.mark.hosts
@@ -57,10 +57,9 @@ def test_entry(
             elif follows_hints:
                 on_call.follow(entry.slug)
             watch.lap()
-            if entry.fix == "by hand":
-                ward.play(f"{entry.playbook}.yml", FIX)
-            elif len(on_call.pasted) != 1 or not on_call.pasted[0].startswith(entry.remedy()):
-                ward.checkout.inv("fix", entry.slug, "--yes", seconds=FIX)
+            is_done = len(on_call.pasted) == 1 and on_call.pasted[0].startswith(entry.remedy())
+            if not is_done:
+                ward.mend(entry)
         watch.lap()
         ward.names([])
         ward.is_green()

@@ -10,7 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import problems_caused_by
 
 from rabbitry.doctor.entries import entries
-from tests.support.ward import BREAK, FIX, Ward
+from tests.support.ward import BREAK, Ward
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
@@ -66,10 +66,9 @@ def test_both_are_named(wards: dict[str, Ward], first: Entry, second: Entry) -> 
             ward.play(f"troubleshooting/{entry.slug}/break.yml", BREAK)
         ward.names([first.slug, second.slug])
         earlier, later = sorted((first, second), key=_order)
-        # A fix that starts services rightly fails while the other problem keeps one of them down.
-        attempt = ward.play(f"{earlier.playbook}.yml", FIX, check=not _ended_by(later))
-        assert not attempt.rc or "keeps ending" in " ".join(attempt.text.split()), attempt.text[-2000:]
-        ward.play(f"{later.playbook}.yml", FIX)
+        # The first fix rightly fails its last check while the other problem keeps tasks from running.
+        ward.mend(earlier, check=False)
+        ward.mend(later)
         ward.names([])
     except BaseException:
         ward.give_up()

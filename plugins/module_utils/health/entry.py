@@ -59,7 +59,13 @@ class Entry(Problem):
     """Texts that make a weak symptom a sure one, wherever they stand in the same output."""
     check: bool = True
     fixed_by: str = ""
-    """The playbook that fixes the problem; "" for `fix.yml` beside the entry's page."""
+    """The playbook that fixes the problem; "" for `fix.yml` beside the entry's page, if it has one."""
+    starts: str = ""
+    """The beginning of the names of the services that the fix brings to their declared state, and starts."""
+    restarts: str = ""
+    """The same for services that the fix restarts although they run."""
+    outside: str = ""
+    """The remedy if a program outside the stack has printed a symptom, since `fix` cannot change that."""
     smoke: tuple[str, ...] = ()
     """Words in the names of the smoke checks that run after the fix."""
     hosts: tuple[str, ...] = ()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import re
 import shlex
 import sys
 from collections.abc import Callable, Iterable, Iterator
@@ -20,6 +21,8 @@ from rabbitry.stack.environment import other_environments
 
 MOST_MATCHES = 3
 NO_MATCH = 2
+# The paths and names in what the stack's own services print.
+OF_STACK = re.compile(r"/(?:opt|etc|lib)/rabbitry/|\bstack-(?:worker|beat|flower|program)\b")
 
 
 def explain(text: str = "", file: str = "") -> int:
@@ -28,14 +31,22 @@ def explain(text: str = "", file: str = "") -> int:
     --text: the error message, or the name of a log file; you can omit `--text` itself
     --file: read this file, even if its name looks like an error message
     """
+    is_of_stack = False
+
+    def parts() -> Iterator[str]:
+        nonlocal is_of_stack
+        for part in _parts(text, file):
+            is_of_stack = is_of_stack or bool(OF_STACK.search(part))
+            yield part
+
     with report.progress() as shown:
-        found = rank(_with_progress(_parts(text, file), shown.tell), entries())
+        found = rank(_with_progress(parts(), shown.tell), entries())
     # The text does not say which stack has printed it.
     if other_environments():
         pages.leave_environment_open()
     if not found:
         report.line(f"none of the {len(entries())} known problems prints this")
-        report.line(f"\n{report.paint('hint:', 'yellow')} ./inv doctor")
+        report.line(f"\n{report.hint('./inv doctor')}")
         return NO_MATCH
     for match in found[:MOST_MATCHES]:
         entry = match.entry
@@ -44,7 +55,10 @@ def explain(text: str = "", file: str = "") -> int:
         if not match.is_sure:
             report.line("  only a guess: other causes print this too")
         report.line(f"  why: {entry.why}")
-        report.line(f"\n  {report.paint('hint:', 'yellow')} {_remedy(entry)}")
+        outside = "" if is_of_stack else entry.outside
+        if outside:
+            report.line("  if a service of the stack has printed this, `./inv doctor` finds the cause")
+        report.line(f"\n{report.hint(outside or _remedy(entry), '  ')}")
         report.line(f"  read: ./inv help {entry.slug}\n")
     if len(found) > MOST_MATCHES:
         others = ", ".join(match.entry.slug for match in found[MOST_MATCHES:])

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import difflib
-import itertools
 import json
 import re
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.changes import FIX_PERMISSIONS
@@ -18,9 +17,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shor
 from rabbitry import report
 from rabbitry.ansible import playbooks
 from rabbitry.commands.diagnosis import doctor
-from rabbitry.connections import connect
-from rabbitry.doctor import collect, pages
+from rabbitry.doctor import collect, pages, service_fix
 from rabbitry.doctor.entries import entries
+from rabbitry.doctor.service_fix import ServiceFix, Step
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts.planned_stops import alerts_silenced
 from rabbitry.installation import PRODUCT
@@ -47,25 +46,32 @@ def fix_one(
     entry = entries()[slug]
     if entry.fix == "by hand":
         raise StackError(f"`{slug}` has to be fixed by hand: `./inv help {slug}` says how", entry.command)
-    found = _findings_of(slug, collect.from_hosts(environment), host)
-    if not found:
+    collected = collect.from_hosts(environment)
+    if not (found := _findings_of(slug, collected, host)):
         report.line(f"{slug} is not found{f' on {host}' if host else ''}: nothing to fix")
+        if entry.outside:
+            report.line("if a program outside the stack has printed its error:")
+            report.line(report.hint(entry.outside, "  "))
         return
     if by_hand := [
         Fault(finding.wrong, finding.command, finding.evidence) for finding in found if finding.by_hand
     ]:
         raise StackError.of(by_hand)
-    _show_remedy(entry, found)
+    remedy = Remedy.of(entry, found, collected)
+    with report.progress() as progress:
+        remedy.show()
+        if check or not yes:
+            _show_dry_runs(environment, remedy.runs, progress)
     if check:
         return
     _ask_consent(f"./inv fix {slug} --yes", yes)
     with report.progress() as progress:
-        _carry_out(environment, entry, found, progress)
+        _carry_out(environment, [remedy], progress)
         with progress.step("Doctor"):
             if left := _findings_of(slug, collect.after_fix(environment), host):
                 raise StackError(
                     f"`{slug}` is still there on {left[0].host}: {left[0].wrong}",
-                    f"./inv help {slug}",
+                    left[0].command if left[0].by_hand else f"./inv help {slug}",
                     left[0].evidence,
                 )
         prove(environment, Stack.load(environment.stack), progress)
@@ -87,18 +93,16 @@ def fix_all(environment: Environment, *, host: str = "", check: bool = False, ye
             for finding in filter(_is_safe, findings):
                 fixable.setdefault(finding.slug, []).append(finding)
             safe = _causes_first([slug for slug in fixable if slug not in fixed])
-            for slug in safe:
-                _show_remedy(entries()[slug], fixable[slug])
+            remedies = [Remedy.of(entries()[slug], fixable[slug], collected) for slug in safe]
+            for remedy in remedies:
+                remedy.show()
+            if check or not yes:
+                _show_dry_runs(environment, [run for remedy in remedies for run in remedy.runs], progress)
             if check or not safe:
                 break
             _ask_consent("./inv fix --all --yes", yes)
-            # One run of a playbook fixes all problems in a row that name it.
-            for _, group in itertools.groupby(
-                (entries()[slug] for slug in safe), lambda entry: entry.playbook
-            ):
-                together = list(group)
-                _carry_out(environment, together[0], fixable[together[0].slug], progress)
-                done += together
+            _carry_out(environment, remedies, progress)
+            done += [remedy.entry for remedy in remedies]
         if done and not findings:
             prove(environment, Stack.load(environment.stack), progress)
     left = findings if not check else [finding for finding in findings if not _is_safe(finding)]
@@ -112,10 +116,65 @@ def fix_all(environment: Environment, *, host: str = "", check: bool = False, ye
     return 1 if left else 0
 
 
-def _show_remedy(entry: Entry, found: Sequence[Finding]) -> None:
-    for finding in found:
-        report.line(f"{finding.host}: {finding.wrong}")
-    report.line(f"\n{explanation(entry)}\nread: ./inv help {entry.slug}\n")
+class Run(NamedTuple):
+    """A run of a playbook, on all hosts or `only` on one."""
+
+    playbook: str
+    only: str = ""
+    extra: Mapping[str, object] = {}
+
+
+class Remedy(NamedTuple):
+    """All that the fix of an entry does for its findings: first the `runs`, then the steps of `services`."""
+
+    entry: Entry
+    found: Sequence[Finding]
+    runs: list[Run]
+    services: ServiceFix
+
+    @classmethod
+    def of(cls, entry: Entry, found: Sequence[Finding], collected: collect.StackEvidence) -> Remedy:
+        services = service_fix.plan(entry, found, collected)
+        runs = []
+        if services.differences:
+            # A fix ships no code.
+            extra = {"rabbitry_keeps_releases": True, "rabbitry_only": ",".join(services.differences)}
+            runs.append(Run("site", extra=extra))
+        # `up` would change nothing for a worker that has stalled.
+        rest = [finding for finding in found if not (finding.stalled and entry.fixed_by)]
+        if plays := _plays(entry):
+            is_for_all = entry.fixed_by or entry.starts or plays > 1
+            for name in dict.fromkeys("" if is_for_all else finding.host for finding in rest):
+                subjects = [one.subject for one in found if one.host == name and one.subject]
+                runs.append(Run(entry.playbook, name, {"rabbitry_subjects": subjects} if subjects else {}))
+        # `up` does not look at each path of a large tree.
+        if any(finding.command.startswith(FIX_PERMISSIONS) for finding in found):
+            runs.append(Run("permissions"))
+        return cls(entry, found, runs, services)
+
+    def show(self) -> None:
+        for finding in self.found:
+            report.line(f"{finding.host}: {finding.wrong}")
+        report.line(f"\n{explanation(self.entry)}\nread: ./inv help {self.entry.slug}\n")
+        for line in self.services.preview():
+            report.line(line)
+
+
+def _show_dry_runs(environment: Environment, runs: Sequence[Run], progress: Progress) -> None:
+    """Run the playbooks in check mode, whose progress names each restart with its reason."""
+    for run in (run for at, run in enumerate(runs) if run not in runs[:at]):
+        try:
+            playbooks.run(
+                run.playbook, environment, check=True, extra=run.extra, listen=progress.hear, only=run.only
+            )
+        except StackError as error:
+            if error.exit_code == playbooks.INTERRUPTED:
+                raise
+            # A task may need what an earlier one would have repaired.
+            report.warnings(
+                [Fault("the dry run has failed, so the fix may do more than it shows"), *error.faults]
+            )
+        progress.end()
 
 
 def _ask_consent(command: str, yes: bool) -> None:
@@ -123,24 +182,22 @@ def _ask_consent(command: str, yes: bool) -> None:
         raise StackError("nothing was changed", command)
 
 
-def _carry_out(environment: Environment, entry: Entry, found: Sequence[Finding], progress: Progress) -> None:
+def _carry_out(environment: Environment, remedies: Sequence[Remedy], progress: Progress) -> None:
+    """Carry the remedies out. A run or step that several of them have is done once."""
     stack = Stack.load(environment.stack)
-    # `up` restarts only the services that have changed.
-    stalled = [finding for finding in found if finding.stalled and entry.fixed_by]
-    hosts = dict.fromkeys("" if _is_for_all(entry) else one.host for one in found if one not in stalled)
+    done: list[Run | Step] = []
     with alerts_silenced(environment, stack, "fix"):
-        for name in hosts:
-            subjects = [one.subject for one in found if one.host == name and one.subject]
-            extra = {"rabbitry_subjects": subjects} if subjects else {}
-            playbooks.run(entry.playbook, environment, extra=extra, listen=progress.hear, only=name)
-        # `up` does not look at each path of a large tree.
-        if any(finding.command.startswith(FIX_PERMISSIONS) for finding in found):
-            playbooks.run("permissions", environment, listen=progress.hear)
-        for finding in stalled:
-            with progress.step(f"Restart {finding.service}") as phase:
-                host = connect.to(environment, stack, stack.host(finding.host))
-                report.warnings(host.restart_worker(finding.service))
-                phase.changed = 1
+        for remedy in remedies:
+            for run in (run for run in remedy.runs if run not in done):
+                playbooks.run(run.playbook, environment, extra=run.extra, listen=progress.hear, only=run.only)
+            services = remedy.services
+            if services.differences and services.steps:
+                # `up` may have started or restarted the services itself.
+                now = collect.from_hosts(environment)
+                services = service_fix.plan(remedy.entry, _findings_of(remedy.entry.slug, now, ""), now)
+            steps = [step for step in services.steps if step in remedy.services.steps and step not in done]
+            service_fix.carry_out(environment, stack, steps, progress)
+            done += [*remedy.runs, *steps]
 
 
 def explanation(entry: Entry) -> str:
@@ -149,10 +206,10 @@ def explanation(entry: Entry) -> str:
     return " ".join(match["text"].split()) if match else entry.title
 
 
-def _is_for_all(entry: Entry) -> bool:
-    """Whether the fix must run on all hosts: it is a playbook such as `site`, or has several plays."""
+def _plays(entry: Entry) -> int:
+    """The number of plays in an entry's playbook; 0 if its fix only starts or restarts services."""
     book = PRODUCT / f"{entry.playbook}.yml"
-    return bool(entry.fixed_by) or len(yaml.safe_load(book.read_text(encoding="utf-8"))) > 1
+    return len(yaml.safe_load(book.read_text(encoding="utf-8"))) if book.exists() else 0
 
 
 def _causes_first(slugs: Sequence[str]) -> list[str]:

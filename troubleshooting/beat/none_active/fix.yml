@@ -13,12 +13,3 @@
       environment:
         REDISCLI_AUTH: "{{ redis_password }}"
       changed_when: true
-- name: Start the beats
-  hosts: scheduler
-  gather_facts: false
-  become: true
-  tasks:
-    - name: Start them
-      rabbitry.stack.services:
-        names: "{{ rabbitry_plan.apps | rabbitry.stack.app_services('beat') }}"
-        state: started

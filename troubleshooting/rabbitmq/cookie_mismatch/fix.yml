@@ -4,6 +4,7 @@
   hosts: brokers
   gather_facts: false
   become: true
+  serial: 1
   tasks:
     - name: Write the cluster's cookie
       ansible.builtin.copy:

@@ -11,6 +11,7 @@
         label: "{{ item.vhost }}"
       register: inequivalent_queues
       changed_when: false
+      check_mode: false
     - name: Delete those that are empty
       # RabbitMQ does not know --if-empty for quorum queues.
       ansible.builtin.command:

@@ -17,11 +17,13 @@ from rabbitry.ansible import playbooks
 from rabbitry.commands.diagnosis import doctor, fix
 from rabbitry.doctor import collect, entries
 from rabbitry.errors import StackError
+from rabbitry.events import Play, Result
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 from tests.unit.shared.evidence.typed import app_evidence
 
 ENVIRONMENT = Environment("local", Path("inventory/local.yml"))
+RESTART = "redis-server would restart, because redis.conf has changed"
 
 
 def entry(slug: str, **more: Any) -> Entry:
@@ -65,8 +67,12 @@ class Site:
             for slug in slugs
         ]
 
-    def run(self, playbook: str, environment: Environment, *, only: str = "", **_: Any) -> None:
+    def run(self, playbook: str, environment: Environment, *, only: str = "", check=False, **more) -> None:
         slug = "/".join(playbook.split("/")[1:3])
+        if check:
+            more["listen"](Play("Redis", is_dry=True))
+            more["listen"](Result("web1", "Run", "changed", 0, "", "", (), (), remarks=[RESTART]))
+            return
         self.did.append(f"{slug} on {only}")
         if slug not in self.stays:
             self.found = [one for one in self.found if one.slug != slug or only not in ("", one.host)]
@@ -81,9 +87,9 @@ def site(monkeypatch: pytest.MonkeyPatch) -> Site:
     made = Site()
     for module in (fix, fix):
         monkeypatch.setattr(module, "entries", lambda: KNOWN)
-    monkeypatch.setattr(fix, "_is_for_all", lambda one: bool(one.fixed_by) or one.slug in made.whole)
+    monkeypatch.setattr(fix, "_plays", lambda one: 2 if one.slug in made.whole else 1)
     monkeypatch.setattr(fix, "explanation", lambda one: f"do what {one.slug} says")
-    monkeypatch.setattr(collect, "from_hosts", lambda environment: SimpleNamespace(evidence=made.evidence))
+    monkeypatch.setattr(collect, "from_hosts", lambda _: SimpleNamespace(evidence=made.evidence, others=()))
     monkeypatch.setattr(
         doctor,
         "choose",
@@ -151,7 +157,7 @@ def test_nothing_is_done_where_nothing_is_found(site: Site, capsys: pytest.Captu
 
 
 @pytest.mark.parametrize("check", [True, False])
-def test_without_consent_it_is_only_shown(site: Site, check: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_without_consent_it_is_only_shown_with_its_restarts(site: Site, check: bool, monkeypatch, capsys):
     monkeypatch.setattr(report, "confirm", lambda question: False)
     site.has("redis/asked")
     if check:
@@ -160,7 +166,7 @@ def test_without_consent_it_is_only_shown(site: Site, check: bool, monkeypatch: 
         with pytest.raises(StackError, match="nothing was changed") as error:
             fix.fix(ENVIRONMENT, "redis/asked")
         assert error.value.hint == "./inv fix redis/asked --yes"
-    assert site.did == []
+    assert site.did == [] and RESTART in capsys.readouterr().err
 
 
 def test_what_needs_judgement_is_left_to_the_reader(site: Site) -> None:
@@ -308,19 +314,28 @@ def test_all_leaves_what_its_fix_does_not_fix(site: Site) -> None:
     assert (fix.fix(ENVIRONMENT, all=True, yes=True), site.did) == (1, [])
 
 
-def test_a_stalled_worker_is_restarted_where_up_would_change_nothing(
-    site: Site, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    def restart_worker(name: str) -> list[object]:
-        site.did, site.found = [f"restart {name}"], []
-        return []
+@pytest.mark.parametrize("is_enough", [True, False])
+def test_a_service_is_restarted_only_if_its_declared_files_do_not_end_the_problem(
+    site, monkeypatch, is_enough
+):
+    def run(playbook, *_, **__):
+        site.did.append(playbook)
+        site.found = [] if is_enough else site.found
 
-    monkeypatch.setitem(KNOWN, "celery/silent", entry("celery/silent", fix="asked", fixed_by="site"))
-    monkeypatch.setattr(Stack, "load", lambda path: SimpleNamespace(runs_on="hosts", watched=(), host=str))
-    monkeypatch.setattr(fix.connect, "to", lambda *_: SimpleNamespace(restart_worker=restart_worker))
-    site.found = [Finding("silent", slug="celery/silent", host="web1", service="worker", stalled=True)]
-    fix.fix(ENVIRONMENT, "celery/silent", yes=True)
-    assert site.did == ["restart worker", "proof"]
+    def carry_out(environment, stack, steps, progress):
+        site.did += [f"restart {step.service}" for step in steps]
+        site.found = []
+
+    monkeypatch.setitem(KNOWN, "beat/hangs", entry("beat/hangs", fix="asked", restarts="stack-beat"))
+    monkeypatch.setattr(fix, "_plays", lambda _: 0)
+    monkeypatch.setattr(playbooks, "run", run)
+    monkeypatch.setattr(fix.service_fix, "carry_out", carry_out)
+    drift = [{"owner": "celery_beat", "kind": "file", "name": "/unit", "why": "`/unit` has other content"}]
+    sections = {"pulse": {"services": {"stack-beat": {"running": True}}}, "facts": {"drift": drift}}
+    site.evidence = [app_evidence("web1", 1000.0, sections)]
+    site.has("beat/hangs")
+    fix.fix(ENVIRONMENT, "beat/hangs", yes=True)
+    assert site.did == ["site", *([] if is_enough else ["restart stack-beat"]), "proof"]
 
 
 @pytest.mark.parametrize(
