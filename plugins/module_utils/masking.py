@@ -25,7 +25,14 @@ NO_SECRET = re.compile(r"^(?-i:(?:OLD)?PWD)$|(?:routing|binding|unacked\w*)[-_]k
 SHORTEST = 4
 # Nor is a word that the stack prints everywhere: to hide it would hide what the evidence says.
 KNOWN = {"guest", "admin", "celery", "redis", "rabbitmq", "flower", "beat", "worker", "server", MASK}
-URL = re.compile(r"(?P<scheme>[a-z][a-z0-9+.-]{0,40}://[^\s:/@'\"]*):(?P<password>\S+)@", re.I)
+# A URL up to the end of its login. A user may be a mail address; `git@host:22/` and `.git@main` begin none.
+LOGIN = (
+    r"(?P<scheme>[a-z][a-z0-9+.-]{{0,40}}://)(?P<user>{user}*(?:@{user}*(?=:(?!\d+/)))?)"
+    r"(?::(?P<password>{password}+))?(?<!\.git)@"
+)
+# A URL in a text ends at a blank. One that stands alone may have any character in its login, unencoded.
+URL = re.compile(LOGIN.format(user=r"[^\s:/@'\"]", password=r"\S"), re.I)
+WHOLE_URL = re.compile(LOGIN.format(user="[^:@]", password="."), re.I)
 OPTION = re.compile(
     # Redis' -a takes a password; Celery's -A names the application.
     r"(?P<name>(?:(?<!\w)--?(?:requirepass|basic[-_]auth|pass|setcookie|(?-i:a))|requirepass|masterauth)[= ]+"
@@ -94,7 +101,7 @@ def may_be_secret(name: str, text: str) -> bool:
     pairs = ((found[1] or found[3], (found[2] or found[4]).strip("'\"")) for found in PAIR.finditer(text))
     return (
         any(_is_named_secret(*pair) for pair in pairs)
-        or any(found["password"] not in ("guest", MASK) for found in URL.finditer(text))
+        or any(found["password"] not in (None, "guest", MASK) for found in URL.finditer(text))
         or HTTP.search(text.replace(MASK, " ")) is not None
     )
 
@@ -115,7 +122,8 @@ def secrets_of(variables: Mapping[str, str], shortest: int = 0) -> list[str]:
     paths = [path for value in values for path in re.findall(r"^https?://[^/]+(/\S{8,})", value)]
     # The value for several sentinels has a URL for each.
     single = [part for value in variables.values() for part in re.split(r";(?=[a-z]+://)", value)]
-    urls = list(dict.fromkeys(found["password"] for found in map(URL.search, single) if found))
+    logins = (found["password"] for part in single for found in URL.finditer(part))
+    urls = list(dict.fromkeys(filter(None, logins)))
     return values + lines + paths + urls + [unquote(url) for url in urls]
 
 
@@ -163,7 +171,7 @@ def _forms(secret: str) -> set[str]:
 def _walk(value: Any, known: re.Pattern[str] | None) -> Any:
     if isinstance(value, str):
         text = known.sub(_mask_known, value) if known else value
-        text = URL.sub(lambda found: _keep(found), text)
+        text = URL.sub(lambda found: found[0] if found["password"] in KNOWN | {"**"} else _hide(found), text)
         text = PORT.sub(lambda found: f"{found['name']}'{MASK}'", text)
         text = HTTP.sub(lambda found: found[found.lastindex or 0] + MASK, text)
         return NAMED.sub(_mask_named_value, OPTION.sub(lambda found: found["name"] + MASK, text))
@@ -194,6 +202,18 @@ def _mask_named_value(found: re.Match[str]) -> str:
     return name + found["sign"] + MASK if is_hidden else found[0]
 
 
-def _keep(found: re.Match[str]) -> str:
-    password = found["password"] if found["password"] in KNOWN | {"**"} else MASK
-    return f"{found['scheme']}:{password}@"
+def without_password(url: str, mask: str = MASK) -> str:
+    """A URL with `mask` for its password; with "" only the user is left."""
+    return WHOLE_URL.sub(lambda found: _hide(found, mask), url)
+
+
+def without_logins(text: str) -> str:
+    """A text with a mask for each login in its URLs, since the user may be a token; with ssh it is a name."""
+    return URL.sub(
+        lambda found: _hide(found) if "ssh" in found["scheme"] else f"{found['scheme']}{MASK}@", text
+    )
+
+
+def _hide(found: re.Match[str], mask: str = MASK) -> str:
+    login = found["user"] + (f":{mask}" if mask and found["password"] else "")
+    return found["scheme"] + (f"{login}@" if login else "")

@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import downloads
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import masked
+from ansible_collections.rabbitry.stack.plugins.module_utils.masking import masked, without_logins
 
 from rabbitry.controller import programs
 
@@ -41,7 +41,7 @@ def fetch(command: Sequence[str]) -> None:
 
 def _explained(lines: Sequence[str], variables: Mapping[str, str]) -> tuple[str, str]:
     """Return (why the command has failed, the variable that may mend it)."""
-    address = downloads.without_logins(variables.get("PIP_INDEX_URL", ""))
+    address = without_logins(variables.get("PIP_INDEX_URL", ""))
     index = f"the package index `{address}`" if address else "the package index"
     if any(map(UNTRUSTED.search, lines)):
         return f"this machine does not trust the certificate of {index}", "PIP_CERT=/path/to/company-ca.crt"

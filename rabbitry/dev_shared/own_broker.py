@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import cast
 from urllib.parse import quote, unquote, urlsplit
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils import files, masking
 from ansible_collections.rabbitry.stack.plugins.module_utils.default_logins import GUEST, GUEST_VHOST
 from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import build
 
@@ -86,10 +86,7 @@ class Address:
 
 def without_password(url: str) -> str:
     """A URL for messages: without its password and options."""
-    scheme, _, rest = (url or "amqp://guest@localhost//").partition("://")
-    login, at, place = rest.rpartition("@")
-    user = login.partition(":")[0]
-    return f"{scheme}://{user}{at if user else ''}{place.partition('?')[0]}"
+    return masking.without_password(url or "amqp://guest@localhost//", "").partition("?")[0]
 
 
 @dataclass(frozen=True, kw_only=True)

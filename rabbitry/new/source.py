@@ -10,6 +10,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.masking import without_logins
+
 from rabbitry import report
 from rabbitry.controller import programs
 from rabbitry.detect.project import Project, read_project
@@ -22,8 +24,6 @@ FETCHED = re.compile(r"git\+\w+://.+|existing:/.+")
 # Seconds to fetch a package.
 FETCHING = 120
 NEWEST_PYTHON = "3.14"
-# The login in a URL, which may have a password; with ssh it is only a name.
-LOGIN = re.compile(r"(?<=http://)[^/@\s]+@|(?<=https://)[^/@\s]+@")
 
 
 class Source(NamedTuple):
@@ -50,7 +50,7 @@ def read(source: str) -> Source:
         return packaged(source)
     if FETCHED.fullmatch(source):
         return Source(source)
-    shown = LOGIN.sub("***@", source)
+    shown = without_logins(source)
     if "://" in source or re.match(r"[\w.-]+@[\w.-]+:", source):
         address = re.sub(r"^([\w.-]+@[^/:]+):", r"ssh://\1/", shown)
         raise StackError(
@@ -74,7 +74,7 @@ def packaged(package: str) -> Source:
             words.insert(3, f"--python-version={NEWEST_PYTHON}")
             answer = programs.run(words, environment=environment, timeout=FETCHING)
         if answer.code:
-            reason = LOGIN.sub("***@", " ".join(answer.errors.split())) or f"status {answer.code}"
+            reason = without_logins(" ".join(answer.errors.split())) or f"status {answer.code}"
             report.warnings([Fault(f"`{package}` was not read, because it cannot be fetched here: {reason}")])
             return Source(package)
         site = SiteFolder.of(Path(folder), package)

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.masking import without_password
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema import ports
 
 from rabbitry.detect.yaml_text import scalar
@@ -58,7 +59,7 @@ def parse(hosts: Sequence[str], env: str) -> list[Server]:
     for text in (part.strip() for value in hosts for part in value.split(",")):
         found = HOST.fullmatch(text)
         if not found or not 0 < int(found["port"] or 1) <= LAST_PORT:
-            shown = re.sub(r":[^:/]*@", ":***@", text)
+            shown = without_password(text) if "://" in text else without_password(f"ssh://{text}")[6:]
             faults.append(Fault(f"`--host {shown}` is none of HOST, USER@HOST and USER@HOST:PORT", hint))
             continue
         name = found["name"] or found["bracketed"] or found["bare"]

@@ -80,11 +80,6 @@ def unreachable(what: str, variables: Mapping[str, str]) -> str:
     return f"{what} cannot be reached over the network"
 
 
-def without_logins(text: str) -> str:
-    """The text without the users and passwords of its addresses."""
-    return re.sub(r"://[^/\s]*@", "://", text)
-
-
 def _overridden(weaker: Mapping[str, str], stronger: Mapping[str, str]) -> dict[str, str]:
     """Merge variables; an index of `stronger` wins, whichever variable names it."""
     replaced = INDEXES if stronger.keys() & set(INDEXES) else ()

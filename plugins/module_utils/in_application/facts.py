@@ -19,6 +19,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, TypeVar, cast
 
+from ..masking import WHOLE_URL, without_password
 from .fact_types import CelerySettings, OverdueTask, PrintedFacts, Project
 from .late_handlers import imported_app
 from .old_broker import left_behind
@@ -27,7 +28,6 @@ from .settings import ignored_settings, old_settings
 
 SHADOWED = ("celery", "kombu", "amqp", "redis", "flower", "billiard", "vine", "pika")
 PATIENCE = 5.0
-PASSWORD = re.compile(r"^[^:/]+://[^:]*:(?P<password>.*)@")
 Answer = TypeVar("Answer")
 
 
@@ -39,16 +39,16 @@ def in_one_line(error: BaseException) -> str:
     return " ".join(" ".join(traceback.format_exception_only(type(error), error)).split())[:600]
 
 
-def without_password(url: object) -> str:
-    return re.sub(r"://([^:/@]*):.*@", r"://\1:**@", str(url or ""))
+def _shown(url: object) -> str:
+    return without_password(str(url or ""), "**")  # Celery's own mask
 
 
 def unquoted_characters(url: str) -> list[str]:
     """Characters in a URL's password that should be percent-encoded, and break the URL."""
     # Several brokers, or sentinels, have a URL each.
-    matches = [PASSWORD.match(part) for part in re.split(r";(?=(?:sentinel|amqps?):)", url)]
+    matches = [WHOLE_URL.match(part) for part in re.split(r";(?=(?:sentinel|amqps?):)", url)]
     return sorted(
-        {character for match in matches if match for character in match["password"]} & set("#/?@[]")
+        {character for match in matches if match for character in match["password"] or ""} & set("#/?@[]")
     )
 
 
@@ -77,8 +77,7 @@ def environment_facts() -> PrintedFacts:
             if os.access(path, os.F_OK)
         ],
         "variables": {
-            name: {"url": without_password(url), "unquoted": unquoted_characters(url)}
-            for name, url in urls.items()
+            name: {"url": _shown(url), "unquoted": unquoted_characters(url)} for name, url in urls.items()
         },
         "results_chosen": bool({"CELERY_RESULT_BACKEND", "RABBITRY_RESULT_BACKEND"} & set(os.environ)),
         "hostname": socket.gethostname(),
@@ -88,7 +87,7 @@ def environment_facts() -> PrintedFacts:
 def add_settings(found: PrintedFacts, app: Any) -> None:
     conf = app.conf
     found["main"] = app.main
-    found["broker"], found["backend"] = map(without_password, (conf.broker_url, conf.result_backend))
+    found["broker"], found["backend"] = map(_shown, (conf.broker_url, conf.result_backend))
     found["conf"] = cast(CelerySettings, {name: conf.get(name) for name in CelerySettings.__annotations__})
     found["visibility_timeout"] = (conf.broker_transport_options or {}).get("visibility_timeout")
     found["ignored"] = ignored_settings(app)

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from .. import programs
 from ..errors import HintedError
-from ..host import downloads
+from ..masking import without_logins
 
 Hints = Iterable[tuple[re.Pattern[str], str]]
 
@@ -63,4 +63,4 @@ def run(command: Sequence[str], environment: Mapping[str, str], log: Path) -> tu
         done = programs.run(command, stdout=stream, stderr=subprocess.STDOUT, env=environment)
     with log.open("rb") as stream:
         stream.seek(start)
-        return done.returncode == 0, downloads.without_logins(stream.read().decode(errors="replace"))
+        return done.returncode == 0, without_logins(stream.read().decode(errors="replace"))

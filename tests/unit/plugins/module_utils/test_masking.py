@@ -8,7 +8,11 @@ import re
 from urllib.parse import quote
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import masked
+from ansible_collections.rabbitry.stack.plugins.module_utils.masking import (
+    masked,
+    without_logins,
+    without_password,
+)
 
 from tests.support.repository import python_files
 from tests.support.repository import text as text_of
@@ -131,3 +135,27 @@ def test_no_other_file_has_a_list_of_the_names_of_secrets() -> None:
     files = [path for top in ("rabbitry/", "plugins/", "roles/") for path in python_files(top)]
     having = [path.name for path in files if any(map(listing.match, text_of(path).splitlines()))]
     assert having == ["masking.py"]
+
+
+@pytest.mark.parametrize(
+    ("url", "alone", "in_a_text"),
+    [
+        ("amqp://app:p@ss/#?@h:5672/v", "amqp://app:***@h:5672/v", "amqp://***@h:5672/v"),
+        ("redis://:sesame@h/0", "redis://:***@h/0", "redis://***@h/0"),
+        ("https://ann@corp.org:sesame@h/simple", "https://ann@corp.org:***@h/simple", "https://***@h/simple"),
+        ("https://token@h/a", "https://token@h/a", "https://***@h/a"),
+        ("git+https://a:sesame@h/a.git@v1", "git+https://a:***@h/a.git@v1", "git+https://***@h/a.git@v1"),
+        *(
+            (same,) * 3
+            for same in ("git+ssh://git@h:22/a@v1", "https://h:8443/a.git@v1", "https://h/@a", "/a@b")
+        ),
+    ],
+)
+def test_the_login_of_a_url_is_hidden(url: str, alone: str, in_a_text: str) -> None:
+    assert without_password(url) == masked(url, ()) == alone
+    assert without_logins(f"at {url} as a@b") == f"at {in_a_text} as a@b"
+
+
+def test_a_url_that_stands_alone_may_have_any_character_in_its_login() -> None:
+    assert without_password("amqp://o'b/x:open sesame@h//", "") == "amqp://o'b/x@h//"
+    assert without_password("redis://:sesame@h/0", "") == "redis://h/0"

@@ -29,12 +29,12 @@ def test_a_company_has_its_certificates_and_index_before_any_package_is_there(
 @pytest.mark.parametrize(
     ("printed", "proxy", "said"),
     [
-        (DNS, "", "`https://index/simple` cannot be reached over the network\n\nhint: https_proxy="),
+        (DNS, "", "`https://***@index/simple` cannot be reached over the network\n\nhint: https_proxy="),
         ("tunnel error: unsuccessful", "http://ann:sesame@gate:3128", "through the proxy `gate:3128`"),
         (
             "invalid peer certificate: UnknownIssuer",
             "",
-            "of the package index `https://index/simple`\n\nhint: PIP_CERT=",
+            "of the package index `https://***@index/simple`\n\nhint: PIP_CERT=",
         ),
         ("https://ann:sesame@index/simple lacks uv", "", "lacks uv\n\nhint: PIP_INDEX_URL="),
     ],
