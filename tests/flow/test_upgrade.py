@@ -101,7 +101,7 @@ def test_the_broker_is_built_anew_with_what_nobody_declared(whole: Checkout) -> 
     said = whole.inv("rebuild", "--yes", seconds=900)
     assert [application.result(whole.host, one) for one in numbers] == list(range(1, 6))
     is_back(whole.host, said.text)
-    assert "4\\.0" in whole.host.read(PINS)
+    assert "all versions but RabbitMQ 4.0" in whole.host.read(PINS)
     assert not whole.host.exists(f"{CLONE}/.state/local/rebuild.json")
 
 

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from pathlib import Path
 
 from ..current_run import WAITING
@@ -144,10 +145,8 @@ class Apt(Dpkg):
         for source in sources:
             if source.suffix == ".sources":
                 self.refresh(source)
-        # Another release of RabbitMQ needs its own Erlang.
-        names_release = any(name.startswith(series_pins.PINNED) and "=" in name for name in names)
         while True:
-            with series_pins.lifted(names_release) as lifted:
+            with series_pins.lifted(series_pins.are_in_the_way(names)) as lifted, self._keeping_marks():
                 done, said = self._change(
                     "install", "--no-install-recommends", *options, *lifted, *map(self._exact, names)
                 )
@@ -159,11 +158,27 @@ class Apt(Dpkg):
             else:
                 raise failure(f"{errors.packages_to_blame(names, said)} cannot be installed", said)
 
+    @contextmanager
+    def _keeping_marks(self) -> Iterator[None]:
+        """Give packages their holds and automatic marks back after the block: apt drops those of a package
+        that it installs by name.
+        """
+        held, automatic = self.held(), self.installed().keys() - self.manual()
+        try:
+            yield
+        finally:
+            for mark, names in (("hold", held - self.held()), ("auto", automatic & self.manual())):
+                done, said = self._run("apt-mark", mark, *sorted(names)) if names else (True, "")
+                if not done:
+                    raise failure(f"{quoted(sorted(names))} cannot get the mark `{mark}` back", said)
+
     def reinstall(self, names: Sequence[str]) -> None:
         # With the version: apt would otherwise take a newer one, or succeed without a download.
         installed = self.installed()
+        # A hold keeps the version, and so does this.
+        despite_holds = ["--allow-change-held-packages"] if self.held() & {*names} else []
         try:
-            self.install([f"{name}={installed[name]}" for name in names], (), "--reinstall")
+            self.install([f"{name}={installed[name]}" for name in names], (), *despite_holds, "--reinstall")
         except PackageError as error:
             # A mirror drops a version when it gets the next one.
             for name in names:

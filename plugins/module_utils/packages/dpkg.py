@@ -7,6 +7,7 @@ import re
 from collections.abc import Collection
 from pathlib import Path
 
+from .. import files
 from .base_manager import NO_LOG, Manager
 
 DATABASE = Path("/var/lib/dpkg")
@@ -64,9 +65,10 @@ class Dpkg(Manager):
         return {line for path in lists for line in path.read_text(encoding="utf-8").splitlines()}
 
     def overridden(self) -> set[str]:
-        path = self.database / "statoverride"
-        lines = path.read_text(encoding="utf-8", errors="replace").splitlines() if path.exists() else ()
-        return {line.split(" ", 3)[-1] for line in lines}
+        modes = files.text_or_empty(self.database / "statoverride").splitlines()
+        # Each diversion has three lines: the path, its new name, and the package that may still use the path.
+        diverted = files.text_or_empty(self.database / "diversions").splitlines()[::3]
+        return {*(line.split(" ", 3)[-1] for line in modes), *diverted}
 
     def manual(self) -> set[str]:
         marks = self.database.parent / "apt/extended_states"

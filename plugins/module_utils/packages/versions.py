@@ -53,6 +53,9 @@ def versions(root: Path, names: list[str]) -> dict[str, dict[str, str]]:
     installed = (Rpm() if manager(root) == "dnf" else Dpkg(root=root)).installed()
     missing = [name for name in names if name not in installed]
     available = candidates(root, missing) | upgrades(root, installed)
+    # The pins follow this version, which need not be the highest if an administrator has pinned a source.
+    if contested := [name for name in WATCHED if name in missing and len(_listed(root, name)) > 1]:
+        available |= preferred(contested)
     return {
         name: {"installed": installed.get(name, ""), "candidate": available.get(name, "")} for name in names
     }
@@ -85,16 +88,12 @@ def preferred(names: list[str], *, with_series_pins: bool = False) -> dict[str, 
 
 def candidates(root: Path, names: list[str]) -> dict[str, str]:
     """The highest version of each named package in apt's uncompressed package lists, as {name: version}."""
-    highest: dict[str, str] = {}
-    if not names:
-        return highest
-    for path in sorted((root / LISTS).glob("*_Packages")):
-        for name in names:
-            for stanza in stanzas(path, name):
-                version = field(stanza, "Version")
-                if name not in highest or version_sort_key(version) > version_sort_key(highest[name]):
-                    highest[name] = version
-    return highest
+    return {name: max(found, key=version_sort_key) for name in names if (found := _listed(root, name))}
+
+
+def _listed(root: Path, name: str) -> set[str]:
+    lists = (root / LISTS).glob("*_Packages")
+    return {field(stanza, "Version") for path in lists for stanza in stanzas(path, name)}
 
 
 def stanzas(path: Path, name: str) -> list[str]:

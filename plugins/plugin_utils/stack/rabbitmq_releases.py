@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from ...module_utils.rabbitmq.upgrades import NEWEST
 from ...module_utils.version import Version, numbers
 from ..supported import TABLE
@@ -10,8 +12,10 @@ PINS_HEADER = (
     "# Written by Rabbitry. Another series of RabbitMQ may not open the data of the installed one.\n"
     "# `rabbitry rebuild` and `rabbitry up --upgrade` move RabbitMQ and its Erlang on.\n"
 )
-# Above the 990 of apt's default release, and below the 1000 from which apt downgrades.
-PRIORITY = 995
+# The lowest priority, so that it raises no pin of an administrator. apt installs such a version only by name.
+PRIORITY = -32767
+# All that is built from Erlang itself. Other packages are called `erlang-*` too, and have their own versions.
+ERLANG = "src:erlang erlang-base"
 
 
 def erlang_range(version: str) -> tuple[str, str] | None:
@@ -49,18 +53,33 @@ def _newest_of_series(erlang: str, like: Version) -> Version:
 
 
 def series_pins(version: str) -> str:
-    """The text of apt's preferences for the series of this RabbitMQ, and for each Erlang that it runs on.
-
-    Without a `version` it pins nothing.
+    """The text of apt's preferences against other series of this RabbitMQ, and each Erlang that it does not
+    run on. Wanted versions keep the priorities that they have. Without a `version` it pins nothing.
     """
     if len(release := numbers(version)) < 2:
         return PINS_HEADER
-    patterns = {"rabbitmq-server": rf"{release[0]}\.{release[1]}"}
+    major, minor = release[:2]
+    pins = [
+        ("rabbitmq-server", f"RabbitMQ {major}.{minor}", rf"({_but([major])}|{major}\.({_but([minor])}))")
+    ]
     if allowed := erlang_range(version):
         oldest, beyond = map(numbers, allowed)
         majors = range(oldest[0], beyond[0] + any(beyond[1:]))
-        patterns["erlang erlang-*"] = f"({'|'.join(map(str, majors))})"
+        pins.append((ERLANG, f"Erlang {', '.join(map(str, majors))}", f"({_but(majors)})"))
     return PINS_HEADER + "".join(
-        f"\nPackage: {names}\nPin: version /^([0-9]+:)?{pattern}[-+~.]/\nPin-Priority: {PRIORITY}\n"
-        for names, pattern in patterns.items()
+        f"\nExplanation: all versions but {kept}\nPackage: {names}\n"
+        f"Pin: version /^([0-9]+:)?{pattern}([^0-9:]|$)/\nPin-Priority: {PRIORITY}\n"
+        for names, kept, pattern in pins
     )
+
+
+def _but(kept: Sequence[int]) -> str:
+    """A pattern for all numbers but these; apt's regular expressions have no negation."""
+    texts = {*map(str, kept)}
+    starts = sorted({text[:length] for text in texts for length in range(len(text) + 1)})
+    # Another number is the beginning of a kept one, or leaves such a beginning by some digit.
+    choices = [start for start in starts if start and start not in texts]
+    for start in starts:
+        if others := "".join(digit for digit in "0123456789" if start + digit not in starts):
+            choices.append(f"{start}[{others}][0-9]*")
+    return "|".join(choices)

@@ -47,6 +47,8 @@ if tool == "apt-get" and words[0] == "install":
             others = re.sub("Package: %s\\n(.+\\n)*\\n" % one, "", status.read_text())
             (root / "status-new").write_text(others + stanza)
             (root / "status-new").replace(status)
+        if (marks := root / "var/lib/apt/extended_states").exists():
+            marks.write_text(re.sub("Package: %s\\n(.+\\n)*\\n" % name, "", marks.read_text()))
         info = root / "var/lib/dpkg/info"
         (info / (name + ".postinst")).write_text("adduser --home /var/lib/%s %s\\n" % (name, name))
         (info / (name + ".list")).write_text("/etc/%s\\n" % name)
@@ -67,7 +69,7 @@ class FakeApt:
         self.root = root
         for name in ("bin", "var/lib/apt/lists", "etc", "var/lib/dpkg/info", "runtime", "run"):
             (root / name).mkdir(parents=True)
-        for tool in ("apt-get", "apt-cache", "dpkg", "systemctl"):
+        for tool in ("apt-get", "apt-cache", "apt-mark", "dpkg", "systemctl"):
             path = root / "bin" / tool
             path.write_text(SCRIPT.format(python=sys.executable, root=root))
             path.chmod(0o755)

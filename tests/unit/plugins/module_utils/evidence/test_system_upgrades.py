@@ -75,13 +75,31 @@ def test_a_host_without_apt_has_no_offer(tmp_path):
             ["3.10.8-1.1+deb12u1", "1:25.2.3+dfsg-1"],
             ["3.100.1-1", "4.0.5-6", "1:27.3.4.1+dfsg-1"],
         ),
-        ("4.0.5", ["4.0.5-6", "4.0.9-1", "1:27.3.4.1+dfsg-1"], ["4.1.0-1", "1:28.0+dfsg-1", "1:25.2.3-1"]),
-        ("", [], ["4.0.5-6"]),
+        (
+            "4.0.5",
+            ["4.0.5-6", "2:4.0.9-1", "1:27.3.4.1+dfsg-1"],
+            ["4.1.0-1", "4.10", "1:3.13.7", "1:28.0+dfsg-1", "1:25.2.3+dfsg-1"],
+        ),
+        ("", ["4.0.5-6"], []),
     ],
 )
-def test_the_pins_prefer_the_fixes_of_a_series_and_of_its_erlang(release, kept, others):
-    patterns = re.findall(r"^Pin: version /(.+)/$", rabbitmq_releases.series_pins(release), re.MULTILINE)
-    assert [one for one in (*kept, *others) if any(re.search(pattern, one) for pattern in patterns)] == kept
+def test_the_pins_lower_all_but_the_fixes_of_a_series_and_of_its_erlang(release, kept, others):
+    pins = re.findall(
+        r"Package: (.+)\nPin: version /(.+)/\nPin-Priority: (.+)", rabbitmq_releases.series_pins(release)
+    )
+    assert all(priority == "-32767" and "*" not in names for names, _, priority in pins)
+
+    def is_lowered(version: str) -> bool:
+        name = "erlang-base" if "dfsg" in version else "rabbitmq-server"
+        return any(name in names.split() and re.search(pattern, version) for names, pattern, _ in pins)
+
+    assert [one for one in (*kept, *others) if not is_lowered(one)] == kept
+
+
+@pytest.mark.parametrize("kept", [[0], [4], [10], [26, 27], [9, 10, 11], range(20, 31)])
+def test_the_pattern_for_other_numbers_has_each_of_them(kept):
+    pattern = rabbitmq_releases._but(kept)
+    assert [number for number in range(1200) if not re.fullmatch(pattern, str(number))] == [*kept]
 
 
 def test_the_role_writes_the_file_that_is_lifted():

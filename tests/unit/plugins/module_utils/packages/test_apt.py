@@ -229,3 +229,14 @@ def test_a_damaged_version_that_the_mirror_has_dropped_needs_an_upgrade(fake: Fa
     with pytest.raises(PackageError, match="lacks files, and apt offers only `1:8") as failed:
         apt.reinstall(["redis"])
     assert failed.value.hint == "./inv up --upgrade"
+
+
+def test_a_reinstalled_package_keeps_its_hold_and_its_automatic_mark(fake: FakeApt, apt: Apt) -> None:
+    (fake.root / "var/lib/dpkg/status").write_text(
+        "Package: redis\nStatus: hold ok installed\nVersion: 1.0\n\n"
+    )
+    (fake.root / "var/lib/apt/extended_states").write_text("Package: redis\nAuto-Installed: 1\n\n")
+    fake.madison("redis | 1.0 | http://mirror Packages\n")
+    apt.reinstall(["redis"])
+    assert fake.calls[-3].endswith("--allow-change-held-packages --reinstall redis=1.0")
+    assert fake.calls[-2:] == ["apt-mark hold redis", "apt-mark auto redis"]

@@ -32,3 +32,12 @@ def test_a_change_that_dpkg_merges_meanwhile_is_not_missed(
 
 def test_a_host_without_dpkg_has_none_of_its_packages(tmp_path: Path) -> None:
     assert Dpkg(root=tmp_path).packages() == {}
+
+
+def test_a_diverted_path_is_the_administrators_like_one_with_another_mode(tmp_path: Path) -> None:
+    (database := tmp_path / "var/lib/dpkg").mkdir(parents=True)
+    (database / "statoverride").write_text("root redis 750 /usr/bin/redis-cli\n")
+    (database / "diversions").write_text(
+        "/usr/bin/a b\n/usr/bin/a.distrib\n:\n/usr/bin/c\n/usr/bin/d\nwrapper\n"
+    )
+    assert Dpkg(root=tmp_path).overridden() == {"/usr/bin/redis-cli", "/usr/bin/a b", "/usr/bin/c"}

@@ -106,3 +106,16 @@ def test_an_upgrade_is_of_the_stacks_packages_and_never_back(monkeypatch: pytest
         "redis-server": {"installed": "5:8.0.2-3", "candidate": ""},
     }
     assert manager.asked == (["rabbitmq-server", "redis-server"], True)
+
+
+@pytest.mark.as_linux
+def test_of_several_versions_of_a_missing_broker_the_candidate_is_apts_and_not_the_highest(
+    tmp_path, monkeypatch
+):
+    host(tmp_path, "")
+    (tmp_path / "var/lib/dpkg/status").write_text("")
+    (tmp_path / "var/lib/apt/lists/testing_Packages").write_text(
+        "Package: rabbitmq-server\nVersion: 4.2.1-1\n"
+    )
+    with apt_cache(tmp_path, monkeypatch, POLICY.format("4.0.5-6+deb13u2")):
+        assert versions.versions(tmp_path, NAMES)["rabbitmq-server"]["candidate"] == "4.0.5-6+deb13u2"
