@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import group_files
 
 from rabbitry.ansible.yaml_limits import first_excess
 from rabbitry.errors import Fault, StackError, editing
@@ -20,7 +21,6 @@ from rabbitry.stack.variable_files import from_here
 
 LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 ENCRYPTED = b"$ANSIBLE_VAULT"
-SUFFIXES = (".yml", ".yaml", ".json", "")
 # Groups that every inventory has.
 ALWAYS = ("all", "ungrouped")
 # Unicode spaces and quotes that YAML takes for normal text; they come from word processors and web pages.
@@ -43,9 +43,8 @@ def check_files(environment: Environment) -> None:
 
 
 def secrets_path(environment: Environment) -> Path:
-    """The file for an environment's secrets. Ansible reads either a file or a folder for a group."""
-    group = environment.root / "group_vars" / environment.name
-    return group / "secrets.yml" if group.is_dir() else group.with_name(f"{group.name}.yml")
+    """The file for an environment's secrets."""
+    return group_files.file_for(environment.root / "group_vars", environment.name, new="secrets.yml")
 
 
 def secrets_remark(environment: Environment) -> str:
@@ -57,7 +56,9 @@ def secrets_remark(environment: Environment) -> str:
 def require_secrets(environment: Environment) -> None:
     """Raise StackError in a clone that lacks the environment's secrets: the servers would lose them."""
     path, inventory = secrets_path(environment), environment.inventory
-    if not path.exists() and secrets_remark(environment) in user_files.text_of(inventory):
+    # The clone that has the file may have it with another ending, or in a folder.
+    remark = secrets_remark(environment).removesuffix(".yml.")
+    if not path.exists() and remark in user_files.text_of(inventory):
         raise StackError(
             f"`{from_here(inventory)}` needs the secrets in `{from_here(path)}`, and this clone lacks it",
             "./inv help tls.md   # whoever has it encrypts and commits it; "
@@ -81,7 +82,7 @@ def files(inventory: Path) -> list[Path]:
         for entry in sorted(folder.glob("*")):
             if not is_static or {entry.stem, entry.name} & named:
                 paths += [path for path in (entry, *sorted(entry.rglob("*"))) if path.is_file()]
-    return [path for path in paths if path.suffix in SUFFIXES and not path.name.startswith(".")]
+    return [path for path in paths if path.suffix in group_files.SUFFIXES and not path.name.startswith(".")]
 
 
 def faults_in(path: Path) -> list[Fault]:

@@ -43,6 +43,8 @@ value is invalid, `up` stops before it changes anything. The last column names t
 In the vault file, `secret_environment` adds secret variables to `stack_app_environment`.
 
 If you use a [team's folder](../team.md), set all variables in `inventory/group_vars/` instead.
+For each group or host, Ansible reads only the first of `NAME` (a file or a folder), `NAME.yml`,
+`NAME.yaml` and `NAME.json`. Commands write into that one, and `up` warns of the others.
 
 A row that begins with a dot describes an option inside the variable above it. Options in bold are required.
 

@@ -270,13 +270,13 @@ def _stack_to_join(join: str) -> Environment:
 def _choose_broker(environment: Environment, line: str, shown: str) -> list[tuple[str, str]]:
     """Give a stack that has no application yet the broker that its first project needs."""
     stack = Stack.saved(environment.stack)
-    variables = Path("inventory") / "group_vars" / f"{environment.name}.yml"
-    if not stack and not (environment.root / variables).exists():
-        _write(environment.root, {variables: f"{line}\n"})
-        return [("wrote", f"{environment.root / variables}: Redis is the broker of all projects")]
+    variables = redis_only.path(environment)
+    if not stack and not variables.exists():
+        _write(variables.parent, {Path(variables.name): f"{line}\n"})
+        return [("wrote", f"{variables}: Redis is the broker of all projects")]
     if stack and not stack.has_amqp:
         return []
-    what = f"the project seems to need Redis as the broker; write that into {environment.root / variables}"
+    what = f"the project seems to need Redis as the broker; write that into {variables}"
     return [("edit", f"{shown}: {what}, or remove stack_broker")]
 
 
