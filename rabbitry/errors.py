@@ -52,6 +52,10 @@ class StackError(HintedError):
         return (replace(self._first, message=self.message, hint=self.hint, log=tuple(self.log)), *self.more)
 
 
+class Crash(StackError):
+    """Reports an exception that no code expects, here or on a host; the hint shows its traceback."""
+
+
 class NoStack(StackError):
     """Raised when the environment has not been set up for the command; the user may have meant another."""
 

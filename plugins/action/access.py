@@ -8,11 +8,11 @@ from typing import Any
 
 from ansible import constants as C
 from ansible.errors import AnsibleError
-from ansible.plugins.action import ActionBase
 
 from ..plugin_utils import reads
 from ..plugin_utils.fault import Fault
 from ..plugin_utils.preflight import ssh_access
+from .from_disk import Action
 
 # The variables by which an inventory can give the password for sudo or su.
 PASSWORDS = ("ansible_become_password", "ansible_become_pass", "ansible_sudo_pass", "ansible_su_pass")
@@ -23,7 +23,7 @@ SUDO_FLAGS = "-H -S -n"
 Vars = dict[str, Any]
 
 
-class ActionModule(ActionBase):
+class ActionModule(Action):
     """Tests that Ansible can log in to a host and become root; a failed login is no error, and nothing
     changes. With the argument `test` false it only returns the settings for that, as `login`, with `read` and
     `unused` of `read_for_login`.

@@ -12,7 +12,6 @@ from typing import Any, Final
 
 import yaml
 from ansible.errors import AnsibleActionFail
-from ansible.plugins.action import ActionBase
 
 from ..module_utils import files
 from ..module_utils.packing import pack
@@ -24,6 +23,7 @@ from ..module_utils.virtualenv.pythons import Python, Wish
 from ..plugin_utils.source import folder
 from ..plugin_utils.stack import compose_files
 from ..plugin_utils.stack.compose_types import ContainedApp, ContainerFile
+from .from_disk import Action
 
 CHECKOUT = Path(__file__).resolve().parents[2] / "compose"
 CERTIFICATES = Path("/usr/local/share/ca-certificates")
@@ -57,7 +57,7 @@ SYSTEM_PYTHON = "3.13"
 BUILD_KEYS: Final = ("module", "pools", "seconds", "environment_file")
 
 
-class ActionModule(ActionBase):
+class ActionModule(Action):
     """Writes the compose files, mounted files and image build contexts of a stack in containers.
 
     Arguments: `directory`, `project`, `servers` {name: {files, watch}}, `programs` (files for all images),

@@ -8,13 +8,13 @@ from typing import Any
 
 import yaml
 from ansible.errors import AnsibleActionFail
-from ansible.plugins.action import ActionBase
 
 from ..module_utils import files
 from ..plugin_utils import dry_state
+from .from_disk import Action
 
 
-class ActionModule(ActionBase):
+class ActionModule(Action):
     """Writes JSON and YAML files on the controller. Arguments: `directory`, which is created with mode 0700,
     and `documents` {path below it: data}.
 

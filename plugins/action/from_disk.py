@@ -8,20 +8,23 @@ meta/runtime.yml routes each module that has no action of its own to this one.
 
 from __future__ import annotations
 
+import functools
 import json
 import shlex
 import sys
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
 import ansible
 from ansible import constants as C
+from ansible.errors import AnsibleError
 from ansible.module_utils.common.json import Direction, get_module_decoder, get_module_encoder
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__ as ANSIBLE_VERSION
 
 from ..module_utils import programs
+from ..module_utils.errors import as_hinted
 from ..module_utils.host import downloads
 from ..plugin_utils import host_code
 from ..plugin_utils.supported import is_newer_than_tested
@@ -44,7 +47,30 @@ PROGRAM = (
 )
 
 
-class ModuleRunner(ActionBase):
+class Action(ActionBase):
+    """The base of the collection's actions. Of an unexpected exception, Ansible would show only the text."""
+
+    def __init_subclass__(cls) -> None:
+        super().__init_subclass__()
+        if run := vars(cls).get("run"):
+            setattr(cls, "run", _reporting(run))  # noqa: B010 - mypy refuses the assignment
+
+
+def _reporting(run: Callable[..., Vars]) -> Callable[..., Vars]:
+    @functools.wraps(run)
+    def reporting(*arguments: object, **keywords: object) -> Vars:
+        try:
+            return run(*arguments, **keywords)
+        except AnsibleError:
+            raise
+        except Exception as caught:
+            error = as_hinted(caught)
+            return {"failed": True, "msg": error.message, "hint": error.hint, "log": error.log}
+
+    return reporting
+
+
+class ModuleRunner(Action):
     """The base of each action that runs a module."""
 
     def run_module(self, name: str, arguments: Mapping[str, Any], task_vars: Vars | None) -> Vars:

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.arguments.model import ARGUMENTS
 from ..plugin_utils.fault import refusal
 from ..plugin_utils.plan.gather import planned, resolver_of
+from .from_disk import Action
 
 
-class ActionModule(ActionBase):
+class ActionModule(Action):
     """Checks a host's `stack_*` variables without connecting to it, and fails with a list of all `faults`, as
     `preflight` does.
     """

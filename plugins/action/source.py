@@ -8,7 +8,6 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants as C
-from ansible.plugins.action import ActionBase
 
 from ..module_utils.arguments.source import ARGUMENTS
 from ..plugin_utils.collection import resolve_inventory_path
@@ -17,12 +16,13 @@ from ..plugin_utils.source import application
 from ..plugin_utils.source.commands import Tools
 from ..plugin_utils.source.groups import Chosen
 from ..plugin_utils.stack.celery_versions import fitting_set, lock_text, with_pinned_versions
+from .from_disk import Action
 
 # Ansible makes this directory for one run, and all hosts of the run share it.
 RUN = C.DEFAULT_LOCAL_TMP
 
 
-class ActionModule(ActionBase):
+class ActionModule(Action):
     """Fetches an application's source to the controller, and returns what a host has to install. The module
     `source` documents the arguments and the result.
 

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.arguments.together import ARGUMENTS
 from ..plugin_utils.fault import refusal
 from ..plugin_utils.preflight import between_hosts, replacement
+from .from_disk import Action
 
 
-class ActionModule(ActionBase):
+class ActionModule(Action):
     """Checks that the hosts' clocks and RabbitMQ releases agree. Arguments: `hosts` that `preflight` has
     checked in this run, and `rebuilds` (brokers are built anew).
 

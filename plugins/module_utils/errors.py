@@ -92,10 +92,24 @@ class HintedError(Exception):
         return (Fault(self.message, self.hint, tuple(self.log)),)
 
 
+class Unexpected(HintedError):
+    """An exception that no code expects. The message has its type and place, and `log` its traceback."""
+
+    @staticmethod
+    def of(error: BaseException) -> Unexpected:
+        """Describe an exception without the values that it may quote, which may be secrets."""
+        from .tracebacks import without_values
+
+        kind, place, text, lines = without_values(error)
+        return Unexpected(f"unexpected {kind} in {place}{f': {text}' if text else ''}", log=lines)
+
+
 # The errors that end a module with a message instead of a traceback.
 REPORTED = (HintedError, OSError, KeyError, ValueError)
 
 
 def as_hinted(error: Exception) -> HintedError:
-    """One of the REPORTED errors, as one with a message, a hint and a log."""
-    return error if isinstance(error, HintedError) else HintedError(str(error))
+    """Any error as one with a message, a hint and a log. An OSError says enough about the host by itself."""
+    if isinstance(error, HintedError):
+        return error
+    return HintedError(str(error)) if isinstance(error, OSError) else Unexpected.of(error)

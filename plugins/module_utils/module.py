@@ -12,7 +12,7 @@ from typing import Any
 from ansible.module_utils import basic
 
 from . import hints, programs
-from .errors import REPORTED, as_hinted
+from .errors import as_hinted
 
 
 @contextmanager
@@ -34,7 +34,7 @@ def ansible_module(
     )
     try:
         yield module
-    except REPORTED as caught:
+    except Exception as caught:
         error = as_hinted(caught)
         place = f" on {socket.gethostname()}"
         message = error.message + place if names_host and place not in error.message else error.message

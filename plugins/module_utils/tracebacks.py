@@ -1,11 +1,15 @@
-"""Reads Python's tracebacks in a program's output, and picks the lines that explain a failure."""
+"""Reads Python's tracebacks in a program's output, and writes Rabbitry's own without secrets."""
 
 from __future__ import annotations
 
 import re
+import traceback
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import dropwhile
+from types import FrameType
+
+from .masking import MASK, masked, may_be_secret
 
 TRACEBACK = "Traceback (most recent call last):"
 CHAINED = re.compile(r"During handling of the above exception|The above exception was the direct cause")
@@ -24,6 +28,14 @@ TICK = re.compile(r"rabbitry\.probe\.tick(?:\[\S+\] (?:received|succeeded)|\)$)"
 MESSAGE_LINES, FRAMES = 30, 3
 LONG_LINE = 118
 GAP = "…"
+# Rabbitry's own file in a frame: in the collection, among the commands, or sent to a host.
+OWN = re.compile(r"(?:.*/plugins/|.*/(?=rabbitry/)|<_rabbitry\.)(?P<name>[\w./]+?)(?:\.py|>)")
+LIBRARY = re.compile(
+    r"/(?:site|dist)-packages/(?!rabbitry/|ansible_collections/rabbitry/)|/lib/python3[.\d]*/(?!site-|dist-)"
+)
+QUOTED = re.compile(r"""(?s)['"](.*)['"]""")
+# These quote names and paths, and no values.
+NAMING = (AttributeError, ImportError, NameError, OSError, TypeError)
 
 
 @dataclass(frozen=True)
@@ -107,3 +119,34 @@ def with_first_cause(lines: Sequence[str], most: int) -> list[str]:
     for at in sorted(wanted):
         shown += [GAP, lines[at]] if shown and at - 1 not in wanted else [lines[at]]
     return shown
+
+
+def without_values(error: BaseException) -> tuple[str, str, str, list[str]]:
+    """Return an exception's (type, last place in Rabbitry's code, text, traceback with its causes).
+
+    What the text quotes stays only if the failing code has it as a constant, as it has a missing key.
+    """
+    lines: list[str] = []
+    chain = [error]
+    while (cause := chain[0].__cause__ or chain[0].__context__) and cause not in chain:
+        chain.insert(0, cause)
+    for one in chain:
+        lines += ["During handling of the above exception, another exception occurred:"] if lines else []
+        lines += [TRACEBACK, *"".join(traceback.format_tb(one.__traceback__)).splitlines()]
+        lines.append(f"{type(one).__name__}: {_safe_text(one)}")
+    places = [
+        f"{own['name'].replace('.', '/')}.py:{number} ({frame.f_code.co_name})"
+        for frame, number in traceback.walk_tb(error.__traceback__)
+        if (own := OWN.fullmatch(frame.f_code.co_filename)) and not LIBRARY.search(frame.f_code.co_filename)
+    ]
+    return type(error).__name__, places[-1] if places else "Python", _safe_text(error), with_content(lines)
+
+
+def _safe_text(error: BaseException) -> str:
+    frames: list[FrameType] = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
+    constants = {one for frame in frames for one in frame.f_code.co_consts if isinstance(one, str)}
+    text = " ".join(str(error).split())
+    if not isinstance(error, NAMING):
+        text = QUOTED.sub(lambda found: found[0] if found[1] in constants else MASK, text)
+    text = masked(text[: 3 * LONG_LINE], ())
+    return MASK if may_be_secret("", text) else text

@@ -18,6 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils import reads
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ssh_access import Login
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.reads import Read
 
+from rabbitry import unexpected
 from rabbitry.ansible import inventory_digest, process, run_log, ssh_access
 from rabbitry.ansible.inventory import is_in_containers, without_hosts
 from rabbitry.ansible.inventory_files import check_files
@@ -57,14 +58,15 @@ def _digest(environment: Environment, read: Read, unused: Sequence[str]) -> str:
 
 def known(environment: Environment) -> dict[str, Login]:
     """Return the logins by host name; {} if only Ansible can tell them."""
-    answer = _answered.get(environment.state)
-    if answer and answer.digest == _digest(environment, answer.read, answer.unused):
-        return answer.logins
-    with suppress(OSError, ValueError, KeyError, TypeError):
-        saved = json.loads((environment.state / ssh_access.FILE).read_bytes())
-        is_same = saved["inventory"] == _digest(environment, saved["read"], saved["unused"])
-        if is_same and inventory_digest.is_lasting(environment, saved["read"]):
-            return {host["name"]: Login(**host["login"]) for host in saved["hosts"]}
+    with unexpected.shortcut():
+        answer = _answered.get(environment.state)
+        if answer and answer.digest == _digest(environment, answer.read, answer.unused):
+            return answer.logins
+        with suppress(OSError, ValueError, KeyError, TypeError):
+            saved = json.loads((environment.state / ssh_access.FILE).read_bytes())
+            is_same = saved["inventory"] == _digest(environment, saved["read"], saved["unused"])
+            if is_same and inventory_digest.is_lasting(environment, saved["read"]):
+                return {host["name"]: Login(**host["login"]) for host in saved["hosts"]}
     return {}
 
 
@@ -98,13 +100,15 @@ def keep(environment: Environment, began: float, answer: Logins) -> dict[str, Ho
     logins = {host["access"]["name"]: Login(**host["login"]) for host in answer.hosts}
     read = reads.merged([host["read"] for host in answer.hosts])
     unused = sorted(set.intersection(*(set(host["unused"]) for host in answer.hosts)))
-    digest = _digest(environment, read, unused)
+    digest, is_lasting = "", False
+    with unexpected.shortcut():
+        digest = _digest(environment, read, unused)
+        is_lasting = bool(
+            not any(login.password for login in logins.values())
+            and inventory_digest.is_lasting(environment, read, began)
+            and inventory_digest.of_paths(map(Path, read["opened"]), began)
+        )
     _answered[environment.state] = _Answer(logins, read, unused, digest)
-    is_lasting = (
-        not any(login.password for login in logins.values())
-        and inventory_digest.is_lasting(environment, read, began)
-        and inventory_digest.of_paths(map(Path, read["opened"]), began)
-    )
     hosts = [{**host["access"], "login": {**host["login"], "password": ""}} for host in answer.hosts]
     document: Mapping[str, object] = {
         "schema": 1,

@@ -18,7 +18,7 @@ from inspect import Parameter, Signature, signature
 from types import ModuleType
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError, Unexpected
 from invoke.collection import Collection
 from invoke.context import Context
 from invoke.exceptions import Exit, ParseError
@@ -27,7 +27,7 @@ from invoke.parser.context import ParserContext
 from invoke.program import Program
 from invoke.tasks import Task
 
-from rabbitry import report
+from rabbitry import report, unexpected
 from rabbitry.ansible import vault_password
 from rabbitry.cli import completion, help_text, short_options, wrong_turns
 from rabbitry.cli.nearest_option import corrected
@@ -372,3 +372,6 @@ def start(tasks: ModuleType) -> None:
     except BrokenPipeError:
         # Whoever read the answer (head, less) has enough of it; Python must not flush into it at exit.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+    except Exception as error:
+        report.failure(error if isinstance(error, HintedError) else unexpected.saved(Unexpected.of(error)))
+        sys.exit(1)

@@ -11,13 +11,14 @@ from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError, Unexpected
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import ISOLATED, Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import log_lines
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.log_lines import Line, Wanted
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.guard import environment_in as environment_in
 
+from rabbitry import unexpected
 from rabbitry.connections import supervisors
 from rabbitry.controller import programs
 from rabbitry.errors import Fault, StackError
@@ -157,6 +158,9 @@ class Connection(ABC):
     def _result(self, call: Call, answer: programs.Answer) -> Any:
         try:
             return call.result(answer.output, answer.errors)
+        except Unexpected as error:
+            on_host = Unexpected(f"on host {self.host.name}: {error.message}", log=error.log)
+            raise unexpected.saved(on_host) from error
         except HintedError as error:
             message = error.message
             if self.host.name not in message:

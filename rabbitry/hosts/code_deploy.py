@@ -33,7 +33,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.disk_and_
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import groups
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
 
-from rabbitry import events
+from rabbitry import events, unexpected
 from rabbitry.ansible import host_lock, run_log
 from rabbitry.ansible.process import INTERRUPTED
 from rabbitry.connections import connect
@@ -74,26 +74,30 @@ def deploy(
     """Deploy the one application of `stack` as `run`, if only its code has changed and all hosts are as the
     last run left them. Raises StackError as the playbook does.
     """
-    if not unchanged.can_compare(environment, ALL_BUT_SOURCES):
-        return Outcome(is_done=False)
-    with run_log.new(environment, "deploy-code") as (log, _):
-        with progress.step(ALL_BUT_SOURCES.phase) as phase:
-            change = code_change.find(environment, stack.app.name)
-            # On a host with less, the playbook's preflight counts only what has changed.
-            space = release_bytes(change.source.entries) if change else 0
-            notes = unchanged.notes_if_as_recorded(environment, ALL_BUT_SOURCES, space) if change else None
-            phase.is_inner, phase.remark = notes is None, "all checks passed"
-        if not change or notes is None:
-            log.unlink()
+    with unexpected.shortcut() as shortcut:
+        if not unchanged.can_compare(environment, ALL_BUT_SOURCES):
             return Outcome(is_done=False)
-        steps = _Steps(environment, stack, change, run, despite_failures, any_commit, progress, log)
-        try:
-            is_done = steps.lock_build_and_switch()
-        except KeyboardInterrupt as error:
-            hint = paging(log)
-            raise StackError("the deployment was interrupted", hint, exit_code=INTERRUPTED) from error
-    # The playbook's preflight would repeat the warnings about the hosts.
-    return Outcome(is_done, [*(notes if is_done else ()), *events.notes(steps.results)], steps.switched)
+        with run_log.new(environment, "deploy-code") as (log, _):
+            with progress.step(ALL_BUT_SOURCES.phase) as phase:
+                phase.is_inner = True
+                change, notes = code_change.find(environment, stack.app.name), None
+                if change:
+                    # On a host with less, the playbook's preflight counts only what has changed.
+                    space = release_bytes(change.source.entries)
+                    notes = unchanged.notes_if_as_recorded(environment, ALL_BUT_SOURCES, space)
+                phase.is_inner, phase.remark = notes is None, "all checks passed"
+            if not change or notes is None:
+                log.unlink()
+                return Outcome(is_done=False)
+            steps = _Steps(environment, stack, change, run, despite_failures, any_commit, progress, log)
+            try:
+                is_done = steps.lock_build_and_switch(shortcut)
+            except KeyboardInterrupt as error:
+                hint = paging(log)
+                raise StackError("the deployment was interrupted", hint, exit_code=INTERRUPTED) from error
+        # The playbook's preflight would repeat the warnings about the hosts.
+        return Outcome(is_done, [*(notes if is_done else ()), *events.notes(steps.results)], steps.switched)
+    return Outcome(is_done=False)
 
 
 def turns(workers: Sequence[Connection]) -> Iterator[Sequence[Connection]]:
@@ -118,7 +122,7 @@ class _Steps:
     results: list[Result] = field(default_factory=list)
     switched: dict[str, StepResult] = field(default_factory=dict)
 
-    def lock_build_and_switch(self) -> bool:
+    def lock_build_and_switch(self, shortcut: unexpected.Shortcut) -> bool:
         """Lock the hosts, build the release and put it in use. False if that needs the playbook."""
         hosts, is_done = connect.to_all(self.environment, self.stack), False
         who = {"verb": DEPLOY, **run_owner.of_this_run(self.environment.state), "lease": LEASE}
@@ -139,6 +143,7 @@ class _Steps:
                         self._judge(host.host.name, answer["in_use"])
                         offers[host.host.name] = answer["offer"]
                 self.progress.hear(Play("Build"))
+                shortcut.has_changed = True
                 absent.begin_change(self.environment)
                 if not (built := self._build(_in_groups(hosts, *APPLICATION_GROUPS), offers)):
                     return False
@@ -148,7 +153,8 @@ class _Steps:
         finally:
             if not is_done:
                 self._mark(hosts, "free")
-        self.change.remember(self.environment)
+        with unexpected.shortcut():
+            self.change.remember(self.environment)
         return True
 
     def _judge(self, host: str, in_use: InUse | None) -> None:

@@ -19,7 +19,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import SAMPLE
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.run_record import HostRecord, Inputs, RunRecord
 
-from rabbitry import report
+from rabbitry import report, unexpected
 from rabbitry.ansible import inventory_digest, run_log
 from rabbitry.connections import connect
 from rabbitry.connections.connection import Connection
@@ -99,16 +99,19 @@ def is_unchanged(
     has to run. False also when that cannot be known without Ansible. `before_asking` is called if hosts are
     asked.
     """
-    if not can_compare(environment, part):
-        return False
-    before_asking()
-    # `up` must not say that there is nothing to do while another run is at work.
-    opened = run_log.new if part is HOST else run_log.reading
-    with progress.step(part.phase) as phase, opened(environment, "unchanged"):
-        notes = notes_if_as_recorded(environment, part)
-        # The playbook's own lines say what has changed.
-        phase.is_inner = notes is None
-        phase.remark = "not as the last run left them" if notes is None else ""
+    notes = None
+    with unexpected.shortcut():
+        if not can_compare(environment, part):
+            return False
+        before_asking()
+        # `up` must not say that there is nothing to do while another run is at work.
+        opened = run_log.new if part is HOST else run_log.reading
+        with progress.step(part.phase) as phase, opened(environment, "unchanged"):
+            # Unless all is as it was, the playbook's own lines say what has changed.
+            phase.is_inner = True
+            notes = notes_if_as_recorded(environment, part)
+            phase.is_inner = notes is None
+            phase.remark = "not as the last run left them" if notes is None else ""
     report.warnings(dict.fromkeys(notes or ()))
     return notes is not None
 
@@ -173,11 +176,12 @@ def remember(environment: Environment, began: float, part: Part) -> None:
     """Save a digest of the files that a successful run has read, unless they have changed since it
     `began`.
     """
-    if recorded := run_record.read(environment.state):
-        _renew_unsent(recorded, part)
-        for key in part.saves:
-            recorded[key] = inputs(environment, recorded, key, began)
-        run_record.write(environment.state, recorded)
+    with unexpected.shortcut():
+        if recorded := run_record.read(environment.state):
+            _renew_unsent(recorded, part)
+            for key in part.saves:
+                recorded[key] = inputs(environment, recorded, key, began)
+            run_record.write(environment.state, recorded)
 
 
 def inputs(environment: Environment, recorded: RunRecord, key: Inputs, before: float = 0.0) -> str:

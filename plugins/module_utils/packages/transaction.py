@@ -6,7 +6,6 @@ import fcntl
 import json
 import os
 import time
-import traceback
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -14,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from .. import files, layout
+from ..errors import Unexpected
 from ..ledger import ROOT, Ledger
 from . import hold_units, pins, side_effects
 from .errors import PackageError, quoted, tail
@@ -110,9 +110,9 @@ class Transactions:
             self._settle(path, document)
             failed = {"message": error.message, "hint": error.hint, "log": error.log}
             _write(path, {**document, "error": failed})
-        except Exception as unexpected:
-            message = f"the package transaction failed: {unexpected}"
-            failed = {"message": message, "log": traceback.format_exc().splitlines()}
+        except Exception as error:
+            crash = Unexpected.of(error)
+            failed = {"message": f"the package transaction failed: {crash.message}", "log": crash.log}
             _write(path, {**document, "error": failed})
 
     def _install(self, names: Sequence[str], again: Sequence[str], sources: Sequence[Path]) -> None:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from ..errors import HintedError
+from ..errors import HintedError, Unexpected
 from . import pack, serve
 
 # Without the caller's variables, directory and packages. Bytecode would belong to root, in the user's files.
@@ -52,7 +52,7 @@ class Call:
 
     def result(self, output: str, errors: str) -> Any:
         """Parse the function's return value from the other Python's output. Raises the HintedError that the
-        function raised, or NoAnswer.
+        function raised, Unexpected for any other exception, or NoAnswer.
         """
         _, mark, line = output.rpartition(f"\n{serve.MARK}")
         try:
@@ -61,6 +61,8 @@ class Call:
             raise NoAnswer(
                 f"`{self.module}.{self.function}` gave no answer", log=errors.splitlines()[-15:]
             ) from None
+        if "unexpected" in answer:
+            raise Unexpected(**answer["unexpected"])
         if "error" in answer:
             raise HintedError(**answer["error"])
         return answer["result"]

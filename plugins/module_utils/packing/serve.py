@@ -13,7 +13,7 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ..errors import HintedError
+from ..errors import HintedError, Unexpected
 
 # Begins the line with the answer; a login or the function may print other lines.
 MARK = "rabbitry-answer "
@@ -66,6 +66,9 @@ def main() -> None:
         answer = {"result": function(**_arguments(function, request["arguments"]))}
     except HintedError as error:
         answer = {"error": {"message": str(error), "hint": error.hint, "log": error.log}}
+    except Exception as error:
+        crash = Unexpected.of(error)
+        answer = {"unexpected": {"message": crash.message, "log": crash.log}}
     print(f"\n{MARK}{json.dumps(answer, default=as_data)}", flush=True)
 
 

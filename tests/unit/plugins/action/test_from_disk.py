@@ -163,3 +163,15 @@ def test_an_ansible_newer_than_the_tested_ones_packs_the_module(monkeypatch, ver
     monkeypatch.setattr(from_disk, "ANSIBLE_VERSION", version)
     action = Mock(_connection=Mock(transport="local", become=None), _task=Mock(delegate_to=None))
     assert from_disk.ModuleRunner.can_run_from_files(action) is not is_packed
+
+
+def test_a_crash_of_an_action_has_its_type_and_traceback_and_ansibles_own_error_passes() -> None:
+    class Crashing(from_disk.Action):
+        def run(self, error):
+            raise error
+
+    result = Crashing.run(None, ZeroDivisionError())
+    assert result["failed"] and result["msg"].startswith("unexpected ZeroDivisionError in ")
+    assert result["log"][0].startswith("Traceback")
+    with pytest.raises(from_disk.AnsibleError):
+        Crashing.run(None, from_disk.AnsibleError("unreachable"))

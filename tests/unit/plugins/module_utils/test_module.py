@@ -52,3 +52,10 @@ def test_a_plain_playbook_shows_each_remark_below_its_command(failure: Any) -> N
     assert result["hint"] == result["faults"][0]["hint"] == "./inv tasks\n#) or `./inv up`"
     for_commands = explanation(result)
     assert for_commands["hint"] == for_commands["faults"][0]["hint"] == hint
+
+
+@pytest.mark.parametrize("error", [KeyError("pids"), TypeError("no text")])
+def test_an_unexpected_error_has_its_type_its_place_and_its_traceback(failure: Any, error) -> None:
+    result = failure(error)
+    assert result["msg"].startswith(f"unexpected {type(error).__name__} in ")
+    assert result["log"][0].startswith("Traceback") and result["paths"] == ["/etc/redis"]

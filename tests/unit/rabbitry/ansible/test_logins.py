@@ -191,3 +191,10 @@ def test_logins_from_a_program_do_not_last(tmp_path: Path, monkeypatch, name: st
     write(tmp_path / "inventory" / name, text)
     project.environment.inventory.chmod(0o755 if text.startswith("#!") else 0o644)
     assert project.play()[0].hosts and not logins.known(project.environment)
+
+
+def test_ansible_is_asked_if_the_digest_crashes(environment: Environment, starts, monkeypatch) -> None:
+    give_host(environment, HERE)
+    logins.read(environment)
+    monkeypatch.setattr(inventory_digest, "of_paths", lambda *_: 1 / 0)
+    assert logins.read(environment)["here"].is_local and len(starts) == 2

@@ -20,7 +20,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application 
 from rabbitry import report
 from rabbitry.ansible import host_lock
 from rabbitry.connections.connection import Connection
-from rabbitry.errors import Fault, StackError, not_reached
+from rabbitry.errors import Crash, Fault, StackError, not_reached
 from rabbitry.hosts import code_deploy, unchanged
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
@@ -238,3 +238,13 @@ def test_a_newer_commit_on_a_host_is_replaced_only_on_request(make, capsys) -> N
     assert "lacks `.env`" in site.deploy(any_commit=True).notes[-1].message
     assert "replaces release aaaaaaaa" in capsys.readouterr().err
     assert {given["origin"]["commit"] for _, given in site.given("build")} == {commit}
+
+
+@pytest.mark.parametrize("error", [KeyError("offer"), Crash("on host web1: unexpected KeyError")])
+def test_a_crash_leaves_the_work_to_the_playbook_only_before_the_build(make, error) -> None:
+    site = make()
+    site.answers = {("lock", "web1"): error}
+    assert not site.deploy().is_done and site.steps() == ["lock", "free"]
+    site.answers = {("switch", "web1"): error}
+    with pytest.raises((KeyError, StackError)):
+        site.deploy()

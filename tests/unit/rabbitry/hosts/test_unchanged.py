@@ -16,6 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import unchanged as preflight_unchanged
 
 from rabbitry import report
+from rabbitry.ansible import inventory_digest
 from rabbitry.connections.connection import Connection
 from rabbitry.controller import sudo
 from rabbitry.errors import StackError
@@ -254,3 +255,19 @@ def test_up_does_not_rely_on_a_deployment(environment: Environment) -> None:
     (environment.root / "projects/shop/tasks.py").write_text("deployed")
     unchanged.remember(environment, time.time() + SOON, ALL_BUT_SOURCES)
     assert not unchanged.are_inputs_unchanged(environment, HOST)
+
+
+def test_a_crash_of_the_comparison_leaves_the_work_to_ansible(environment: Environment, host: Mock, capsys):
+    host.side_effect = KeyError("pids")
+    assert not unchanged.is_unchanged(environment, report.Progress(), HOST)
+    said = capsys.readouterr()
+    assert "unexpected KeyError in rabbitry/hosts/unchanged.py:" in said.err and "Hosts" not in said.out
+
+
+def test_a_path_in_a_closed_folder_has_a_digest(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
+    before = inventory_digest.of_paths([tmp_path / "pip.conf"])
+    with monkeypatch.context() as patch:
+        for name in ("stat", "lstat", "readlink"):
+            patch.setattr(Path, name, Mock(side_effect=PermissionError(13, "Permission denied")))
+        closed = inventory_digest.of_paths([tmp_path / "pip.conf"])
+    assert closed not in ("", before)

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import in_application, layout, version
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup import listing
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError, Unexpected
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import logs
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import trial
@@ -82,10 +82,16 @@ def test_a_call_raises_the_error_of_its_function() -> None:
     assert not isinstance(caught.value, call.NoAnswer)
 
 
-def test_a_crash_is_told_with_its_last_lines() -> None:
+def test_a_crash_is_told_with_its_type_and_place() -> None:
+    with pytest.raises(Unexpected, match=r"unexpected \w+Error in version\.py:\d+ \(numbers\)") as caught:
+        in_child(version.numbers, version=1)
+    assert caught.value.log[0].startswith("Traceback")
+
+
+def test_a_python_that_ends_without_an_answer_is_told_with_its_last_lines() -> None:
     with pytest.raises(call.NoAnswer, match=r"`version\.numbers` gave no answer") as caught:
-        in_child(version.numbers, unknown=1)
-    assert "TypeError" in caught.value.log[-1]
+        call.Call.of(version.numbers).result("", "Killed\n")
+    assert caught.value.log == ["Killed"]
 
 
 def test_arguments_are_on_no_command_line() -> None:
