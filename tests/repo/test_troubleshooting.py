@@ -102,7 +102,7 @@ OF_A_HOST = r"(?:sudo|systemctl|journalctl|rabbitmqctl|redis-cli|docker) "
 @for_each([slug for slug in ENTRIES if not slug.startswith(("macos/", "python/"))])
 def test_a_page_says_which_commands_are_typed_on_the_host(slug: str) -> None:
     for block in re.findall(r"(?ms)^```\w*\n(.*?)^```", body(ENTRIES[slug]).partition("## Confirm")[2]):
-        for part in re.split(r"(?m)^(?=# on the host$|# in your project's folder$)", block):
+        for part in re.split(r"(?m)^(?=# on the host$|# in .*project)", block):
             misplaced = r"\brabbitry " if part.startswith("# on the host") else rf"(?m)^{OF_A_HOST}"
             assert not re.search(misplaced, part), part
 

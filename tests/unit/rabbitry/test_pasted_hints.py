@@ -67,6 +67,16 @@ def test_no_hint_has(fault: str) -> None:
     assert not found, "\n".join(map(str, found))
 
 
+def test_only_the_report_prints_a_hint_that_may_have_a_remark() -> None:
+    found = [
+        f"{path}: {string}"
+        for path in python_files("rabbitry")
+        for string in strings(syntax(path))
+        if re.search(r"(?m)hint: (X$|.*   # )", string)
+    ]
+    assert not found, "use report.hint:\n" + "\n".join(found)
+
+
 @pytest.mark.parametrize(("key", "line"), [("all", "+1 "), ("workers", "+3 "), ("work", "")])
 def test_an_editor_opens_the_line_of_a_key(tmp_path: Path, key: str, line: str) -> None:
     path = tmp_path / "my hosts.yml"
