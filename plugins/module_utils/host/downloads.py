@@ -26,6 +26,8 @@ VARIABLE = re.compile(
 )
 INDEXES = ("UV_DEFAULT_INDEX", "UV_INDEX_URL", "PIP_INDEX_URL")
 SYSTEM_CERTIFICATES = Path("/etc/ssl/certs")
+# For each run of uv in a project or on a host: it downloads no Python unasked, and prints plain text.
+FOR_UV = {"UV_PYTHON_DOWNLOADS": "never", "UV_NO_PROGRESS": "1", "UV_SYSTEM_CERTS": "1", "NO_COLOR": "1"}
 # What pip and uv print when no server answers.
 NO_NETWORK = re.compile(
     r"dns error|failure in name resolution|Name or service not known|nodename nor servname"

@@ -80,12 +80,7 @@ def environment(ca_file: str, index: str = "", requirements: str = "") -> dict[s
     variables = {
         name: value for name, value in downloads.for_python_packages().items() if name not in left_out
     }
-    variables |= {
-        "UV_PYTHON_DOWNLOADS": "never",
-        "UV_NO_PROGRESS": "1",
-        "UV_SYSTEM_CERTS": "1",
-        "NO_COLOR": "1",
-    }
+    variables |= downloads.FOR_UV
     variables |= {"PIP_DISABLE_PIP_VERSION_CHECK": "1", "PIP_NO_INPUT": "1", "LC_ALL": "C.UTF-8"}
     if HERE.prefix:
         # Homebrew does not link the databases' libraries into its prefix, where a build would find them.

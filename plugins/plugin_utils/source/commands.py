@@ -45,12 +45,7 @@ class Tools:
         variables = dict(self.environment)
         for name in ("VIRTUAL_ENV", "PYTHONPATH", "PYTHONHOME", "UV_PROJECT_ENVIRONMENT"):
             variables.pop(name, None)
-        variables |= {
-            "UV_PYTHON_DOWNLOADS": "never",
-            "UV_NO_PROGRESS": "1",
-            "UV_SYSTEM_CERTS": "1",
-            "NO_COLOR": "1",
-        }
+        variables |= downloads.FOR_UV
         index = self.index or variables.get("UV_DEFAULT_INDEX") or variables.get("PIP_INDEX_URL")
         variables |= {"UV_DEFAULT_INDEX": index} if index else {}
         if variables.get("PIP_CERT") and not variables.get("SSL_CERT_FILE"):
