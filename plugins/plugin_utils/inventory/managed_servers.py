@@ -33,7 +33,7 @@ def check(stack: StackVariables) -> Iterator[Fault]:
         yield Fault(message, f"./inv up --on hosts   # or remove `{next(iter(given))}`")
     if "stack_backend_url" in given and stack["stack_backup"]:
         message = "`stack_backup` saves a Redis of the stack's own, and `stack_backend_url` is set"
-        yield Fault(message, "remove `stack_backup`; `./inv backup` saves what the stack has there")
+        yield Fault(message, "remove `stack_backup`   # `./inv backup` saves what the stack has there")
     if "stack_broker_url" in given and kind_of(stack) != RABBITMQ:
         message = f"`stack_broker_url` is set, and `stack_broker` is `{stack['stack_broker']}`"
         hint = "remove `stack_broker_url`: `stack_backend_url` is where Redis has tasks and results"

@@ -217,7 +217,7 @@ def check_contained(stack: StackVariables) -> Iterator[Fault]:
     for name, without in WATCHER.items():
         if stack.get(name):
             message = f"`{name}` works on hosts only: in a container the watcher would need Docker's socket"
-            hint = f"write `{name}: {without}`, and let cron run `./inv status >/dev/null`"
+            hint = f"write `{name}: {without}`   # and let cron run `./inv status >/dev/null`"
             yield Fault(f"{message}, and with that the whole machine", f"{hint}: it mails what is wrong")
 
 

@@ -127,7 +127,7 @@ from tests.unit.shared.stack.healthy_model import EVERYWHERE, FILE, HEALTHY, fau
         (
             {"stack_runs_on": "compose"},
             "`stack_watch_notify` works on hosts only",
-            "write `stack_watch_notify: []`, and let cron run `./inv status",
+            "write `stack_watch_notify: []`   # and let cron run `./inv status",
         ),
         (
             {"stack_flower_port": 4369},
