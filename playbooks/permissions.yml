@@ -12,7 +12,12 @@
         - name: Correct owners and modes
           rabbitry.stack.ownership:
             backend_password: "{{ rabbitry_plan.redis.password if 'backends' in group_names and not stack_backend_url else '' }}"
+            broker: "{{ permissions_login if 'brokers' in group_names and stack_admin_user and not stack_broker_url else omit }}"
+          vars:
+            permissions_login: {username: "{{ stack_admin_user }}", password: "{{ stack_admin_password }}"}
           register: permissions_result
+          # It may restart a broker, and only one may be down at a time.
+          throttle: "{{ 1 if groups.brokers | default([]) | length > 1 else 0 }}"
       always:
         - name: Write the corrections to permissions.json
           rabbitry.stack.document:

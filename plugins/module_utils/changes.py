@@ -23,14 +23,12 @@ LONGEST = 100_000
 @dataclass(kw_only=True)
 class Changes:
     """Makes and records the changes of one call of an Ansible module; with check=True it only records them.
-    `names` lists the things that differed, and `diff` shows how, in Ansible's format. `unshown` has the
-    (path, before, after) of further owners and modes, which `diff` only counts.
+    `names` lists the things that differed, and `diff` shows how, in Ansible's format.
     """
 
     check: bool = False
     names: list[str] = field(default_factory=list)
     diff: list[dict[str, str]] = field(default_factory=list)
-    unshown: list[tuple[str, str, str]] = field(default_factory=list)
 
     def make(self, name: str, before: str, after: str, act: Callable[[], object]) -> None:
         """Record that `name` changes from `before` to `after`, and call `act` to do it, except in

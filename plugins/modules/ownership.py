@@ -13,8 +13,8 @@ description:
   - Corrects the owners and modes that a service started as root, or a C(chmod) by hand, has changed. It needs
     only the ledgers.
   - Covers files, links, directories and directory trees. Their content is not read.
-  - Lets a Redis whose last save failed save again, without a restart. Restarts a RabbitMQ that has stopped
-    working while it could not use its files.
+  - Lets a Redis whose last save failed save again, without a restart. Restarts a RabbitMQ that reports a
+    crashed queue, virtual host or management API afterwards.
   - When the files of a ledger show signs of an intrusion, or one of its servers runs as root, the module
     changes nothing in that ledger and fails.
 options:
@@ -23,6 +23,12 @@ options:
     type: str
     default: ""
     no_log: true
+  broker:
+    description: An account of RabbitMQ's management API. Without it the module restarts no broker.
+    type: dict
+    suboptions:
+      username: {description: Name of the account., type: str, required: true}
+      password: {description: Its password., type: str, required: true, no_log: true}
 attributes:
   check_mode:
     description: Returns what would be corrected.
@@ -48,7 +54,7 @@ missing:
   description: Sentences on files and packages that are gone; no service should start without them.
   type: list
   elements: str
-  returned: success, except in check mode
+  returned: success
 faults:
   description: The reasons why something was not corrected, as C({message, hint}).
   type: list
@@ -70,29 +76,27 @@ from ..module_utils.errors import HintedError
 from ..module_utils.ledger import load_all
 from ..module_utils.module import ansible_module
 from ..module_utils.phrases import some
-from ..module_utils.services import request, supervisor
-from ..module_utils.services.lost_data import has_stopped_working
+from ..module_utils.services import request, restarts, supervisor
 
 
-def _restart_locked_out(ownership: Ownership) -> list[str]:
+def _restart_failed(ownership: Ownership, login: restarts.Login | None) -> list[str]:
     """Restart a broker that has stopped working; returns the sentences on missing files.
 
     No service must start without its files, so with such a loss it raises HintedError if one does not work.
     """
-    recorded, losses = supervisor.recorded(), ownership.losses()
-    stuck = [
-        entry["name"]
+    failed = {
+        entry["name"]: why
         for ledger in ownership.ledgers
         for entry in ledger.entries
         if entry["kind"] == "service"
-        and has_stopped_working(ledger, supervisor.service_of_entry(entry), ownership.changes)
-    ]
-    if losses and (stuck or not all(one["running"] for one in supervisor.states(list(recorded)).values())):
+        and (why := restarts.failure(supervisor.service_of_entry(entry), ledger, login))
+    }
+    recorded, losses = supervisor.recorded(), [] if ownership.changes.check else ownership.losses()
+    if losses and (failed or not all(one["running"] for one in supervisor.states(list(recorded)).values())):
         message = f"host {socket.gethostname()} has the right owners and modes, but {some(losses)}"
         raise HintedError(message, "./inv up")
-    for name in stuck:
-        restart = partial(request.by_name, [name], "restarted")
-        ownership.changes.make(name, "has stopped working\n", "restarted\n", restart)
+    for name, why in failed.items():
+        ownership.changes.make(name, f"{why}\n", "restarted\n", partial(request.by_name, [name], "restarted"))
     return losses
 
 
@@ -103,8 +107,8 @@ def main() -> None:
         try:
             ownership = Ownership(load_all(), changes=changes, password=password)
             faults = ownership.restore()
-            if not (faults or module.check_mode):
-                result["missing"] = _restart_locked_out(ownership)
+            if not faults:
+                result["missing"] = _restart_failed(ownership, module.params["broker"])
         finally:
             restored = [
                 {

@@ -16,7 +16,7 @@ from ..module_utils.module import ansible_module
 from ..module_utils.redis import settings
 from ..module_utils.redis.client import NotReady, Refused
 from ..module_utils.redis.settings import Outcome, Server
-from ..module_utils.services import request
+from ..module_utils.services import request, restarts
 
 DOCUMENTATION = r"""
 module: redis_settings
@@ -134,7 +134,7 @@ def main() -> None:
         for user in outcome.undeclared:
             module.warn(f"the {user} is not declared and can log in to Redis; it was not deleted")
         reasons = ", ".join(change.name for change in outcome.changes)
-        restart = f"{module.params['service']} restarts, since only that corrects: {reasons}"
+        restart = restarts.remark(module.params["service"], f"only that corrects {reasons}")
         module.exit_json(
             remarks=[restart] if outcome.restarted else [],
             changed=bool(outcome.changes),

@@ -13,7 +13,8 @@ description:
   - One call takes the whole description of a role. Before the O(services) it installs O(packages), checks
     O(data), creates what O(place) has and sets the labels of O(selinux).
   - A running service is restarted when its description or a watched file has changed since its start, whoever
-    started it.
+    started it. For RabbitMQ and Redis only a declared change counts, and only with O(services). RabbitMQ
+    is also restarted if it reports a failure to O(data.username).
   - Without O(services), the module starts, stops or restarts the services in the ledgers, in the order of
     their dependencies.
   - On a host without an init system, the services run under a separate supervisord, from the package
@@ -56,6 +57,10 @@ options:
     type: str
     choices: [started, stopped, restarted, present, absent]
     default: started
+  reason:
+    description: With O(state=stopped) and without O(services), why they need a restart; the user is told.
+    type: str
+    default: ""
   supervisor:
     description: The supervisor to use; empty for the one that the host has.
     type: str
@@ -122,9 +127,13 @@ options:
         type: list
         elements: str
         default: []
+      username:
+        description: An account of RabbitMQ's management API, which is asked whether the node has failed.
+        type: str
+        default: ""
       password:
-        description: Password of a Redis server. If its files are deleted while it runs, they are written
-          again from its memory.
+        description: The password of that account, or of a Redis server. If Redis' files are deleted while it
+          runs, they are written again from its memory.
         type: str
         default: ""
         no_log: true

@@ -145,6 +145,29 @@ def paths_of(chosen: Collection[Process], proc: Path = PROC) -> dict[int, list[s
     return _by_lsof(chosen, "cwd,txt", "n")
 
 
+def has_deleted_files(pid: int, folder: Path) -> bool:
+    """Whether a process or one of its descendants has a deleted file below `folder` open."""
+    known, below = table(), f"{folder.resolve()}/"
+    members = [known[member] for member in family(pid, known)]
+    if is_darwin():
+        command = ["lsof", "-nPw", "-a", "-p", ",".join(str(one.pid) for one in members), "+L1", "-Fn"]
+        return bool(members) and f"\nn{below}" in programs.run(command, 20, env=programs.SYSTEM).stdout
+    listed = (_as_its_owner(one, f"readlink {PROC}/{one.pid}/fd/*") for one in members)
+    paths = (path for text in listed for path in text.splitlines())
+    return any(path.startswith(below) and path.endswith(" (deleted)") for path in paths)
+
+
+def _as_its_owner(process: Process, line: str, proc: Path = PROC) -> str:
+    """The output of a shell line about a process: root in a container may lack its account's rights."""
+    try:
+        user, group = (None, None) if os.geteuid() else (process.uid, (proc / str(process.pid)).stat().st_gid)
+        return programs.run(
+            ["sh", "-c", line], 20, env=programs.SYSTEM, user=user, group=group, cwd="/"
+        ).stdout
+    except (FileNotFoundError, PermissionError):
+        return ""
+
+
 def reading_pipes(chosen: Collection[Process]) -> set[int]:
     """The ids of those processes whose standard input is a pipe, as far as this account may look at them."""
     if is_darwin():
@@ -173,13 +196,7 @@ def _paths(process: Process, proc: Path) -> list[str]:
     except PermissionError:
         if os.geteuid() or not process.uid:
             return []
-        # Root in a container may lack the right that the process's own account has.
-        command = ["sh", "-c", f"readlink {cwd} && cat {maps}"]
-        try:
-            account = {"user": process.uid, "group": cwd.parent.stat().st_gid, "cwd": "/"}
-            text = programs.run(command, 20, env=programs.SYSTEM, **account).stdout
-        except (FileNotFoundError, PermissionError):
-            return []
+        text = _as_its_owner(process, f"readlink {cwd} && cat {maps}", proc)
     except (FileNotFoundError, ProcessLookupError):
         return []
     return list(dict.fromkeys(line[line.index("/") :] for line in text.splitlines() if "/" in line))

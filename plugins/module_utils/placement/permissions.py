@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Iterable, Iterator
-from functools import cache, cached_property
-from pathlib import Path
+from collections.abc import Callable, Iterable
+from functools import cached_property
 
-from .. import accounts, layout
+from .. import layout
 from ..changes import Changes
 from ..files import Refused
 from ..ledger import Entry, Ledger, load_all
@@ -17,8 +15,6 @@ from .permission_rules import Owners, Tree, paths_with_own_entry
 from .permission_walk import Deviation, Sign, Walk
 
 SHOWN = 10  # differences of a tree that are shown one by one; the rest is counted
-# A path's owner, group and permissions, as in `redis:redis 0640`.
-ACCESS = re.compile(r"(\S+):(\S+) \d(\d{3})\n?")
 # Returns the directory trees that the options of one in a ledger stand for.
 TreesOf = Callable[[TreeOptions, Ledger], list[Tree]]
 
@@ -107,26 +103,10 @@ def record_deviations(found: Iterable[Deviation | Sign], where: str, changes: Ch
         number += 1
         if number <= SHOWN:
             changes.make(deviation.path, f"{deviation.before}\n", f"{deviation.after}\n", lambda: None)
-        else:
-            changes.unshown.append((deviation.path, deviation.before, deviation.after))
     if number > SHOWN:
         rest = f"{number - SHOWN} more in {where}"
         changes.make(rest, "other owners or modes\n", "owners and modes as declared\n", lambda: None)
     return signs
-
-
-def gained(changes: Changes, user: str) -> Iterator[tuple[Path, int]]:
-    """Yield (path, the added permission bits) wherever `changes` give an account more permissions."""
-
-    @cache
-    def permissions(owner: str, group: str, mode: str) -> int:
-        return int(mode[0 if owner == user else 1 if user in accounts.members(group) else 2])
-
-    shown = [(one["after_header"], one["before"], one["after"]) for one in changes.diff]
-    for path, before, after in (*shown, *changes.unshown):
-        old, new = ACCESS.fullmatch(before), ACCESS.fullmatch(after)
-        if old and new and (bits := permissions(*new.groups()) & ~permissions(*old.groups())):
-            yield Path(path), bits
 
 
 def with_accounts_here(item: TreeOptions) -> TreeOptions:

@@ -86,9 +86,9 @@ class Control:
         """{path: text} of the supervisor's files for the service; raises InvalidService."""
         raise NotImplementedError
 
-    def side_files(self, service: Service) -> dict[str, str]:
+    def side_files(self, service: Service, data: str = "") -> dict[str, str]:
         """{path: text} of the service's files whose change needs no restart: those for the start order
-        (order.py) and for out-of-memory handling (oom.py).
+        (order.py), for the disk of its `data` directory, and for out-of-memory handling (oom.py).
         """
         return {}
 

@@ -14,11 +14,12 @@ from ..ledger import Ledger
 from ..packages import managers
 from ..packages.contents import Contents
 from ..packages.request import Request
+from ..phrases import some_names
 from ..placement import selinux
 from ..placement.arguments import Arguments
 from ..placement.permissions import Trees
 from ..placement.place import Placement
-from . import data_dir, epmd, lost_data, order, readiness, resting, started_with, supervisor
+from . import data_dir, epmd, lost_data, order, readiness, restarts, resting, started_with, supervisor
 from .control import Control, State
 from .description import RUN, Service
 from .readiness import ServiceFault
@@ -54,13 +55,14 @@ class DataOptions(TypedDict):
     brought: list[str]
     appended: list[str]
     first_start: list[str]
+    username: str
     password: str
 
 
 @dataclass
 class Outcome:
     """What a run changed, or in check mode would change: packages, paths, and services by what was done to
-    them. It also has the faults of services that did not become ready.
+    them. It also has the faults of services that did not become ready, and {server: why it is restarted}.
     """
 
     installed: list[str] = field(default_factory=list)
@@ -72,6 +74,7 @@ class Outcome:
     enabled: list[str] = field(default_factory=list)
     faults: list[ServiceFault] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
+    reasons: dict[str, str] = field(default_factory=dict)
 
     @property
     def changed(self) -> bool:
@@ -106,12 +109,33 @@ class Converge:
         self.before_start: dict[str, readiness.BeforeStart] = {}
         # {service that starts without data: its data directory}
         self.first_starts: dict[str, str] = {}
+        # {running server: what it was started with}, from before this run has written anything.
+        self.servers: dict[str, started_with.Start] = {}
+        self.login: restarts.Login | None = None
+
+    def look_at_servers(self, data: DataOptions | None) -> None:
+        """Find out what the owner's running servers were started with. Without this call, `start` takes
+        none of their files for changed. `data` has the login by which a broker is asked whether it works.
+        """
+        self.login = {"username": data["username"], "password": data["password"]} if data else None
+        servers = [service for service in self.recorded() if order.is_server(service)]
+        states = self.control.states(servers) if servers else {}
+        for service in (one for one in servers if states[one.name].pid):
+            state = states[service.name]
+            if not (start := started_with.of_process(service, state, self.records)):
+                start = started_with.reconstruct(service, self.control.files(service), state, self.ledger)
+                if not self.check:
+                    started_with.save(service.name, start, self.records)
+            self.servers[service.name] = start
 
     def install(self, packages: Mapping[str, Any]) -> None:
         """Install packages, or wait for them; `packages` are arguments of the module `packages`."""
         contents = Contents.read(self.ledger)
         contents.restore(self.files.changes, creates=True)
         again = contents.lacking()
+        if again:
+            reason = f"{some_names(again)} must be installed again, since files are missing"
+            self.outcome.reasons |= dict.fromkeys(self.servers.keys() & {order.RABBITMQ, order.REDIS}, reason)
         result = Request.read({**packages, "owner": self.ledger.owner, "again": again}).converge(self.check)
         if again or result["missing"]:
             Contents.read(self.ledger).restore(self.files.changes, creates=True)
@@ -128,7 +152,11 @@ class Converge:
             self._save()
 
     def notice_loss(self, data: DataOptions, services: Sequence[Service]) -> None:
-        """If the service that `data` describes has lost its files, say so, and let it start anew."""
+        """If the service that `data` describes has lost its files, say so, and save what can be saved.
+
+        Raises HintedError if the disk for its data is not mounted.
+        """
+        lost_data.refuse_unmounted(data["service"], Path(data["path"]))
         entry = self.ledger.find(lost_data.KIND, data["service"])
         service = next((one for one in services if one.name == data["service"]), None)
         if not (entry and service and entry["path"] == data["path"]):
@@ -184,8 +212,7 @@ class Converge:
             self.outcome.started.append(name)
             if not self.check:
                 processes.thaw(before[name].pid)
-        due = [s for s in services if restart or self._needs_start(s, texts[s.name], before[s.name])]
-        due = _awake(due)
+        due = [s for s in _awake(services) if restart or self._needs_start(s, texts[s.name], before[s.name])]
         self.outcome.started += [s.name for s in due if not before[s.name].pid]
         self.outcome.restarted += [s.name for s in due if before[s.name].pid]
         if due and not self.check:
@@ -255,7 +282,10 @@ class Converge:
         self.outcome.faults += faults
         for service in services:
             if service.name in states:
-                started_with.record(service, self.control.files(service), states[service.name], self.records)
+                state = states[service.name]
+                # A server that was left running may still need a restart for a change.
+                if not (order.is_server(service) and started_with.is_recorded(service, state, self.records)):
+                    started_with.record(service, self.control.files(service), state, self.records)
                 self.outcome.notes += filter(None, [readiness.redirect_warning(service)])
                 lost_data.remember(self.ledger, service.name)
                 if directory := self.first_start(service.name):
@@ -336,6 +366,12 @@ class Converge:
             return True
         if state.restarts >= readiness.CRASHES and not state.has_run(CRASHING_SECONDS):
             return True
+        if order.is_server(service):
+            started = self.servers.get(service.name)
+            reason = restarts.declared_change(started, service, texts, self.ledger) if started else ""
+            if reason := reason or restarts.failure(service, self.ledger, self.login):
+                self.outcome.reasons[service.name] = reason
+            return bool(reason)
         if any(path in self.outcome.paths for path in texts):
             return True
         if started_with.outdated(service, texts, state, self.records):
@@ -344,11 +380,7 @@ class Converge:
         was_ready = started_with.is_recorded(service, state, self.records) or state.has_run(
             service.ready.timeout
         )
-        if service.ready.file and was_ready and not Path(service.ready.file).exists():
-            return True
-        # In check mode the repair has not been made, so the answer would say nothing.
-        is_repaired = self.outcome.changed and not self.check
-        return is_repaired and lost_data.has_stopped_working(self.ledger, service, self.files.changes)
+        return bool(service.ready.file) and was_ready and not Path(service.ready.file).exists()
 
     def _prune(self, wanted: set[str]) -> None:
         entries = [e for e in self.ledger.entries if e["kind"] == "service"]
@@ -357,7 +389,8 @@ class Converge:
         )
 
     def _write_side_files(self, service: Service) -> list[str]:
-        texts = self.control.side_files(service)
+        data = self.ledger.find(lost_data.KIND, service.name)
+        texts = self.control.side_files(service, data["path"] if data else "")
         return [path for path, text in texts.items() if self._write(self.files, path, text)]
 
     def _describe(self, service: Service, texts: Mapping[str, str]) -> list[str]:
@@ -387,7 +420,9 @@ class Converge:
             placed.directory({"path": folder, "mode": "0755", "user": ROOT["user"], "group": ROOT["group"]})
             self.outcome.paths += placed.changes.names[earlier:]
         before = len(placed.changes.names)
-        placed.file({"path": path, "content": text, "mode": mode, **ROOT})
+        placed.file(
+            {"path": path, "content": text, "mode": mode, "user": ROOT["user"], "group": ROOT["group"]}
+        )
         differs = len(placed.changes.names) > before
         self.outcome.paths += [path] if differs else []
         return differs

@@ -1,4 +1,4 @@
-"""Notices that a server has lost its data or the access to it, and saves what can still be saved."""
+"""Notices that a server has lost its data or its disk, and saves what can still be saved."""
 
 from __future__ import annotations
 
@@ -6,26 +6,21 @@ import os
 import shlex
 import signal
 import socket
-import subprocess
+import stat
 import time
 from contextlib import suppress
 from pathlib import Path
 
-from .. import files, programs, seal
-from ..changes import Changes
+from .. import files, seal
 from ..errors import HintedError
-from ..host import trees
-from ..layout import HERE
+from ..host import processes, trees
 from ..ledger import Entry, Ledger
 from ..ledger_entry import Missing
-from ..placement.permissions import gained
 from ..redis import persistence, rescue
 from ..redis.client import NotReady, Refused
-from . import order
 from .control import Control
 from .data_dir import content
 from .description import Service
-from .readiness import why_not_ready
 
 KIND = "data"
 FSTAB = Path("/etc/fstab")
@@ -66,51 +61,40 @@ def sentence(entry: Entry) -> str | None:
     """What the service of this ledger entry has lost; None if its data is there, or `rebuild` moved it."""
     path, names = Path(entry["path"]), entry.get("holds", [])
     try:
+        if disk := _unmounted(path):
+            return Missing(_is_on_unmounted(entry["name"], disk))
         if not names or any(files.status(path / name) for name in names):
             return None
-        if _was_moved(entry):
+        if _was_moved(entry) or _has_older_part(entry):
             return None
     except PermissionError:  # without root; the folder's mode is reported
         return None
-    if disk := _unmounted(path):
-        return Missing(f"the data of `{entry['name']}` is below `{disk}`, which is not mounted")
     return Missing(
         f"the data of `{entry['name']}` is lost: `{path / Path(names[0]).parts[0]}` is gone or empty"
     )
 
 
-def has_stopped_working(ledger: Ledger, service: Service, changes: Changes) -> bool:
-    """Whether the service is a RabbitMQ that listens, and was locked out of its files or fails its own check.
+def _has_older_part(entry: Entry) -> bool:
+    """Whether the data's folder has anything from before the record, which a deletion would have taken too.
 
-    `changes` are the corrections of owners and modes. Other services recover by themselves, or end.
+    RabbitMQ replaces all recorded files when it moves its definitions to Khepri; its messages' folders stay.
     """
-    if service.name != order.RABBITMQ or why_not_ready(service.ready):
-        return False
-    if was_locked_out(ledger, service, changes):
-        return True  # its check passes with quorum queues or statistics that have ended
-    command = [f"{HERE.prefix or '/usr'}/sbin/rabbitmq-diagnostics", "--quiet", "check_virtual_hosts"]
-    try:
-        return bool(programs.run(command, 60, cwd="/").returncode)
-    except (OSError, subprocess.TimeoutExpired):  # a slow broker is not a broken one
-        return False
+    folders = {Path(entry["path"], name).parent for name in entry["holds"] if "/" in name}
+    parts = (part for folder in folders if folder.is_dir() for part in files.statuses(folder).values())
+    return any(stat.S_ISDIR(part.st_mode) and part.st_mtime < entry.get("since", 0) for part in parts)
 
 
-def was_locked_out(ledger: Ledger, service: Service, changes: Changes) -> bool:
-    """Whether `changes` give RabbitMQ access to its data or to the file `enabled_plugins` again.
+def refuse_unmounted(service: str, path: Path) -> None:
+    """Raise HintedError if the disk for a service's data directory `path` is not mounted."""
+    if disk := _unmounted(path):
+        raise HintedError(
+            _is_on_unmounted(service, disk),
+            f"sudo mount {shlex.quote(disk)} && ./inv restart {service}   # if it is gone, edit {FSTAB}",
+        )
 
-    Other files in the data directory, such as an administrator's copy of the data, do not count.
-    """
-    entries = [entry for entry in [ledger.find(KIND, service.name)] if entry]
-    folders = [Path(entry["path"]) for entry in entries]
-    data = [Path(entry["path"], name) for entry in entries for name in entry["patterns"]]
-    plugins = [Path(path).with_name("enabled_plugins") for path in service.watch[:1]]
-    return any(
-        path in folders
-        or any(path.is_relative_to(one) for one in data)
-        or (bits & os.X_OK and any(path == one.parent for one in (*folders, *plugins)))
-        or (bits & os.R_OK and path in plugins)
-        for path, bits in gained(changes, service.user or HERE.owner["user"])
-    )
+
+def _is_on_unmounted(service: str, disk: str) -> str:
+    return f"the data of `{service}` is below `{disk}`, which is not mounted"
 
 
 def _unmounted(path: Path) -> str:
@@ -122,35 +106,42 @@ def _unmounted(path: Path) -> str:
 
 
 def recover(ledger: Ledger, control: Control, service: Service, password: str, *, check: bool) -> str:
-    """Stop a service whose data files are gone; returns what became of its data, or "" if they are there.
+    """Save what is left of a service's deleted data; returns what became of it, or "" if it is there.
 
-    A running Redis has the data in its memory, and is asked for it with its `password`. The service is
-    killed, since it would try to save to the deleted files. Raises HintedError if a disk is not mounted,
-    or Redis listens and does not send its data.
+    A running Redis is asked, with its `password`, to write the files again. A server that cannot store
+    anything any more is killed, since it would try to save to the deleted files; any other goes on. Raises
+    HintedError if Redis listens and does not send its data.
     """
     entry = ledger.find(KIND, service.name)
     if not (entry and (lost := sentence(entry))):
         return ""
     here = f"on {socket.gethostname()}"
-    if disk := _unmounted(Path(entry["path"])):
-        raise HintedError(
-            f"{here}, {lost}", f"sudo mount {shlex.quote(disk)}   # if it is gone, edit {FSTAB}"
-        )
+    saved = f"{here}, `{service.name}` has lost its files, so its data is saved again from memory"
     pid = control.states([service])[service.name].pid
     servers = persistence.servers(ledger.entries) if pid else []
     try:
+        if any(rescue.write_again(server, password, check=check) for server in servers):
+            _forget_files(ledger, service, check=check)
+            return saved
         is_saved = any(rescue.from_memory(server, password, check=check) for server in servers)
     except (NotReady, Refused) as error:
         raise HintedError(
             f"{here}, `{service.name}` has lost its files, and cannot be asked for the data: {error}",
             f"sudo kill -9 {pid} && ./inv up   # gives up that data",
         ) from error
+    if pid and not servers and not processes.has_deleted_files(pid, Path(entry["path"])):
+        return f"{here}, the files of `{service.name}` are not in `{entry['path']}`, but it still runs"
+    if pid and not check:
+        with suppress(ProcessLookupError):
+            os.kill(pid, signal.SIGKILL)
+        control.stop([service])
+    _forget_files(ledger, service, check=check)
+    restart = "; it writes to deleted files and needs a restart" if pid else ""
+    return (
+        saved + restart if is_saved else f"{here}, {lost}{restart}, so it starts empty; see `./inv restore`"
+    )
+
+
+def _forget_files(ledger: Ledger, service: Service, *, check: bool) -> None:
     if not check:
-        if pid:
-            with suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGKILL)
-            control.stop([service])
         ledger.amend(KIND, service.name, holds=[])
-    if is_saved:
-        return f"{here}, `{service.name}` has lost its files, so its data is saved again from memory"
-    return f"{here}, {lost}, so it starts empty; see `./inv restore`"

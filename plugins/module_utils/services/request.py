@@ -15,7 +15,7 @@ from ..changes import removal
 from ..errors import HintedError
 from ..ledger import load_all
 from ..packages.errors import PackageError
-from . import order, power_cut, sandbox, supervisor
+from . import order, power_cut, restarts, sandbox, supervisor
 from .control import Control
 from .converge import Converge
 from .description import InvalidService, Service
@@ -89,6 +89,7 @@ def _apply_description(arguments: Mapping[str, Any], control: Control, check: bo
             for service in services
         ]
     run = Converge(control, arguments["owner"], check)
+    run.look_at_servers(arguments["data"])
     if arguments["data"] and arguments["state"] in ("started", "restarted"):
         run.notice_loss(arguments["data"], services)
     if arguments["packages"]:
@@ -150,6 +151,8 @@ def _change_recorded(arguments: Mapping[str, Any], control: Control, check: bool
             runs[owner].start([service], {}, state == "restarted", prune=False)
         elif state == "stopped":
             runs[owner].stop([service])
+            if arguments["reason"] and name in runs[owner].outcome.stopped:
+                runs[owner].outcome.reasons[name] = arguments["reason"]
         else:
             runs[owner].remove([name])
     if state in ("started", "restarted") and arguments["wait"] and not check:
@@ -205,9 +208,9 @@ def _result(kind: str, runs: Sequence[Converge]) -> dict[str, Any]:
         "diff": [d for run in runs for d in run.diff],
     }
     result["supervisor"] = kind
-    if remarks := [
-        line for run in runs for line in removal(run.ledger.owner, run.outcome.removed, run.check)
-    ]:
+    remarks = [line for run in runs for line in removal(run.ledger.owner, run.outcome.removed, run.check)]
+    remarks += [restarts.remark(*why) for outcome in outcomes for why in outcome.reasons.items()]
+    if remarks:
         result["remarks"] = remarks
     faults = [fault for outcome in outcomes for fault in outcome.faults]
     if faults:

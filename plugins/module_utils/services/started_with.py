@@ -5,12 +5,13 @@ from __future__ import annotations
 import hashlib
 import json
 import os
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import TypedDict
 
 from .. import files
 from ..layout import is_darwin
+from ..ledger import Ledger
 from .control import State
 from .description import RUN, Service
 
@@ -20,8 +21,13 @@ SLACK, SLACK_OF_PS = 0.02, 2.0
 SAME = 2  # seconds between two readings of one start time, which is computed from two clocks
 
 
-class Start(TypedDict, total=False):
-    """The record of a process and of the digest of the files that it was started with; {} for none."""
+class _Files(TypedDict, total=False):
+    # {path: checksum}; earlier releases have recorded only the digest.
+    files: dict[str, str]
+
+
+class Start(_Files):
+    """The record of a process, and of the files that it was started with."""
 
     pid: int
     since: float
@@ -34,10 +40,14 @@ def watched(service: Service) -> list[Path]:
     return [Path(path) for path in dict.fromkeys([*environment_files, *service.watch])]
 
 
-def digest(service: Service, texts: Mapping[str, str]) -> str:
-    """A digest of the service's own files (text by path) and of the files that it watches."""
+def checksums(service: Service, texts: Mapping[str, str]) -> dict[str, str]:
+    """{path: checksum} of the service's own files (text by path) and of the files that it watches."""
     sums = {path: files.digest(text.encode()) for path, text in texts.items()}
-    sums |= {str(path): _content(path) for path in watched(service)}
+    return sums | {str(path): _content(path) for path in watched(service)}
+
+
+def total(sums: Mapping[str, str]) -> str:
+    """One digest for all `checksums` of a service."""
     return hashlib.sha256(json.dumps(sums, sort_keys=True).encode()).hexdigest()
 
 
@@ -48,28 +58,54 @@ def outdated(service: Service, texts: Mapping[str, str], state: State, root: Pat
     The record is for one process. After a crash, a reboot or a manual restart there is a new one, which is
     outdated when a file changed after its start.
     """
-    recorded = _read(root, service.name)
-    if _same(recorded, state):
-        return bool(recorded.get("digest") != digest(service, texts))
+    if recorded := of_process(service, state, root):
+        return recorded["digest"] != total(checksums(service, texts))
     paths = [*map(Path, texts), *watched(service)]
-    slack = SLACK_OF_PS if is_darwin() else SLACK
-    return any(_time_of_change(path) > state.since + slack for path in paths)
+    return any(_time_of_change(path) > _latest_start(state) for path in paths)
+
+
+def of_process(service: Service, state: State, root: Path = STARTED) -> Start | None:
+    """The record of the service's running process (`state`); None if it has none."""
+    try:
+        recorded: Start = json.loads(files.read(root / f"{service.name}.json") or b"{}")
+        is_same = recorded["pid"] == state.pid and abs(recorded["since"] - state.since) < SAME
+        return recorded if is_same and recorded["digest"] else None
+    except (ValueError, KeyError, TypeError):
+        return None
 
 
 def is_recorded(service: Service, state: State, root: Path = STARTED) -> bool:
     """Whether the service's running process has a record of its start, which is written once it is ready."""
-    return _same(_read(root, service.name), state)
+    return of_process(service, state, root) is not None
+
+
+def reconstruct(service: Service, own_files: Iterable[str], state: State, ledger: Ledger) -> Start:
+    """The record for a process that Rabbitry has not started, as after a reboot. Call it before any write.
+
+    The process has read the files that are there now. One that was written after its start counts as the
+    `ledger` declares it. `own_files` are the paths of the supervisor's files for the service.
+    """
+    sums = {}
+    for path in (*map(Path, own_files), *watched(service)):
+        entry, status = ledger.find("file", str(path)), _stat(path, follow=True)
+        is_newer = status is None or status.st_mtime > _latest_start(state)
+        sums[str(path)] = entry["sha256"] if entry and is_newer else _content(path)
+    return _start(state, sums)
 
 
 def record(service: Service, texts: Mapping[str, str], state: State, root: Path = STARTED) -> None:
     """Record the service's running process (`state`) with a checksum of its present files, to notice later
     changes. `texts` are the supervisor's files for it, as {path: text}.
     """
-    recorded: Start = {"pid": state.pid, "since": state.since, "digest": digest(service, texts)}
-    previous = _read(root, service.name)
-    if not _same(previous, state) or previous.get("digest") != recorded["digest"]:
-        files.make_directories(root)
-        files.write(root / f"{service.name}.json", json.dumps(recorded).encode(), 0o600)
+    start, previous = _start(state, checksums(service, texts)), of_process(service, state, root)
+    if not previous or previous["digest"] != start["digest"]:
+        save(service.name, start, root)
+
+
+def save(name: str, start: Start, root: Path = STARTED) -> None:
+    """Write the record of the service `name`."""
+    files.make_directories(root)
+    files.write(root / f"{name}.json", json.dumps(start).encode(), 0o600)
 
 
 def forget(name: str, root: Path = STARTED) -> None:
@@ -79,17 +115,12 @@ def forget(name: str, root: Path = STARTED) -> None:
         root.rmdir()
 
 
-def _same(recorded: Start, state: State) -> bool:
-    return bool(recorded.get("pid") == state.pid and abs(recorded.get("since", 0) - state.since) < SAME)
+def _start(state: State, sums: dict[str, str]) -> Start:
+    return {"pid": state.pid, "since": state.since, "digest": total(sums), "files": sums}
 
 
-def _read(root: Path, name: str) -> Start:
-    content = files.read(root / f"{name}.json")
-    try:
-        recorded: Start = json.loads(content or b"{}")
-    except ValueError:
-        return {}
-    return recorded if isinstance(recorded, dict) else {}
+def _latest_start(state: State) -> float:
+    return state.since + (SLACK_OF_PS if is_darwin() else SLACK)
 
 
 def _content(path: Path) -> str:

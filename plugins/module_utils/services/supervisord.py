@@ -242,7 +242,7 @@ class Supervisord(Control):
     def files(self, service: Service, enabled: bool = True) -> dict[str, str]:
         return {program_path(service.name): render(service, enabled)}
 
-    def side_files(self, service: Service) -> dict[str, str]:
+    def side_files(self, service: Service, data: str = "") -> dict[str, str]:
         # libexec/launch reads it.
         return {f"{PROGRAMS}/{service.name}.oom_score_adj": f"{oom.score(service)}\n"}
 

@@ -73,13 +73,17 @@ def render(service: Service) -> str:
     return HEADER + "\n".join("\n".join([f"[{name}]", *lines, ""]) for name, lines in sections.items())
 
 
-def render_side(service: Service) -> str:
-    """The text of the drop-in that sets the service's start order and OOM score; "" when it needs none."""
+def render_side(service: Service, data: str = "") -> str:
+    """The text of the drop-in that sets the service's start order and OOM score; "" when it needs none.
+
+    A server starts only when the disk of its `data` directory is mounted.
+    """
     if not oom.score(service):
         return ""
     score = f"OOMScoreAdjust={oom.score(service)}"
     if not order.is_client(service):
-        wants = f"[Unit]\nWants={delay_unit(service)}\n\n" if delay_unit(service) else ""
+        mounts = f"RequiresMountsFor={word(str(Path(data).resolve()))}\n" if data else ""
+        wants = f"[Unit]\nWants={delay_unit(service)}\n{mounts}\n" if delay_unit(service) else ""
         return f"{HEADER}{wants}[Service]\n{score}\n"
     after = " ".join(f"{name}.service" for name in SERVER_UNITS)
     # By default systemd stops the whole service when the kernel has killed one of its processes.
@@ -189,9 +193,9 @@ class Systemd(Control):
     def files(self, service: Service, enabled: bool = True) -> dict[str, str]:
         return {unit_path(service): render(service)}
 
-    def side_files(self, service: Service) -> dict[str, str]:
+    def side_files(self, service: Service, data: str = "") -> dict[str, str]:
         texts = {}
-        if text := render_side(service):
+        if text := render_side(service, data):
             texts[f"/etc/systemd/system/{unit_name(service)}.d/rabbitry-order.conf"] = text
         if unit := delay_unit(service):
             texts[f"/etc/systemd/system/{unit}"] = render_delay(service)

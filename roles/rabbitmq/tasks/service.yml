@@ -20,6 +20,9 @@
       keep: "rabbitmq_node_name: %s"
       brought: "{{ __rabbitmq_brought | map(attribute='path') }}"
       first_start: ["{{ rabbitmq_node_name }}", "{{ rabbitmq_node_name }}-feature_flags"]
+      # A node that reports a failure is restarted, unless the cluster lacks another node already.
+      username: "{{ '' if __rabbitmq_absent | default([]) else rabbitmq_admin_user }}"
+      password: "{{ __rabbitmq_member.password }}"
     service_place:
       directories: "{{ __rabbitmq_brought }}"
       files: >-

@@ -17,4 +17,5 @@
   rabbitry.stack.services:
     owner: rabbitmq
     state: stopped
+    reason: RabbitMQ gets newer packages
   when: __rabbitmq_fetched.moving | length > 0

@@ -15,4 +15,5 @@
   rabbitry.stack.services:
     owner: redis
     state: stopped
+    reason: Redis gets newer packages
   when: __redis_fetched.moving | length > 0

@@ -56,7 +56,7 @@ def test_a_temporary_worker_consumes_while_the_old_one_ends_a_long_task(machine:
 def test_the_ledger_keeps_nothing_of_a_temporary_worker(
     machine: Machine, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def drop_in(service: Service) -> dict[str, str]:
+    def drop_in(service: Service, data: str = "") -> dict[str, str]:
         return {f"{machine.hand.folder}/{service.name}.service.d/order.conf": "After=x"}
 
     monkeypatch.setattr(machine.hand, "side_files", drop_in)

@@ -252,7 +252,7 @@ def test_a_side_file_is_written_and_takes_effect_without_a_restart(machine, monk
     machine.hand.set("a", pid=4711, since=time.time() + 0.01)  # as after a reboot: no record of the process
     adjusted = []
     monkeypatch.setattr(machine.hand, "apply_side_files", lambda _, pid: adjusted.append(pid))
-    monkeypatch.setattr(machine.hand, "side_files", lambda _: {str(side): "After=b"})
+    monkeypatch.setattr(machine.hand, "side_files", lambda *_: {str(side): "After=b"})
     assert machine.up(service).paths == [str(side)]
     assert (machine.hand.calls, adjusted) == (["reload"], [4711])
     assert str(side) in Ledger("test", machine.folder / "ledger").find("service", "a")["unit_path"]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import socket
 import threading
@@ -9,12 +10,9 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import seal
-from ansible_collections.rabbitry.stack.plugins.module_utils.changes import Changes
 from ansible_collections.rabbitry.stack.plugins.module_utils.drift.differences import drift
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
-from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permission_walk import Deviation
-from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permissions import record_deviations
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import lost_data
 
 PATTERNS = ["dump.rdb", "appendonlydir"]
@@ -81,61 +79,48 @@ def test_a_new_directory_has_lost_nothing(ledger, data):
     assert drift(ledger.find(lost_data.KIND, "redis-server")) is None
 
 
+def test_a_server_that_has_replaced_its_files_has_lost_nothing(ledger, data):
+    (data / "appendonlydir/stores").mkdir()
+    os.utime(data / "appendonlydir/stores", (1, 1))
+    (data / "appendonlydir/1.aof").unlink()
+    assert drift(ledger.find(lost_data.KIND, "redis-server")) is None
+
+
 @pytest.mark.parametrize("is_mounted", [False, True])
-def test_data_on_a_disk_that_is_not_mounted_is_not_lost(ledger, data, monkeypatch, is_mounted):
+def test_files_in_a_bare_mount_point_are_not_the_data(ledger, data, monkeypatch, is_mounted):
     fstab = data.with_name("fstab")
     fstab.write_text(f"#/dev/a {data.parent} ext4\n/dev/b / ext4\n\n/dev/c none swap\n/dev/d\t{data} ext4\n")
     monkeypatch.setattr(lost_data, "FSTAB", fstab)
     monkeypatch.setattr(lost_data.trees, "is_mount", lambda point: is_mounted and point == data)
-    shutil.rmtree(data)
-    control = SimpleNamespace(states=lambda _: {"redis-server": SimpleNamespace(pid=0)})
-    arguments = ledger, control, SimpleNamespace(name="redis-server"), ""
+    assert (drift(ledger.find(lost_data.KIND, "redis-server")) is None) == is_mounted
     if is_mounted:
-        assert "so it starts empty" in lost_data.recover(*arguments, check=False)
+        lost_data.refuse_unmounted("redis-server", data)
         return
     with pytest.raises(HintedError, match="which is not mounted") as refusal:
-        lost_data.recover(*arguments, check=False)
+        lost_data.refuse_unmounted("redis-server", data)
     assert refusal.value.hint.startswith(f"sudo mount {data} ")
-    assert ledger.find(lost_data.KIND, "redis-server")["holds"]
 
 
-@pytest.mark.parametrize(
-    ("name", "before", "was_out"),
-    [
-        ("appendonlydir", "redis:redis 0644", True),
-        ("appendonlydir", "root:root 0755", True),
-        ("appendonlydir/1.aof", "root:root 0644", True),
-        (".", "root:root 0755", True),
-        ("notes.txt", "root:root 0644", False),
-        ("appendonlydir.bak/1.aof", "root:root 0644", False),
-        ("..", "redis:redis 0000", True),
-        ("../etc", "root:root 0744", True),
-        ("../etc/enabled_plugins", "root:root 0640", True),
-        ("../etc/enabled_plugins", "root:root 0644", False),
-        ("../etc/server.conf", "root:root 0000", False),
-        ("..", "root:root 0755", False),
-        ("appendonlydir", "root:root 0777", False),
-        ("../log", "root:root 0750", False),
-    ],
-)
-@pytest.mark.parametrize("earlier", [0, 30])
-def test_a_server_was_locked_out_only_of_what_it_uses(ledger, data, name, before, was_out, earlier):
-    others = [Deviation(f"/etc/{number}", "root:root 0666", "root:root 0644") for number in range(earlier)]
-    changes = Changes()
-    record_deviations(
-        [*others, Deviation(str((data / name).resolve()), before, "redis:redis 0750")], "", changes
-    )
-    service = SimpleNamespace(name="redis-server", user="redis", watch=[f"{data.parent}/etc/server.conf"])
-    assert lost_data.was_locked_out(ledger, service, changes) is was_out
+@pytest.mark.linux("the list of a process's open files")
+@pytest.mark.parametrize("is_deleted", [False, True])
+def test_a_broker_is_killed_only_if_it_writes_to_deleted_files(ledger, data, monkeypatch, is_deleted):
+    killed = []
+    monkeypatch.setattr(lost_data.os, "kill", lambda pid, _: killed.append(pid))
+    control = SimpleNamespace(states=lambda _: {"redis-server": SimpleNamespace(pid=os.getpid())}, stop=len)
+    with (data / "appendonlydir/1.aof").open("a"):
+        shutil.rmtree(data) if is_deleted else data.rename(data.with_name("elsewhere"))
+        said = lost_data.recover(ledger, control, SimpleNamespace(name="redis-server"), "", check=False)
+    assert bool(killed) == is_deleted == ("starts empty" in said) != ("still runs" in said)
 
 
 @pytest.mark.parametrize("check", [False, True])
 @pytest.mark.parametrize("answer", [b"-WRONGPASS invalid password\r\n", b"", None])
 def test_a_redis_that_listens_is_not_killed_without_its_data(ledger, data, monkeypatch, answer, check):
     def reply():
-        with listener.accept()[0] as connection:
-            connection.recv(1000)
-            connection.sendall(answer)
+        for _ in ("its directory", "its data"):
+            with listener.accept()[0] as connection:
+                connection.recv(1000)
+                connection.sendall(answer)
 
     killed = []
     monkeypatch.setattr(lost_data.os, "kill", lambda pid, _: killed.append(pid))

@@ -1,0 +1,62 @@
+"""Decides whether a running server is restarted, and says why.
+
+A server that works is restarted only for a declared change, or on request. Owners, modes and the names of
+its data files never restart it; only its own failure does.
+"""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Mapping
+from typing import TypedDict
+
+from ..ledger import Ledger
+from ..phrases import some_names
+from ..rabbitmq import node_failure
+from . import order, readiness, started_with
+from .description import Service
+from .started_with import Start
+
+
+class Login(TypedDict):
+    """An account of RabbitMQ's management API."""
+
+    username: str
+    password: str
+
+
+def remark(service: str, reason: str) -> str:
+    """The line that tells the user of a restart, in check mode too."""
+    return f"`{service}` on {socket.gethostname()} needs a restart: {reason}"
+
+
+def declared_change(started: Start, service: Service, texts: Mapping[str, str], ledger: Ledger) -> str:
+    """Which of a server's declared files differ from those that it was `started` with; "" if none does.
+
+    `texts` are the supervisor's files for it. The other files count as the `ledger` declares them, so the
+    answer is the same in check mode.
+    """
+    sums = started_with.checksums(service, texts)
+    for path in sums.keys() - texts.keys():
+        if entry := ledger.find("file", path):
+            sums[path] = entry["sha256"]
+    if started_with.total(sums) == started["digest"]:
+        return ""
+    before = started.get("files", sums)
+    changed = sorted(path for path in sums.keys() | before.keys() if sums.get(path) != before.get(path))
+    if not changed:
+        return "its configuration has changed"
+    return f"{some_names(changed)} {'have' if changed[1:] else 'has'} changed"
+
+
+def failure(service: Service, ledger: Ledger, login: Login | None) -> str:
+    """What a RabbitMQ that listens reports as broken in itself; "" if nothing, or if it cannot be asked.
+
+    The other servers recover by themselves, or exit.
+    """
+    entry = ledger.find("definitions", "rabbitmq")
+    if service.name != order.RABBITMQ or not (entry and login and login["username"]):
+        return ""
+    if readiness.why_not_ready(service.ready):
+        return ""
+    return node_failure.lasting(entry["url"], login["username"], login["password"])
