@@ -48,6 +48,28 @@ def status(path: Path) -> os.stat_result | None:
         return None
 
 
+def is_administrators(link: os.stat_result) -> bool:
+    """Whether only root can have made this link; on a Mac, where nothing runs as root, the user."""
+    return link.st_uid in (0, os.geteuid()) and link.st_nlink == 1
+
+
+def behind_link(path: Path) -> Path:
+    """The directory that the administrator has moved away from `path`, leaving a link; else `path`.
+
+    A service can rename the links in its own folders, so there a link counts only if it leads to a directory
+    of the same account.
+    """
+    link = status(path)
+    if not (link and stat.S_ISLNK(link.st_mode) and is_administrators(link) and path.is_dir()):
+        return path
+    above = path.parent.stat()
+    target = behind_link(Path(os.path.normpath(path.parent.resolve() / path.readlink())))
+    found = status(target)
+    is_closed = above.st_uid in (0, os.geteuid()) and not above.st_mode & 0o022
+    is_safe = found and stat.S_ISDIR(found.st_mode) and (is_closed or found.st_uid == above.st_uid != 0)
+    return target if is_safe else path
+
+
 def type_in_words(found: os.stat_result) -> str:
     """The type of a file in words, for messages: `a link`, `a directory`, `a file` or `a special file`."""
     if stat.S_ISLNK(found.st_mode):

@@ -42,6 +42,7 @@ class TreeOptions(StandardOptions, total=False):
     path: str
     rules: list[RuleOptions]
     guarded: bool
+    user_data: bool
     depth: int
 
 
@@ -53,6 +54,8 @@ class Facts(TreeOptions, total=False):
     mode: str
     sha256: str
     secret: bool
+    # The declared names in a file that keeps those that somebody has added.
+    listed: list[str]
     data: bool
     target: str
     original: Original | str

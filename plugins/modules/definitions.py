@@ -17,7 +17,7 @@ from ..module_utils.rabbitmq.broker import Broker, BrokerError, LoginRefused
 from ..module_utils.rabbitmq.conversion import Conversion
 from ..module_utils.rabbitmq.definitions import surplus, undeclared
 from ..module_utils.rabbitmq.objects import Fields, document
-from ..module_utils.rabbitmq.plugins import Plugins
+from ..module_utils.rabbitmq.plugins import Plugins, added_plugins
 from ..module_utils.rabbitmq.prune import RULES, Pruning, unlisted
 from ..module_utils.rabbitmq.renewal import Renewal
 from ..module_utils.rabbitmq.without_login import BrokerWithoutLogin, needs_administrator
@@ -74,7 +74,8 @@ options:
     type: path
     default: /usr/sbin/rabbitmqctl
   plugins:
-    description: Plugins to enable; all others are disabled. Empty to leave the plugins as they are.
+    description: Plugins to enable, beside those in O(enabled_plugins); all others are disabled. Empty to
+      leave the plugins as they are.
     type: list
     elements: str
     default: []
@@ -307,6 +308,11 @@ def main() -> None:
         prune = "`rabbitmq_prune`" if module.params["remove_unlisted"] else "`stack_prune: true`"
         for name in result.get("unlisted", ()):
             module.warn(f"RabbitMQ has the undeclared {name}, which only {prune} deletes")
+        if module.params["plugins"] and not module.params["prune"]:
+            for name in added_plugins(module.params["enabled_plugins"], module.params["plugins"]):
+                module.warn(
+                    f"the plugin `{name}` was enabled by hand, and stays; add it to `rabbitmq_plugins`"
+                )
         for name_and_reason in result.get("kept", ()):
             module.warn(f"did not delete the undeclared {name_and_reason}")
         module.exit_json(**result)

@@ -74,6 +74,11 @@ options:
       mode: {description: "Permissions, quoted.", type: str, default: "0644"}
       user: {description: Owner., type: str, default: root}
       group: {description: Group., type: str, default: root}
+      keeps_added:
+        description: Whether the content is an Erlang list of names, in which those stay that somebody has
+          added on the host.
+        type: bool
+        default: false
   secret_files:
     description: Files whose content is not shown in logs and differences.
     type: list
@@ -104,8 +109,8 @@ options:
   trees:
     description: >-
       All directories of this O(owner) in which programs write files, with the owner and the permissions that
-      these files must have. The module does not create the directories, follows no links and enters no other
-      file systems. Paths in other options or ledgers keep the owners and modes that are given there.
+      these files must have. The module does not create the directories, follows only root's link to a tree,
+      and enters no mounts. Paths in other options or ledgers keep the owners and modes that are given there.
     type: list
     elements: dict
     default: []
@@ -142,6 +147,11 @@ options:
           file_mode: *read
           directory_least: *least
           file_least: *least
+      user_data:
+        description: Whether the tree has an application's own files. Those that O(trees[].user) can use are
+          left as they are.
+        type: bool
+        default: false
       guarded:
         description: >-
           Whether the accounts of services can write there, so that SSH keys, and links to paths outside of

@@ -20,7 +20,7 @@ EMPTY = "is empty"
 
 
 def _attributes(entry: Entry) -> str | None:
-    status = Path(entry["name"]).lstat()
+    status = files.behind_link(Path(entry["name"])).lstat()
     actual = {
         "mode": files.mode_of(status),
         "user": name_of_id("user", status.st_uid),
@@ -48,7 +48,7 @@ def _directory(entry: Entry) -> str | None:
     # Without an owner it is recorded only for `destroy`; what is needed in it has entries of its own.
     if not entry.get("user"):
         return None
-    status = files.status(Path(entry["name"]))
+    status = files.status(files.behind_link(Path(entry["name"])))
     if status is None or not stat.S_ISDIR(status.st_mode):
         return Missing(f"the directory `{entry['name']}` is gone")
     return _attributes(entry)

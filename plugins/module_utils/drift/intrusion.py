@@ -31,8 +31,7 @@ def looks_like_intrusion(directory: str, name: str, declared: str) -> bool:
     """Whether Redis saving to the file `name` in `directory` suggests an intruder; `declared` is the data
     directory that Redis should use.
     """
-    inside = PurePosixPath(directory).is_relative_to(declared)
-    if inside:
+    if any(PurePosixPath(directory).is_relative_to(one) for one in (declared, Path(declared).resolve())):
         return bool(name) and not name.endswith(".rdb")
     is_suspicious = any(PurePosixPath(directory).is_relative_to(place) for place in PLACES)
     is_suspicious = is_suspicious or bool(SUSPICIOUS.search(directory))

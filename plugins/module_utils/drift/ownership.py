@@ -141,12 +141,14 @@ class Ownership:
         """
         kinds = {"file": stat.S_ISREG, "directory": stat.S_ISDIR, "link": stat.S_ISLNK}
         path, is_kind = Path(entry["name"]), kinds.get(entry["kind"])
-        status = files.status(path)
+        real = files.behind_link(path) if entry["kind"] == "directory" else path
+        status = files.status(real)
         if is_kind is None or status is None or (entry["kind"] != "link" and not entry.get("mode")):
             return []
         if not is_kind(status.st_mode):
             why = f"`{path}` is {files.type_in_words(status)} and not a {entry['kind']}"
-            return [finding_of(Sign.of(why, str(path)))]
+            is_meant = stat.S_ISLNK(status.st_mode) and files.is_administrators(status)
+            return [] if is_meant else [finding_of(Sign.of(why, str(path)))]
         actual_mode = stat.S_IMODE(status.st_mode)
         uid = accounts.uid(entry.get("user") or HERE.owner["user"])
         gid = accounts.gid(entry.get("group") or HERE.owner["group"])
@@ -158,7 +160,7 @@ class Ownership:
             why = f"`{path}` ({before}) is a hard link to a file that has another name too"
             return [finding_of(Sign.of(why, str(path)))]
         self.changes.make(
-            str(path), f"{before}\n", f"{after}\n", lambda: correct_path(path, status, uid, gid, mode)
+            str(path), f"{before}\n", f"{after}\n", lambda: correct_path(real, status, uid, gid, mode)
         )
         return []
 

@@ -10,6 +10,7 @@ from typing import Any
 
 from ..layout import Owner
 from ..ledger import Ledger, load_all
+from ..placement.arguments import File
 from ..placement.place import Placement
 from . import managers, pins
 from .base_manager import Manager
@@ -104,7 +105,15 @@ class Request:
         placement = Placement(Ledger(LEDGER), check)
         try:
             for file in self.sources:
-                placement.file({"path": file["path"], "content": file["content"], "mode": "0644", **OWNER})
+                placement.file(
+                    File(
+                        path=file["path"],
+                        content=file["content"],
+                        mode="0644",
+                        user=OWNER["user"],
+                        group=OWNER["group"],
+                    )
+                )
         finally:
             if not check and self.sources:
                 placement.ledger.save()

@@ -45,7 +45,11 @@ class Directory(OwnedPath, total=False):
     data: bool
 
 
-class File(OwnedPath):
+class _FileOptions(OwnedPath, total=False):
+    keeps_added: bool
+
+
+class File(_FileOptions):
     """A file with its text."""
 
     content: str

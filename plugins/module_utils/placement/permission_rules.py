@@ -63,6 +63,7 @@ class Tree:
     `rules` are (pattern of a path within the tree, standard for it and everything below it); the first match
     counts. `guarded` means that a service can write here, so that a link to outside of the tree, or an SSH
     key, is a sign of an intrusion. `depth` is the number of levels below the directory, None for all.
+    With `user_data` the paths that the standard's account can use are left as they are.
     A quick check ends after `quick` paths.
     """
 
@@ -70,6 +71,7 @@ class Tree:
     standard: Standard
     rules: tuple[tuple[str, Standard], ...] = ()
     guarded: bool = True
+    user_data: bool = False
     depth: int | None = None
     quick: int = QUICK_LIMIT
 
@@ -87,6 +89,7 @@ class Tree:
             standard=standard,
             rules=rules,
             guarded=guarded if guarded is not None else True,
+            user_data=bool(options.get("user_data")),
             depth=options.get("depth"),
         )
 
@@ -113,6 +116,7 @@ class Tree:
     def facts(self, options: TreeOptions) -> dict[str, Any]:
         """The tree's options that are not empty, as they are recorded in the ledger."""
         given = {key: options.get(key) for key in (*KEYS, "guarded", "depth") if _is_given(options.get(key))}
+        given |= {"user_data": True} if self.user_data else {}
         rules = [{k: v for k, v in rule.items() if _is_given(v)} for rule in options.get("rules") or ()]
         return given | ({"rules": rules} if rules else {})
 
@@ -155,6 +159,13 @@ class Owners:
                 if standard.group and self.gid(standard.group) is None
             }
         )
+
+    def can_use(self, standard: Standard, status: os.stat_result) -> bool:
+        """Whether the standard's account can read a path of its own, or read and write one of its group."""
+        enter = 1 if stat.S_ISDIR(status.st_mode) else 0
+        if status.st_uid == self.uid(standard.user):
+            return status.st_mode >> 6 & (4 | enter) == 4 | enter
+        return status.st_gid == self.gid(standard.group) and status.st_mode >> 3 & (6 | enter) == 6 | enter
 
     def wanted(self, standard: Standard, status: os.stat_result) -> tuple[int, int, int]:
         """The (uid, gid, mode) that the permission rule `standard` demands of a file with the stat result

@@ -1,4 +1,4 @@
-"""Finds and corrects wrong owners and modes in a directory tree, without following links."""
+"""Finds and corrects wrong owners and modes in a directory tree, and leaves its links and mounts alone."""
 
 from __future__ import annotations
 
@@ -14,7 +14,9 @@ from functools import cache, cached_property
 from pathlib import Path
 
 from ..accounts import name_of_id
-from ..files import mode_of, unshare
+from ..files import behind_link, is_administrators, mode_of, unshare
+from ..host.trees import mounts
+from ..layout import is_darwin
 from ..ledger_entry import WrongPermissions
 from .permission_rules import Owners, Standard, Tree
 
@@ -147,6 +149,7 @@ class Walk:
     limit: int = FULL_LIMIT
     seen: int = 0
     device: int = field(default=0, init=False)
+    mounts: set[str] = field(default_factory=set, init=False)
     checked: set[tuple[int, int, int, int]] = field(default_factory=set, init=False)
 
     def __post_init__(self) -> None:
@@ -158,11 +161,17 @@ class Walk:
         """
         path = self.tree.path
         try:
-            status = path.lstat()
+            real = behind_link(path)
+            status = real.lstat()
             if stat.S_ISLNK(status.st_mode):
-                yield Sign.of(f"`{path}` is a link to `{path.readlink()}` and not a directory", str(path))
+                if not is_administrators(status):
+                    yield Sign.of(f"`{path}` is a link to `{path.readlink()}` and not a directory", str(path))
                 return
-            above = open_directory(path.parent)
+            # A bind mount may have the device of its tree. A Mac has none.
+            self.mounts = (
+                set() if is_darwin() else {str(path / one.relative_to(real)) for one in mounts(real)}
+            )
+            above = open_directory(real.parent)
         except (FileNotFoundError, PermissionError):
             return
         except NotADirectoryError:
@@ -171,8 +180,8 @@ class Walk:
         try:
             self.device, standard = status.st_dev, self.tree.standard
             if stat.S_ISDIR(status.st_mode) and str(path) not in self.single:
-                yield from self._compare(above, path.name, str(path), status, self.tree.of(".", standard))
-            yield from self._enter(above, path.name, "", standard, 0)
+                yield from self._compare(above, real.name, str(path), status, self.tree.of(".", standard))
+            yield from self._enter(above, real.name, "", standard, 0)
         finally:
             os.close(above)
 
@@ -205,12 +214,13 @@ class Walk:
             except (FileNotFoundError, PermissionError):
                 continue
             try:
-                if status.st_dev != self.device or path in self.trees:
+                if status.st_dev != self.device or path in self.trees or path in self.mounts:
                     continue
                 standard = self.tree.of(relative, above)
                 # Thousands of files have the same owner and mode: each combination is checked once.
                 combination = (status.st_mode, status.st_uid, status.st_gid, id(standard))
-                if combination not in self.checked or name in SSH_KEYS:
+                is_new = combination not in self.checked or name in SSH_KEYS
+                if is_new and not (self.tree.user_data and self.owners.can_use(standard, status)):
                     if sign := self._sign(directory, name, path, status):
                         yield sign
                     elif path not in self.single and self._has_owner(status):
@@ -239,7 +249,7 @@ class Walk:
 
     def _sign(self, directory: int, name: str, path: str, status: os.stat_result) -> Sign | None:
         mode = status.st_mode
-        if stat.S_ISLNK(mode) and self.tree.guarded:
+        if stat.S_ISLNK(mode) and self.tree.guarded and not is_administrators(status):
             target = os.readlink(name, dir_fd=directory)
             inside = os.path.normpath(Path(path).parent / target)
             if not Path(inside).is_relative_to(self.tree.path):

@@ -13,7 +13,7 @@ from .. import accounts, files, layout
 from ..changes import Changes
 from ..ledger import Ledger
 from ..ledger_entry import Facts, Original
-from . import selinux
+from . import erlang_list, selinux
 from .arguments import Arguments, Directory, File, Group, Link, OwnedPath, User, absolute_path, mode_of
 from .permission_walk import describe
 from .permissions import Trees, TreesOf, as_given
@@ -106,7 +106,7 @@ class Placement:
         """Create the directory and set its mode and owner; missing parents belong to root, with mode 0755."""
         item = {**item, "user": layout.user_here(item["user"]), "group": layout.group_here(item["group"])}
         path, mode = absolute_path(item["path"]), mode_of(item["mode"], item["path"])
-        status = files.status(path)
+        status = files.status(files.behind_link(path))
         if status is not None and not stat.S_ISDIR(status.st_mode):
             raise files.Refused(
                 f"`{path}` is {files.type_in_words(status)} and not a directory", f"ls -ld {path}"
@@ -131,7 +131,7 @@ class Placement:
 
     def _make_directory(self, path: Path, mode: int, uid: int | None, gid: int | None) -> None:
         self._make_parents(path)
-        files.own_directory(path, mode, _existing(uid, path), _existing(gid, path))
+        files.own_directory(files.behind_link(path), mode, _existing(uid, path), _existing(gid, path))
 
     def file(self, item: File, secret: bool = False) -> None:
         """Write the file that `item` describes, with its content, mode and owner. The content of an earlier
@@ -144,11 +144,15 @@ class Placement:
             raise files.Refused(
                 f"the content for `{path}` must be text and is {kind}", "quote it, or use to_json"
             )
-        content = item["content"].encode()
         status, before = files.status(path), files.read(path)
         uid, gid = self._ids(item)
         entry = self.ledger.find("file", str(path))
         facts: Facts = self._inherit("absent", path)
+        if item.get("keeps_added"):
+            facts["listed"] = sorted(erlang_list.names(item["content"]))
+            if entry and before:
+                item["content"] = erlang_list.with_added(item["content"], before, entry)
+        content = item["content"].encode()
         facts |= {"sha256": files.digest(content), "mode": item["mode"]}
         facts |= {"user": item["user"], "group": item["group"]}
         if secret:

@@ -35,7 +35,7 @@ def drift(
         try:
             if entry["kind"] == "plugins":
                 running = plugins.names(api.request("GET", plugins.NODES))
-                why = ", ".join(plugins.changed_plugins(entry["running"], running))
+                why = ", ".join(plugins.disabled(entry["running"], running))
             else:
                 exported = api.definitions()
                 undeclared += definitions.undeclared(entry["names"], exported)

@@ -1,4 +1,4 @@
-"""Enables the declared plugins of RabbitMQ and disables all others, without a restart.
+"""Enables the plugins that are declared or in RabbitMQ's file, and disables all others, without a restart.
 
 `rabbitmq-plugins set` changes both the file of enabled plugins and the running node. It also lists the
 plugins on which the declared ones depend. These are recorded in the ledger, and later runs compare the record
@@ -16,6 +16,7 @@ from typing import Any
 from .. import files
 from ..layout import SUDO
 from ..ledger import Entry
+from ..placement import erlang_list
 from .broker import Broker, BrokerError
 
 PREFIX = "rabbitmq_"
@@ -44,12 +45,14 @@ def _plugins(applications: Iterable[str]) -> list[str]:
     return sorted({name for name in applications if name.startswith(PREFIX)} - {PRELAUNCH})
 
 
-def changed_plugins(before: Sequence[str], now: Sequence[str]) -> list[str]:
-    """Return a description of each plugin that was enabled or disabled; [] when either list is unknown."""
-    if not now or not before:
-        return []
-    on = [f"plugin `{name}` is on" for name in sorted(set(now) - set(before))]
-    return on + [f"plugin `{name}` is off" for name in sorted(set(before) - set(now))]
+def disabled(before: Sequence[str], now: Sequence[str]) -> list[str]:
+    """Return a description of each plugin that was disabled; [] when the running ones are unknown."""
+    return [f"plugin `{name}` is off" for name in sorted(set(before) - set(now))] if now else []
+
+
+def added_plugins(file: Path | str, declared: Iterable[str]) -> list[str]:
+    """Return the plugins that somebody has enabled in the node's `file`, beside the declared ones."""
+    return sorted(erlang_list.names(files.text_or_empty(Path(file))) - {*declared})
 
 
 class Plugins:
@@ -65,10 +68,10 @@ class Plugins:
         return names(self.broker.get(NODES))
 
     def differences(self, running: Sequence[str], known: Entry | None) -> list[str]:
-        """Describe each plugin that was enabled or disabled since the last run, by comparing the ``running``
-        plugins with that run's ledger entry ``known``.
+        """Describe each plugin that was disabled since the last run, by comparing the ``running`` plugins
+        with that run's ledger entry ``known``.
         """
-        return changed_plugins(self._before(known), running)
+        return disabled(self._before(known), running)
 
     def converge(self, known: Entry | None) -> tuple[list[str], list[str]]:
         """Enable and disable plugins as declared; ``known`` is the last run's ledger entry for them. Returns
@@ -99,19 +102,25 @@ class Plugins:
         return list(known["running"]) if known and known["declared"] == self.declared else []
 
     def set(self) -> tuple[bool, list[str]]:
-        """Make the node run exactly the declared plugins; returns (whether any changed, running ones)."""
+        """Make the node run the declared and added plugins; returns (whether any changed, running ones)."""
         content = files.read(self.file)
         status = files.status(self.file)
-        try:
-            said = self.broker.tool("rabbitmq-plugins", "set", *self.declared)
-        except BrokerError as error:
-            missing = NOT_FOUND.search(" ".join(error.log))
-            if not missing:
-                raise
-            message = f"plugin `{missing[1].strip()}` is declared, but RabbitMQ has no plugin of that name"
-            raise BrokerError(message, f"{SUDO}rabbitmq-plugins list --minimal") from error
+        said = self._set(added_plugins(self.file, self.declared))
         if content is not None and status is not None:
             # The tool changes the file's line breaks and its owner: restore both.
             files.write(self.file, content, status.st_mode & 0o7777, status.st_uid, status.st_gid)
         listed = re.findall(r"^ +(\w+)$", said.partition(CONFIGURED)[2], re.M)
         return not any(words in said for words in UNCHANGED), _plugins(listed)
+
+    def _set(self, added: Sequence[str]) -> str:
+        try:
+            return self.broker.tool("rabbitmq-plugins", "set", *self.declared, *added)
+        except BrokerError as error:
+            missing = NOT_FOUND.search(" ".join(error.log))
+            if not missing:
+                raise
+            # The node itself passes over such a name in its file.
+            if unknown := {*re.findall(r"\w+", missing[1])} & {*added}:
+                return self._set([name for name in added if name not in unknown])
+            message = f"plugin `{missing[1].strip()}` is declared, but RabbitMQ has no plugin of that name"
+            raise BrokerError(message, f"{SUDO}rabbitmq-plugins list --minimal") from error

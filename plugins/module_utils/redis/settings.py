@@ -74,7 +74,9 @@ def is_same_value(name: str, declared: Sequence[str], live: Sequence[str]) -> bo
     in other units or flags in another order.
     """
     if name in GUARDED:
-        return " ".join(declared) == " ".join(live)
+        # Redis names its directory without the links that lead to it.
+        wanted = " ".join(declared)
+        return " ".join(live) in (wanted, str(Path(wanted).resolve()) if name == "dir" else wanted)
     declared_words, live_words = ([_plain(word) for word in words if word] for words in (declared, live))
     if name == "notify-keyspace-events":
         return sorted("".join(declared)) == sorted("".join(live))

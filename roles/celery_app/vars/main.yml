@@ -142,6 +142,7 @@ __celery_app_trees:
     directory_mode: "0755"
     file_mode: "0755"
     guarded: false
+    user_data: true
   - "{{ {'path': celery_app_home ~ '/lib'} | combine(__celery_app_tree) }}"
   - "{{ {'path': celery_app_home ~ '/venvs'} | combine(__celery_app_tree) }}"
   - "{{ {'path': celery_app_home ~ '/releases'} | combine(__celery_app_tree, __celery_app_closed) }}"

@@ -130,7 +130,7 @@ rabbitmq_log_level: info
 
 ## Plugins and further settings
 
-# Plugins to enable. All others are disabled.
+# Plugins to enable. One that is taken out of the list is disabled.
 rabbitmq_plugins: [rabbitmq_management]
 
 # Deprecated features to permit, from RabbitMQ 3.13 on. Celery before 5.7 needs `transient_nonexcl_queues` and `global_qos`.

@@ -264,7 +264,7 @@ argument_specs:
 
       ## Plugins and further settings
       rabbitmq_plugins:
-        description: Plugins to enable. All others are disabled.
+        description: Plugins to enable. One that is taken out of the list is disabled.
         type: list
         elements: str
         default:

@@ -157,6 +157,8 @@ __rabbitmq_enabled_plugins:
   mode: "0644"
   user: "{{ __rabbitmq_user }}"
   group: "{{ __rabbitmq_group }}"
+  # Without an administrator a change of this file restarts the node, so it is kept as declared.
+  keeps_added: "{{ rabbitmq_admin_user | length > 0 and not rabbitmq_prune | bool }}"
 # What a new node loads at its first boot, and a refused administrator's node by command.
 __rabbitmq_document:
   path: "{{ __rabbitmq_config_dir }}/definitions.json"

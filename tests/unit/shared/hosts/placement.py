@@ -5,6 +5,7 @@ from __future__ import annotations
 import grp
 import os
 import pwd
+import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
@@ -49,3 +50,9 @@ def file(path: Path, content: object = "a\n", mode: str = "0640", **more: str) -
 
 def directory(path: Path, mode: str = "0750") -> dict[str, Any]:
     return {"path": str(path), "mode": mode, **MINE}
+
+
+def link_of_a_service(path: Path, target: Path | str) -> None:
+    """Make a link that the administrator need not have made: a service can give any link a second name."""
+    path.symlink_to(target)
+    os.link(path, Path(tempfile.mkdtemp(dir=path.parents[1])) / "link", follow_symlinks=False)

@@ -60,11 +60,15 @@ def test_those_no_longer_listed_are_turned_off(machine: Remote, broker: Broker, 
     assert converge(rabbitmq_plugins=["rabbitmq_management"]) == 0
 
 
-def test_one_turned_on_by_hand_is_turned_off(machine: Remote, broker: Broker, converge: Converge) -> None:
+def test_only_pruning_turns_a_plugin_off_that_was_added(
+    machine: Remote, broker: Broker, converge: Converge
+) -> None:
     assert converge() > 0
     machine.run("rabbitmq-plugins --silent enable rabbitmq_top")
     assert "rabbitmq_top" in running(machine, broker)
-    assert converge() > 0
+    converge()
+    assert "rabbitmq_top" in running(machine, broker) and converge() == 0
+    assert converge(rabbitmq_prune=True) > 0
     assert explicit(machine) == DECLARED
     assert "rabbitmq_top" not in running(machine, broker)
 

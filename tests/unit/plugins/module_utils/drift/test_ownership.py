@@ -16,7 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.layout import Layou
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, load_all
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import persistence
 
-from tests.unit.shared.hosts.placement import GROUP, MINE, USER, Place, directory, file
+from tests.unit.shared.hosts.placement import GROUP, MINE, USER, Place, directory, file, link_of_a_service
 
 AS_ROOT = pytest.mark.root("only root can give files away")
 
@@ -93,7 +93,7 @@ def test_many_differences_are_shown_in_short(place: Place, data: Path) -> None:
 
 def test_place_changes_nothing_at_all_under_suspicion(place: Place, data: Path) -> None:
     (data / "dump.rdb").chmod(0o666)
-    (data / "x").symlink_to("/etc/shadow")
+    link_of_a_service(data / "x", "/etc/shadow")
     with pytest.raises(Refused, match=r"is a link to `/etc/shadow`: this looks like an intrusion") as refused:
         place(files=[file(data.parent / "a.conf")], trees=[tree(data)])
     assert "disconnect the host from the network" in refused.value.hint
@@ -127,7 +127,7 @@ def test_a_run_without_changes_notices_both_and_a_redis_that_takes_no_writes(
     monkeypatch.setattr(persistence, "writes_to", lambda *_: {})
     monkeypatch.setattr(persistence, "refuses_writes", lambda *_: True)
     data.chmod(0o777)
-    (data / "x").symlink_to("/etc/shadow")
+    link_of_a_service(data / "x", "/etc/shadow")
     found, suspicions = verify.ownership_drift(load_all(place.root), "x")
     assert [(one["owner"], one["kind"], one["name"]) for one in found] == [
         ("test", "tree", str(data)),
@@ -182,7 +182,7 @@ def replaced(path: Path, make: Callable[[Path], object]) -> None:
 
 def test_a_file_that_became_a_link_is_told(place: Place, tmp_path: Path) -> None:
     place(files=[file(tmp_path / "a")])
-    replaced(tmp_path / "a", lambda path: path.symlink_to("/etc/shadow"))
+    replaced(tmp_path / "a", lambda path: link_of_a_service(path, "/etc/shadow"))
     changed, faults = restore(place)
     assert changed == []
     assert faults == [f"`{tmp_path / 'a'}` is a link and not a file: this looks like an intrusion"]
@@ -209,7 +209,7 @@ def test_an_owner_under_suspicion_is_left_alone_and_the_others_are_put_right(
     (tmp_path / "b").mkdir(mode=0o750)
     other.record("tree", str(tmp_path / "b"), **MINE)
     other.save()
-    (data / "x").symlink_to("/etc/shadow")
+    link_of_a_service(data / "x", "/etc/shadow")
     for path in (tmp_path / "a", data, tmp_path / "b"):
         path.chmod(0o777)
     changed, faults = restore(place)
@@ -251,3 +251,20 @@ def test_damage_beyond_the_first_paths_is_counted(place: Place, data: Path) -> N
         (data / name).chmod(0o666)
     found, _ = drift(place)
     assert len(found) == 6 and found[-1] == f"2 more paths in `{data}` must be repaired, first `{data}/f`"
+
+
+def test_a_directory_that_the_administrator_has_moved_is_repaired_where_it_is(
+    place: Place, data: Path
+) -> None:
+    wanted = {"directories": [{"path": str(data), "mode": "0750", **MINE}], "trees": [tree(data)]}
+    place(**wanted)
+    moved = data.rename(data.with_name("disk"))
+    data.symlink_to("disk")
+    assert verify.ownership_drift(load_all(place.root), "") == ([], [])
+    assert not any(map(verify.drift, load_all(place.root)[0].entries))
+    for path in (moved, moved / "dump.rdb"):
+        path.chmod(0o777)
+    assert restore(place) == ([str(data), str(data / "dump.rdb")], [])
+    moved.chmod(0o777)
+    place(**wanted)
+    assert data.is_symlink() and mode_of(moved.stat()) == "0750"

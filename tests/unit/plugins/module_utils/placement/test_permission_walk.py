@@ -17,7 +17,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permissio
     Walk,
 )
 
-from tests.unit.shared.hosts.placement import GROUP, MINE, USER
+from tests.unit.shared.hosts.placement import GROUP, MINE, USER, link_of_a_service
 
 AS_ROOT = pytest.mark.root("only root can give files away")
 
@@ -92,7 +92,7 @@ def test_a_link_that_stays_inside_and_one_in_an_unguarded_tree_are_ordinary(data
 
 
 def test_a_link_instead_of_the_directory_is_told(data: Path) -> None:
-    (data.parent / "l").symlink_to(data)
+    link_of_a_service(data.parent / "l", data)
     data.chmod(0o777)
     assert [type(one) for one in walk(data.parent / "l", act=True)] == [Sign]
     assert mode_of(data.stat()) == "0777"
@@ -264,3 +264,44 @@ def test_a_link_among_roots_files_gets_its_group_back(data: Path) -> None:
     os.chown(data / "python", 0, 65534, follow_symlinks=False)
     assert [one.path for one in walk(data, act=True, guarded=False)] == [str(data / "python")]
     assert (data / "python").lstat().st_gid == 0
+
+
+@AS_ROOT
+@pytest.mark.parametrize(("owner", "is_followed"), [(65534, True), (0, False)])
+def test_roots_link_in_a_services_folder_leads_only_to_its_own_directory(data: Path, owner, is_followed):
+    home = data.with_name("home")
+    home.mkdir()
+    (home / "mnesia").symlink_to(data)
+    os.chown(home, 65534, 65534)
+    os.chown(data, owner, owner)
+    (data / "dump.rdb").chmod(0o666)
+    found = walk(home / "mnesia", user="", group="")
+    assert [one.path for one in found] == [f"{home}/mnesia/dump.rdb"] * is_followed
+
+
+def test_the_administrators_link_among_the_data_is_no_intrusion(data: Path) -> None:
+    (data / "archive").symlink_to(data.parent)
+    assert walk(data) == []
+
+
+@pytest.mark.parametrize(("mode", "stays"), [(0o666, True), (0o400, True), (0o4755, True), (0o200, False)])
+def test_an_applications_own_file_stays_unless_it_cannot_read_it(data: Path, mode: int, stays: bool) -> None:
+    (data / "dump.rdb").chmod(mode)
+    assert (walk(data, user_data=True) == []) == stays
+    assert walk(data)
+
+
+@AS_ROOT
+@pytest.mark.parametrize(("mode", "stays"), [(0o660, True), (0o640, False)])
+def test_a_file_of_another_account_stays_if_the_application_can_write_it(data: Path, mode, stays) -> None:
+    os.chown(data / "dump.rdb", 65534, -1)
+    (data / "dump.rdb").chmod(mode)
+    assert (walk(data, user_data=True) == []) == stays
+
+
+@pytest.mark.as_linux
+def test_a_bind_mount_is_not_entered(data: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (data / "aof/1.rdb").chmod(0o666)
+    assert walk(data)
+    monkeypatch.setattr(permission_walk, "mounts", lambda _: [data / "aof"])
+    assert walk(data) == []

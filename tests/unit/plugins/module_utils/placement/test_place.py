@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import files, ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
 
-from tests.unit.shared.hosts.placement import GROUP, USER, Place, directory, file
+from tests.unit.shared.hosts.placement import GROUP, USER, Place, directory, file, link_of_a_service
 
 
 @pytest.fixture
@@ -67,11 +67,11 @@ def test_an_account_that_does_not_exist_is_named(place: Place, tmp_path: Path) -
         place(files=[file(tmp_path / "a", user="no-such-user")])
 
 
-def test_a_link_is_never_followed(place: Place, tmp_path: Path) -> None:
+def test_a_services_link_is_never_followed(place: Place, tmp_path: Path) -> None:
     target = tmp_path / "target"
     target.write_text("precious")
     (tmp_path / "l").symlink_to(target)
-    (tmp_path / "d").symlink_to(tmp_path)
+    link_of_a_service(tmp_path / "d", tmp_path)
     with pytest.raises(Refused, match="is a link and not a file"):
         place(files=[file(tmp_path / "l")])
     with pytest.raises(Refused, match="is a link and not a directory"):
@@ -201,3 +201,22 @@ def test_a_directory_of_somebody_else_is_not_taken(place: Place, tmp_path: Path)
     assert place(directories=[{**one, "mode": "0700"} for one in asked]).changes.names == [str(new)]
     entry = place.entry("directory", theirs)
     assert entry is not None and not entry["created"] and "mode" not in entry
+
+
+@pytest.mark.parametrize(
+    ("by_hand", "declared", "keeps", "wanted"),
+    [
+        ("[a,\n b, c]. % by hand\n", "[a,b].\n", True, "[a,b,c].\n"),
+        ("[a,b,c].\n", "[a].\n", True, "[a,c].\n"),
+        ("[a,b,c].\n", "[a,b].\n", False, "[a,b].\n"),
+        ("[c].\n", "[a,b].\n", True, "[a,b,c].\n"),
+        ("[a,b,c", "[a,b].\n", True, "[a,b].\n"),
+    ],
+)
+def test_names_that_were_added_to_a_list_stay(place: Place, tmp_path: Path, by_hand, declared, keeps, wanted):
+    listed = {**file(tmp_path / "plugins"), "keeps_added": keeps}
+    place(files=[{**listed, "content": "[a,b].\n"}])
+    (tmp_path / "plugins").write_text(by_hand)
+    for _ in range(2):
+        place(files=[{**listed, "content": declared}])
+        assert (tmp_path / "plugins").read_text() == wanted

@@ -76,17 +76,16 @@ def test_what_runs_as_declared_is_no_difference(file: Path, words: str, known: d
     assert plugins(node).converge(known) == ([], KNOWN["running"])
 
 
-@pytest.mark.parametrize(
-    ("by_hand", "words"),
-    [
-        ([*DECLARED, *NEEDED, "rabbitmq_top"], ["plugin `rabbitmq_top` is on"]),
-        (["rabbitmq_management", *NEEDED], ["plugin `rabbitmq_prometheus` is off"]),
-    ],
-)
-def test_what_was_turned_by_hand_is_turned_back_and_the_file_left_as_it_is(
-    file: Path, by_hand: list[str], words: list[str]
-) -> None:
-    node = Node(file, by_hand)
+@pytest.mark.parametrize("lacks", ["", "rabbitmq_top"])
+def test_a_plugin_in_the_file_stays_enabled_if_the_node_has_it(file: Path, lacks: str) -> None:
+    file.write_text(FILE.replace("]", ",rabbitmq_top]"))
+    node = Node(file, [*DECLARED, *NEEDED, *([] if lacks else ["rabbitmq_top"])], lacks)
+    assert plugins(node).converge(KNOWN)[0] == []
+    assert ("rabbitmq_top" in node.names) != bool(lacks)
+
+
+def test_what_was_turned_off_by_hand_is_turned_on_and_the_file_left_as_it_is(file: Path) -> None:
+    node, words = Node(file, ["rabbitmq_management", *NEEDED]), ["plugin `rabbitmq_prometheus` is off"]
     assert plugins(node).differences(plugins(node).running(), KNOWN) == words
     assert plugins(node).converge(KNOWN) == (words, KNOWN["running"])
     assert node.calls == [("rabbitmq-plugins", "set", "rabbitmq_management", "rabbitmq_prometheus")]
