@@ -13,7 +13,7 @@ from urllib.parse import unquote
 
 from .. import programs
 from ..layout import SUDO
-from ..services import epmd
+from . import epmd
 from .broker import Broker, BrokerError, Run
 from .exported import whole
 from .management_api import Management

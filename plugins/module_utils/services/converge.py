@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, TypedDict
+from typing import Any
 
 from .. import files, ledger
 from ..host import processes
@@ -19,8 +19,10 @@ from ..placement import selinux
 from ..placement.arguments import Arguments
 from ..placement.permissions import Trees
 from ..placement.place import Placement
-from . import data_dir, epmd, lost_data, order, readiness, restarts, resting, started_with, supervisor
+from ..rabbitmq import epmd
+from . import data_dir, lost_data, order, readiness, restarts, resting, started_with, supervisor
 from .control import Control, State
+from .data_dir import DataOptions
 from .description import RUN, Service
 from .readiness import ServiceFault
 from .shared_directories import shared_directories
@@ -39,24 +41,6 @@ def _awake(services: Sequence[Service]) -> list[Service]:
     """The services that may be started: all but those paused for `dev` or for a host's maintenance."""
     at_rest = resting.services()
     return [service for service in services if service.name not in at_rest]
-
-
-class DataOptions(TypedDict):
-    """Where a service has its data and how to recognise it: the argument `data` of the module `services`."""
-
-    service: str
-    path: str
-    usual: str
-    content: list[str]
-    files: list[str]
-    others: list[str]
-    keep: str
-    unused: list[str]
-    brought: list[str]
-    appended: list[str]
-    first_start: list[str]
-    username: str
-    password: str
 
 
 @dataclass
@@ -118,15 +102,9 @@ class Converge:
         none of their files for changed. `data` has the login by which a broker is asked whether it works.
         """
         self.login = {"username": data["username"], "password": data["password"]} if data else None
-        servers = [service for service in self.recorded() if order.is_server(service)]
-        states = self.control.states(servers) if servers else {}
-        for service in (one for one in servers if states[one.name].pid):
-            state = states[service.name]
-            if not (start := started_with.of_process(service, state, self.records)):
-                start = started_with.reconstruct(service, self.control.files(service), state, self.ledger)
-                if not self.check:
-                    started_with.save(service.name, start, self.records)
-            self.servers[service.name] = start
+        self.servers = restarts.running_servers(
+            self.recorded(), self.control, self.ledger, self.records, self.check
+        )
 
     def install(self, packages: Mapping[str, Any]) -> None:
         """Install packages, or wait for them; `packages` are arguments of the module `packages`."""
@@ -151,33 +129,11 @@ class Converge:
             Contents(self.ledger).record(manager, check=self.check)
             self._save()
 
-    def notice_loss(self, data: DataOptions, services: Sequence[Service]) -> None:
-        """If the service that `data` describes has lost its files, say so, and save what can be saved.
-
-        Raises HintedError if the disk for its data is not mounted.
-        """
-        lost_data.refuse_unmounted(data["service"], Path(data["path"]))
-        entry = self.ledger.find(lost_data.KIND, data["service"])
-        service = next((one for one in services if one.name == data["service"]), None)
-        if not (entry and service and entry["path"] == data["path"]):
-            return
-        if said := lost_data.recover(self.ledger, self.control, service, data["password"], check=self.check):
-            self.outcome.notes.append(said)
-            self.outcome.paths.append(data["path"])
-            self._save()
-
     def check_data(self, data: DataOptions) -> None:
         """Raise DataElsewhere if the service that `data` describes would start empty while its data is in
         another directory; otherwise record its data directories in the ledger.
         """
-        wanted = data_dir.Data(
-            service=data["service"],
-            own=data["content"],
-            files=data["files"],
-            others=data["others"],
-            keep=data["keep"],
-            stop=data_dir.STOP[self.control.kind].format(data["service"]),
-        )
+        wanted = data_dir.Data.of(data, self.control.kind)
         data_dir.check(Path(data["path"]), [*data_dir.recorded(self.ledger), Path(data["usual"])], wanted)
         data_dir.record(self.ledger, [Path(path) for path in data["brought"]])
         written = [pattern for pattern in data["content"] if pattern not in data["unused"]]

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatch
 from pathlib import Path
+from typing import TypedDict
 
 from ..errors import HintedError
 from ..host.trees import move_command
@@ -22,6 +23,24 @@ STOP = {
     "supervisord": f"sudo supervisorctl -c {supervisord.CONF} stop {{}}",
     "launchd": "brew services stop {}",
 }
+
+
+class DataOptions(TypedDict):
+    """Where a service has its data and how to recognise it: the argument `data` of the module `services`."""
+
+    service: str
+    path: str
+    usual: str
+    content: list[str]
+    files: list[str]
+    others: list[str]
+    keep: str
+    unused: list[str]
+    brought: list[str]
+    appended: list[str]
+    first_start: list[str]
+    username: str
+    password: str
 
 
 class DataElsewhere(HintedError):
@@ -58,6 +77,18 @@ class Data:
     others: Sequence[str] = ()
     keep: str = ""
     stop: str = ""
+
+    @classmethod
+    def of(cls, options: DataOptions, supervisor: str) -> Data:
+        """What a module's `options` say of a service that runs under this kind of `supervisor`."""
+        return cls(
+            service=options["service"],
+            own=options["content"],
+            files=options["files"],
+            others=options["others"],
+            keep=options["keep"],
+            stop=STOP[supervisor].format(options["service"]),
+        )
 
 
 def check(path: Path, earlier: Sequence[Path], data: Data) -> None:

@@ -11,7 +11,8 @@ from pathlib import Path
 
 from .. import files
 from ..host import trees
-from .converge import Converge, DataOptions
+from .converge import Converge
+from .data_dir import DataOptions
 from .description import Service
 
 BLOCK = 65536

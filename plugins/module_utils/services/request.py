@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import socket
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 from .. import accounts, seal
@@ -15,9 +16,10 @@ from ..changes import removal
 from ..errors import HintedError
 from ..ledger import load_all
 from ..packages.errors import PackageError
-from . import order, power_cut, restarts, sandbox, supervisor
+from . import lost_data, order, power_cut, restarts, sandbox, supervisor
 from .control import Control
 from .converge import Converge
+from .data_dir import DataOptions
 from .description import InvalidService, Service
 
 TEXT, PATH, NUMBER = ({"type": kind, "required": True} for kind in ("str", "path", "int"))
@@ -91,7 +93,7 @@ def _apply_description(arguments: Mapping[str, Any], control: Control, check: bo
     run = Converge(control, arguments["owner"], check)
     run.look_at_servers(arguments["data"])
     if arguments["data"] and arguments["state"] in ("started", "restarted"):
-        run.notice_loss(arguments["data"], services)
+        _notice_loss(run, arguments["data"], services)
     if arguments["packages"]:
         run.install(arguments["packages"])
     if arguments["data"]:
@@ -114,6 +116,23 @@ def _apply_description(arguments: Mapping[str, Any], control: Control, check: bo
     else:
         run.remove([service.name for service in services])
     return run
+
+
+def _notice_loss(run: Converge, data: DataOptions, services: Sequence[Service]) -> None:
+    """If the service that `data` describes has lost its files, say so, and save what can be saved.
+
+    Raises HintedError if the disk for its data is not mounted.
+    """
+    lost_data.refuse_unmounted(data["service"], Path(data["path"]))
+    entry = run.ledger.find(lost_data.KIND, data["service"])
+    service = next((one for one in services if one.name == data["service"]), None)
+    if not (entry and service and entry["path"] == data["path"]):
+        return
+    if said := lost_data.recover(run.ledger, run.control, service, data["password"], check=run.check):
+        run.outcome.notes.append(said)
+        run.outcome.paths.append(data["path"])
+        if not run.check:
+            run.ledger.save()
 
 
 def _change_recorded(arguments: Mapping[str, Any], control: Control, check: bool) -> list[Converge]:

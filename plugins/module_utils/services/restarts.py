@@ -7,13 +7,15 @@ its data files never restart it; only its own failure does.
 from __future__ import annotations
 
 import socket
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
+from pathlib import Path
 from typing import TypedDict
 
 from ..ledger import Ledger
 from ..phrases import some_names
 from ..rabbitmq import node_failure
 from . import order, readiness, started_with
+from .control import Control
 from .description import Service
 from .started_with import Start
 
@@ -28,6 +30,21 @@ class Login(TypedDict):
 def remark(service: str, reason: str) -> str:
     """The line that tells the user of a restart, in check mode too."""
     return f"`{service}` on {socket.gethostname()} needs a restart: {reason}"
+
+
+def running_servers(
+    services: Iterable[Service], control: Control, ledger: Ledger, records: Path, check: bool
+) -> dict[str, Start]:
+    """{running server: what it was started with}. A missing record is made, so call this before any write."""
+    servers, found = [*filter(order.is_server, services)], {}
+    states = control.states(servers) if servers else {}
+    for service in (one for one in servers if states[one.name].pid):
+        if not (start := started_with.of_process(service, states[service.name], records)):
+            start = started_with.reconstruct(service, control.files(service), states[service.name], ledger)
+            if not check:
+                started_with.save(service.name, start, records)
+        found[service.name] = start
+    return found
 
 
 def declared_change(started: Start, service: Service, texts: Mapping[str, str], ledger: Ledger) -> str:

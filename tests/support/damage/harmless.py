@@ -119,8 +119,8 @@ class Harmless:
 
     def touches(self) -> Iterator[Change]:
         """Declared files get a new time or inode, also after a restart that Rabbitry has no record of."""
-        redis = f"{self.prefix}/etc/redis"
-        for path in self.lines(f"ls {self.config}/rabbitmq*.conf {redis}/redis.conf 2>/dev/null || true"):
+        redis = f"{self.prefix}/etc" if self.prefix else "/etc/redis"
+        for path in self.lines(f"ls {self.config}/rabbitmq*.conf {redis}/redis.conf"):
             yield Change(f"touch {path} # {self.number}")
             yield Change(f"cp -p {path} {path}.new && mv {path}.new {path} # {self.number}")
             if not self.prefix:

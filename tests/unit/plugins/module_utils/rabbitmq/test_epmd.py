@@ -6,7 +6,7 @@ import socketserver
 import threading
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.services import epmd
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import epmd
 
 
 @pytest.mark.parametrize(
