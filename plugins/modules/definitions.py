@@ -9,6 +9,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.arguments.definitions import ARGUMENTS
+from ..module_utils.errors import Fault
 from ..module_utils.ledger import Ledger
 from ..module_utils.module import ansible_module
 from ..module_utils.rabbitmq import definitions
@@ -114,10 +115,15 @@ kept:
   elements: str
   returned: success
 unlisted:
-  description: Objects that the last run declared and that stay, except users. With O(remove_unlisted) also
-    other undeclared ones that no client has made.
+  description: Objects that the last run declared and that stay. With O(remove_unlisted) no users, but also
+    other undeclared objects that no client has made.
   type: list
   elements: str
+  returned: success
+notes:
+  description: Warnings about RV(unlisted) and about plugins that were enabled by hand, each a C(message) and
+    a C(hint).
+  type: list
   returned: success
 digest: {description: Checksum of the declared objects as the broker has them., type: str, returned: success}
 """
@@ -196,7 +202,7 @@ def deletions(
         return Pruning(broker, spare, exported), []
     former = unlisted(spare, ledger.find("definitions", "rabbitmq"))
     if not params["remove_unlisted"]:
-        return Pruning(broker, (), exported), [str(change) for change in former if change.kind != "users"]
+        return Pruning(broker, (), exported), [str(change) for change in former]
     rules = [change for change in former if change.kind in RULES]
     staying = [change for change in spare if change.kind in (*RULES, "vhosts") or change in former]
     names = [str(change) for change in staying if change not in rules and change.kind != "users"]
@@ -299,20 +305,33 @@ def record(ledger: Ledger, url: str, declared: Fields, exported: Fields) -> str:
     return digest
 
 
+def notes(module: AnsibleModule, staying: list[str]) -> list[Fault]:
+    """Return warnings about the undeclared objects `staying`, and plugins that were enabled by hand."""
+    params = module.params
+    # A stack turns `remove_unlisted` off, and has a variable of its own.
+    prune = "`rabbitmq_prune`" if params["remove_unlisted"] else "`stack_prune: true`"
+    hint = "./inv topology --plan   # lists all undeclared objects"
+    found = [
+        Fault(f"RabbitMQ has the undeclared {name}, which only {prune} deletes", hint) for name in staying
+    ]
+    if params["plugins"] and not params["prune"]:
+        found += [
+            Fault(f"the plugin `{name}` was enabled by hand, and stays", "add it to `rabbitmq_plugins`")
+            for name in added_plugins(params["enabled_plugins"], params["plugins"])
+        ]
+    return found
+
+
 def main() -> None:
     with ansible_module(with_definitions(ARGUMENTS)) as module:
         result = run(module)
         for user in (name for name in result["undeclared"] if name.startswith("user ")):
             module.warn(f"the {user} is not declared and can log in to RabbitMQ; it was not deleted")
-        # A stack turns `remove_unlisted` off, and has a variable of its own.
-        prune = "`rabbitmq_prune`" if module.params["remove_unlisted"] else "`stack_prune: true`"
-        for name in result.get("unlisted", ()):
-            module.warn(f"RabbitMQ has the undeclared {name}, which only {prune} deletes")
-        if module.params["plugins"] and not module.params["prune"]:
-            for name in added_plugins(module.params["enabled_plugins"], module.params["plugins"]):
-                module.warn(
-                    f"the plugin `{name}` was enabled by hand, and stays; add it to `rabbitmq_plugins`"
-                )
+        # Rabbitry's commands print the notes, and plain Ansible the warnings.
+        found = notes(module, result.get("unlisted", []))
+        result["notes"] = [note.as_dict() for note in found]
+        for note in found:
+            module.warn(note.message)
         for name_and_reason in result.get("kept", ()):
             module.warn(f"did not delete the undeclared {name_and_reason}")
         module.exit_json(**result)

@@ -27,3 +27,5 @@ def test_a_stack_names_a_removed_permission_and_not_one_that_was_given_by_hand(t
     pruning, staying = definitions.deletions(broker, SimpleNamespace(params=params), ledger, exported)
     assert not pruning.changes and len(staying) == named
     assert all("payroll" in name and "analyst" in name for name in staying)
+    notes = definitions.notes(SimpleNamespace(params={**params, "plugins": []}), staying)
+    assert ["payroll" in note.message and "stack_prune" in note.message for note in notes] == [True] * named
