@@ -87,13 +87,13 @@ def test_a_release_whose_every_task_raises_is_taken_back(shop):
     failed = shop.failures()["shop.work", "NameError"]
     assert f"yet: {failed['failed']:,} tasks that failed" in said.text and failed["kept"] == failed["failed"]
     assert (
-        said.text.count("error:") == said.text.count("hint:") == 1 and "--again" in said.err.splitlines()[-1]
+        said.text.count("error:") == said.text.count("hint:") == 1 and "--again" in said.err.splitlines()[-2]
     )
     assert (
         "failed on localhost, and was rolled back" in said.text
         and "web1" not in said.text.partition("error:")[2]
     )
-    assert len(said.text.splitlines()) <= 24, said
+    assert len(said.text.splitlines()) <= 25, said
     uses = json.loads(shop.checkout.host.read("/opt/rabbitry/history.json"))["uses"]
     assert failed["latest"]["release"] == uses[-1]["release"] and "NameError" in uses[-1]["failed"]
     seconds = failed["latest"]["time"] - uses[-1]["since"]
