@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import os
 from collections import Counter
 from typing import Any
@@ -9,10 +10,11 @@ from typing import Any
 from celery.app.task import Task
 from celery.exceptions import Reject
 from celery.utils.imports import symbol_by_name
-from rabbitry_patches import logger
 
 # As the policy of the stack's quorum queues has it (delivery-limit).
 DELIVERIES = 20
+
+logger = logging.getLogger("rabbitry_patches")
 
 
 def limit_deliveries(worker: Any) -> None:
