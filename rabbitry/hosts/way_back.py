@@ -5,9 +5,16 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from operator import methodcaller
+from typing import cast
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.earlier_celery import EarlierCelery
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versions import (
+    WITH_QUORUM,
+    has_celery_before,
+)
 
 from rabbitry import report
 from rabbitry.ansible import playbooks
@@ -37,7 +44,10 @@ class WayBack:
     def go(self, pairs: Mapping[str, Release], histories: Mapping[str, ReleaseHistory]) -> None:
         """Roll each host back to the release and virtual environment that `pairs` has for it. The other hosts
         in `histories`, the deployments by host name, keep theirs.
+
+        Raises StackError before any change if the Celery of a pair cannot use the stack's queues.
         """
+        self._refuse_old_celery(pairs)
         every = {host: asdict(history.current.pair) for host, history in histories.items() if history.current}
         every |= pairs
         if every and self._fit(*next(iter((pairs or every).items()))):
@@ -51,6 +61,28 @@ class WayBack:
             except StackError as error:
                 if self.without_lost(error.faults) or len(self.lost) == lost_before:
                     raise
+
+    def _refuse_old_celery(self, pairs: Mapping[str, Release]) -> None:
+        faults = []
+        for pair in {tuple(pair.values()): pair for pair in pairs.values()}.values():
+            asked = Call(
+                "virtualenv.earlier_celery", "celery_of", {"home": self.stack.app.home, "venv": pair["venv"]}
+            )
+            answers = self._ask(asked, [host for host in pairs if pairs[host] == pair])
+            old = {
+                host: found["version"]
+                for host, found in cast("Mapping[str, EarlierCelery]", answers).items()
+                if found["has_quorum"] and has_celery_before({"celery": found["version"]}, WITH_QUORUM)
+            }
+            if old:
+                message = (
+                    f"release {pair['release'][:SHORT]} on {some(old)} has Celery {min(old.values())}, "
+                    "which cannot consume the stack's quorum queues"
+                )
+                hint = "./inv deploy   # from a checkout of that release, with Celery 5.5 or newer"
+                faults.append(Fault(message, hint))
+        if faults:
+            raise StackError.of(faults)
 
     def _fit(self, host: str, pair: Release) -> bool:
         """Adapt the stack to the application's settings in the earlier release `pair` on `host`, if they

@@ -42,6 +42,7 @@ class Site:
         self.ready: dict[str, int] = {}
         self.said, self.result, self.notes = "", proof.Result(), ()
         self.redis, self.judged, self.commands, self.reports = FakeRedis(), {}, {}, {}
+        self.celery = {}
         self.dies, self.failing, self.failed_before = "", [], {}
 
     def run(self, playbook: str, environment: Environment, **options: Any) -> playbooks.Run:
@@ -73,6 +74,8 @@ class Site:
         return playbooks.Run(playbook, 0.0, (), Path("log"), (*notes, *self.notes), answers)
 
     def ask(self, call: Any, names: Any) -> dict[str, Any]:
+        if call.function == "celery_of":
+            return {name: self.celery[name] for name in names if name in self.celery}
         return {"web1": self.commands} if call.function == "commands_run" else self.reports
 
     def host_states(self, *_: Any, servers: bool) -> dict[str, Any]:

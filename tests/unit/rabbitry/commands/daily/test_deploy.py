@@ -259,6 +259,30 @@ def test_kept_messages_are_dropped_if_the_release_stays_and_else_the_last_hint_s
     assert kept.list_messages(site.redis) == (site.failing if breaks else [earlier])
 
 
+@pytest.mark.parametrize(
+    ("version", "has_quorum", "is_refused"),
+    [
+        ("5.4.0", True, True),
+        ("5.2.7", True, True),
+        ("5.4.0", False, False),
+        ("5.5.0", True, False),
+        ("", True, False),
+    ],
+)
+def test_no_host_goes_back_to_a_celery_that_cannot_consume_the_queues(
+    environment, site, version, has_quorum, is_refused
+):
+    site.told = {name: told(use(OLD), use(NEW), before=OLD) for name in site.told}
+    site.reports, site.celery = (
+        {"web1": {"queues": {}}},
+        {"web2": {"version": version, "has_quorum": has_quorum}},
+    )
+    refusal = pytest.raises(StackError, match=f"release aaaaaaaa on web2 has Celery {version}, which cannot")
+    with refusal if is_refused else nullcontext():
+        rollback.rollback(environment)
+    assert bool(site.ran) is not is_refused
+
+
 def test_a_rollback_fits_the_stack_first_and_names_the_commands_that_stay(environment, site, capsys):
     site.told = {name: told(use(OLD), use(NEW), before=OLD) for name in site.told}
     site.reports, site.commands = {"web1": {"queues": {}}}, {NEW["release"]: ["migrate"]}
