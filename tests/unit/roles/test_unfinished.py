@@ -6,6 +6,7 @@ import importlib
 import json
 import logging
 import os
+import selectors
 import subprocess
 import sys
 import time
@@ -14,6 +15,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import (
+    kept,
     record,
     record_format,
     revoked,
@@ -22,6 +24,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import (
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.keys import OUTCOMES
 from celery.exceptions import Reject, Retry
+from kombu import Message
+from kombu.exceptions import ContentDisallowed, DecodeError
 
 from tests.unit.shared.servers import fake_record
 from tests.unit.shared.simulations.tally import days, request, worker
@@ -319,3 +323,64 @@ def test_messages_that_share_an_id_are_no_repeat(one, other):
     for _ in range(3):
         one.write()
     assert not one.read().repeated
+
+
+@pytest.fixture
+def refusing(one, signals, monkeypatch):
+    """A worker that saves failed tasks, and a function by which it refuses a pickled one."""
+    app = SimpleNamespace(amqp=SimpleNamespace(queues={}), tasks={"shop.work": None})
+    collector = signals.Collector(app, "one@web1")
+    collector.tally = one.tally
+    monkeypatch.setattr(signals, "collector", collector)
+    monkeypatch.setattr(signals, "post", lambda *event: collector.events.append(event))
+    consumer = SimpleNamespace(on_decode_error=lambda *_: None, task_consumer=SimpleNamespace(channel=None))
+    signals.count_decode_errors(consumer)
+
+    def refuse(identifier, error, has_headers=True):
+        message = Message(
+            b"\x80\x04", content_type="application/x-python-serialize", content_encoding="binary"
+        )
+        message.headers = {"task": "shop.work", "id": identifier} if has_headers else {}
+        message.properties = {"correlation_id": identifier}
+        if error is DecodeError or not has_headers:
+            consumer.on_decode_error(message, error())
+        else:
+            signals.signals.task_rejected.send(sender=None, message=message, exc=error())
+
+    def saved():
+        with selectors.DefaultSelector() as selector:
+            collector.read(selector)
+        collector.write()
+        return [message.id for message in kept.list_messages(one.redis)]
+
+    return SimpleNamespace(refuse=refuse, saved=saved)
+
+
+@pytest.mark.parametrize(
+    ("broker", "error", "has_headers", "is_saved"),
+    [
+        pytest.param("redis://r1", ContentDisallowed, True, True, id="Redis drops it"),
+        pytest.param("redis://r1", ContentDisallowed, False, True, id="the first protocol"),
+        pytest.param("amqp://q1", ContentDisallowed, True, False, id="a dead letter"),
+        pytest.param("amqp://q1", DecodeError, True, True, id="acknowledged"),
+    ],
+)
+def test_a_refused_task_is_saved_unless_the_broker_has_it(
+    refusing, monkeypatch, broker, error, has_headers, is_saved
+):
+    monkeypatch.setenv("CELERY_BROKER_URL", broker)
+    refusing.refuse("7c1e", error, has_headers)
+    assert refusing.saved() == (["7c1e"] if is_saved else [])
+
+
+def test_a_refused_task_is_not_saved_unasked(one, refusing):
+    one.tally.always_keeps = False
+    refusing.refuse("7c1e", DecodeError)
+    assert refusing.saved() == []
+
+
+def test_a_backlog_that_is_refused_between_two_writes_is_saved_whole(one, refusing):
+    count = 2 * one.module.MOST_WAITING + 1
+    for number in range(count):
+        refusing.refuse(str(number), DecodeError)
+    assert len(refusing.saved()) == count

@@ -26,7 +26,7 @@ from celery import Celery
 from celery.bootsteps import ConsumerStep
 from celery.worker import state
 from celery.worker.state import active_requests, reserved_requests
-from rabbitry_tally import Tally
+from rabbitry_tally import MOST_WAITING, Tally
 from rabbitry_waits import Waits
 
 PROBES = "rabbitry.probe."
@@ -179,6 +179,9 @@ class Collector:
                 self.tally.add(*self.events.popleft())
             except Exception as error:
                 rabbitry_call.complain(error)
+            # A worker refuses a backlog faster than its writes come due.
+            if len(self.tally.messages) >= MOST_WAITING and not self.has_failed:
+                self.write()
 
     def read_child(self, child: Any, unread: bytearray) -> bool:
         """Read outcomes from a pool process's socket, buffered in `unread`; return whether it is open."""

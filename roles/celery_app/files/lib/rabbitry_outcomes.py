@@ -26,7 +26,7 @@ from rabbitry_collector import PROBES, WRITING, Channel, Collector
 from rabbitry_loader import SENT, records_outcomes
 from rabbitry_patches import switched_off
 from rabbitry_record_format import EXPIRED, NO_TASK, REFUSED, WAS_REVOKED
-from rabbitry_tally import DISCARDED, OTHER, Held, cause_named
+from rabbitry_tally import DISCARDED, OTHER, Held, cause_named, has_dead_letters
 from rabbitry_unfinished import is_redelivered, message_mark
 
 LONGEST_MESSAGE, LONGEST_TRACEBACK = 2000, 12_000
@@ -243,10 +243,14 @@ def refuse(name: str, id: str, message: Any, **_: object) -> None:
         post(name, id, None, states.FAILURE, None, None, cause_named("NotRegistered", text))
 
 
-def discard(message: Any, exc: BaseException | None, **_: object) -> None:
-    """Record a message that is no task, or that the worker cannot or may not read."""
+def discard(message: Any, exc: BaseException | None, is_rejected: bool = True, **_: object) -> None:
+    """Record a message that is no task, or that the worker cannot or may not read, and save it like that of a
+    failed task unless it is a dead letter. Celery acknowledges one that it cannot decode.
+    """
     headers = message.headers or {}
-    name, identifier = str(headers.get("task") or NO_TASK), str(headers.get("id") or "")
+    # Celery's first protocol has the task's name and ID in the body, and the ID among the properties too.
+    identifier = str(headers.get("id") or (exc and message.properties.get("correlation_id")) or "")
+    name = str(headers.get("task") or NO_TASK)
     if not collector or name.startswith(PROBES):
         return
     if name != NO_TASK and name not in collector.app.tasks:
@@ -254,7 +258,9 @@ def discard(message: Any, exc: BaseException | None, **_: object) -> None:
     refused.add(name)
     # The exception's text may have the task's arguments.
     text = f"the worker did not accept a message of the type {message.content_type}"
-    post_discarded(name, identifier, headers, cause_named(type(exc).__name__ if exc else "NotATask", text))
+    cause = cause_named(type(exc).__name__ if exc else "NotATask", text)
+    is_saved = identifier and collector.tally.keeps_arguments and not (is_rejected and has_dead_letters())
+    post_discarded(name, identifier, headers, cause, refused_message=message if is_saved else None)
 
 
 def revoke(sender: Any, request: Any, terminated: bool, expired: bool, **_: object) -> None:
@@ -265,12 +271,18 @@ def revoke(sender: Any, request: Any, terminated: bool, expired: bool, **_: obje
 
 
 def post_discarded(
-    task: str, identifier: str, headers: Mapping[str, object], cause: dict[str, str], state: str = DISCARDED
+    task: str,
+    identifier: str,
+    headers: Mapping[str, object],
+    cause: dict[str, str],
+    state: str = DISCARDED,
+    refused_message: Any = None,
 ) -> None:
     if collector:
         # Celery may not have sent `task_received` for it.
-        if entry := headers.get(rabbitry_call.ENTRY):
-            collector.tally.hold(identifier, Held(task, 0, str(entry)))
+        entry, is_refused = headers.get(rabbitry_call.ENTRY), refused_message is not None
+        if entry or is_refused:
+            collector.tally.hold(identifier, Held(task, 0, str(entry or ""), refused_message, is_refused))
         post(task, identifier, None, state, None, None, cause)
 
 
@@ -282,7 +294,7 @@ def count_decode_errors(consumer: Any) -> None:
         of_celery(message, exc)
         # The commands of remote control have the same callback, and another channel.
         if consumer.task_consumer and message.channel is consumer.task_consumer.channel:
-            rabbitry_call.quietly(discard)(message=message, exc=exc)
+            rabbitry_call.quietly(discard)(message=message, exc=exc, is_rejected=False)
 
     consumer.on_decode_error = on_decode_error
 

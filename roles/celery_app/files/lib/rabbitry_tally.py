@@ -54,18 +54,24 @@ DISCARDED = "DISCARDED"
 @dataclass(frozen=True)
 class Held:
     """A task that a worker has received and not yet ended, with its message and the name of the beat schedule
-    entry, if any, that it was sent for.
+    entry, if any, that it was sent for. The worker has discarded one that `is_refused`, without running it.
     """
 
     task: str
     retries: int
     entry: str
     message: Any = None
+    is_refused: bool = False
 
 
 def cause_named(exception: str, message: str = "") -> dict[str, str]:
     """The cause of an end that has no traceback."""
     return {"exception": exception, "message": message, "traceback": ""}
+
+
+def has_dead_letters() -> bool:
+    """Whether the broker saves the messages that a worker rejects."""
+    return os.environ.get("CELERY_BROKER_URL", "").startswith("amqp")
 
 
 def is_bad(state: str, cause: dict[str, str] | None) -> bool:
@@ -262,7 +268,8 @@ class Tally:
             self.held.pop(identifier, None)
             if held.entry:
                 self.end_entry(plain(held.entry), identifier, now, state, cause)
-            if self.keeps_arguments and held.message and state == states.FAILURE and cause:
+            has_failed = state == states.FAILURE or held.is_refused
+            if self.keeps_arguments and held.message and has_failed and cause:
                 self.keep((name, self.exception(name, cause), plain(str(identifier))), now, held)
 
     def new_name(self, task: str) -> str:
@@ -336,7 +343,7 @@ class Tally:
         dead letters are skipped.
         """
         message = held.message
-        if key[1] in DEAD and os.environ.get("CELERY_BROKER_URL", "").startswith("amqp"):
+        if key[1] in DEAD and has_dead_letters():
             return
         body = message.body.encode() if isinstance(message.body, str) else bytes(message.body)
         if len(body) > LARGEST or len(self.messages) >= MOST_WAITING:
