@@ -3,12 +3,13 @@
 import struct
 from collections import deque
 from contextlib import nullcontext
+from dataclasses import dataclass, field
 
 import amqp
 from amqp import spec
 from amqp.serialization import dumps, loads
 
-RESOURCE_LOCKED = 405
+RESOURCE_LOCKED, NOT_ALLOWED = 405, 530
 # Requests that are answered by the next method of their class, with these fields.
 ANSWERS = {
     spec.Connection.Open: ("s", [""]),
@@ -28,6 +29,17 @@ class Endless(BaseException):
     """A client has sent a refused message again and again."""
 
 
+@dataclass
+class Consumer:
+    """A consumer as a quorum queue knows it. `held` are the delivery tags of its unacknowledged tasks."""
+
+    channel: int
+    prefetch: int = 0
+    credit: int = 0
+    is_cancelled: bool = True
+    held: set[int] = field(default_factory=set)
+
+
 class Cluster:
     """The nodes' common state, and a record of what clients did."""
 
@@ -41,7 +53,12 @@ class Cluster:
         self.connects = []  # nodes
         self.published = []  # (exchange, whether a confirm was asked for)
         self.waiting = deque()  # (headers, body) of the tasks in the queue `default`
+        self.consumers = {}  # of that queue, by tag
         amqp.Connection.Transport = lambda _, host, *args, **options: Socket(self, host.partition(":")[0])
+
+    def held(self, *, also_cancelled=True):
+        """The unacknowledged tasks. When a node is lost, those of cancelled consumers stay with it."""
+        return sum(len(one.held) for one in self.consumers.values() if also_cancelled or not one.is_cancelled)
 
 
 class Socket:
@@ -105,21 +122,49 @@ class Socket:
             _, queue, tag, _, _, _, nowait = loads("Bssbbbb", payload, 4)[0]
             if not nowait:
                 self.send(channel, spec.Basic.ConsumeOk, "s", [tag])
-            self.deliver(channel, queue, tag)
+            if queue == "default":
+                self.consume(channel, tag)
         elif method == spec.Basic.Cancel:
-            self.send(channel, spec.Basic.CancelOk, "s", loads("s", payload, 4)[0])
+            self.cancel(channel, *loads("sb", payload, 4)[0])
+        elif method in (spec.Basic.Ack, spec.Basic.Reject):
+            self.settle(loads("L", payload, 4)[0][0])
         elif method == spec.Queue.Declare:
             _, name, _, durable = loads("Bsbb", payload, 4)[0]
             self.declare(channel, name, durable)
         elif method == spec.Basic.Publish:
             self.publish(channel, loads("Bs", payload, 4)[0][1])
 
-    def deliver(self, channel, queue, tag):
-        """A consumer gets as many tasks as the prefetch was when it began; none is acknowledged here."""
-        for _ in range(min(self.prefetch, len(self.cluster.waiting)) if queue == "default" else 0):
-            headers, body = self.cluster.waiting.popleft()
+    def consume(self, channel, tag):
+        """A consumer keeps the prefetch with which it began; what its tag holds already counts for that."""
+        consumer = self.cluster.consumers.setdefault(tag, Consumer(channel))
+        if not consumer.is_cancelled or (consumer.held and self.cluster.version.startswith("3.10.")):
+            self.send(0, spec.Connection.Close, "BsBB", [NOT_ALLOWED, tag, *spec.Basic.Consume])
+            return
+        consumer.prefetch, consumer.is_cancelled = self.prefetch, False
+        consumer.credit = max(0, self.prefetch - len(consumer.held))
+        self.deliver(tag)
+
+    def cancel(self, channel, tag, nowait):
+        if consumer := self.cluster.consumers.get(tag):
+            consumer.is_cancelled, consumer.credit = True, 0
+        if not nowait:
+            self.send(channel, spec.Basic.CancelOk, "s", [tag])
+
+    def settle(self, delivery):
+        tag, consumer = next(pair for pair in self.cluster.consumers.items() if delivery in pair[1].held)
+        consumer.held.remove(delivery)
+        if not consumer.is_cancelled:
+            consumer.credit = min(consumer.prefetch, consumer.credit + 1)
+            self.deliver(tag)
+
+    def deliver(self, tag):
+        consumer = self.cluster.consumers[tag]
+        while consumer.credit and self.cluster.waiting:
+            (headers, body), channel = self.cluster.waiting.popleft(), consumer.channel
             self.deliveries += 1
-            self.send(channel, spec.Basic.Deliver, "sLbss", [tag, self.deliveries, False, "", queue])
+            consumer.credit -= 1
+            consumer.held.add(self.deliveries)
+            self.send(channel, spec.Basic.Deliver, "sLbss", [tag, self.deliveries, False, "", "default"])
             kinds = {"content_type": "application/json", "content_encoding": "utf-8"}
             properties = amqp.Message(application_headers=headers, **kinds)._serialize_properties()
             self.frames.append(

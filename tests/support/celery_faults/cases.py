@@ -47,6 +47,8 @@ CASES = {
         name: (name, {})
         for name in ("refused_messages", "last_events", "settings_read_twice", "only_settings")
     },
+    **{name: (name, {}) for name in ("lost_host", "backlog_after_countdowns")},
+    "lost_host, RabbitMQ 3.10": ("lost_host", {"RABBITMQ": "3.10.8"}),
     "own_transport": ("own_transport", {}),
     "redis": ("delivery_limit", {"CELERY_BROKER_URL": "redis://r1/15"}),
 }

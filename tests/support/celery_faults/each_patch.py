@@ -38,6 +38,16 @@ class EachPatch:
             assert (without["seen"], patched["seen"]) == FAULTS[name]
         assert [line for line in patched["log"] if "hint:" in line] == []
 
+    def test_no_countdown_task_stays_with_a_lost_host(self, told):
+        assert told["lost_host"]["seen"] == [20, 0]
+
+    def test_a_rabbitmq_that_cannot_reuse_a_tag_gets_new_ones(self, told):
+        assert told["lost_host, RabbitMQ 3.10"]["seen"][0] == 20
+
+    def test_the_prefetch_falls_again_as_countdown_tasks_end(self, told):
+        most, in_the_end, cancelled = told["backlog_after_countdowns"]["seen"]
+        assert most <= 16 and (in_the_end, cancelled) == (8, 0)
+
     def test_a_refused_task_is_still_an_error(self, told):
         assert told["refused_messages"]["seen"] == ["", "tasks"]
 

@@ -23,33 +23,9 @@ from amqp.exceptions import MessageNacked, ResourceLocked
 from broker import Cluster, Endless
 from celery.utils.imports import symbol_by_name
 from kombu.transport import pyamqp
+from workers import Reminders, shop, start, worker
 
 LOG = []
-
-
-def shop(**settings):
-    """An application that takes the stack's settings."""
-    app = celery.Celery("shop")
-    app.config_from_object("stack_settings")
-    app.conf.update(settings)
-    return app
-
-
-def worker(app):
-    """The consumer of a worker that was set up as by `celery worker -I rabbitry_probe`, and connected."""
-    celery.signals.setup_logging.connect(lambda **_: None, weak=False)
-    made = app.Worker(pool_cls="threads", include=["rabbitry_probe"], quiet=True, redirect_stdouts=False)
-    made.on_start()
-    made.consumer.connection = app.connection_for_read()
-    return made.consumer
-
-
-def start(consumer, name):
-    """Start one of the consumer's steps; False when this Celery has none of that name."""
-    steps = [step for step in consumer.blueprint.steps.values() if type(step).__name__ == name]
-    for step in steps:
-        step.start(consumer)
-    return bool(steps)
 
 
 def events(consumer):
@@ -174,26 +150,30 @@ def last_events(cluster):
 
 
 def countdown_prefetch(cluster):
-    """How many of twenty tasks for tomorrow a worker takes, whose prefetch is eight."""
-    app = shop(worker_concurrency=2)
+    """How many of twenty tasks for tomorrow a worker takes."""
+    return len(Reminders(cluster, 20).messages)
 
-    @app.task(name="shop.remind")
-    def remind(): ...
 
-    for number in range(20):
-        task = app.amqp.as_task_v2(str(number), "shop.remind", countdown=86400)
-        cluster.waiting.append((task.headers, json.dumps(task.body).encode()))
-    consumer = worker(app)
-    start(consumer, "Tasks")
-    consumer.task_consumer.on_message = consumer.create_task_handler()
-    consumer.task_consumer.consume()
-    for _ in range(50):
-        with suppress(TimeoutError):
-            consumer.connection.drain_events(timeout=0)
-        callbacks, consumer.hub._ready = consumer.hub._ready, set()
-        for callback in callbacks:
-            callback()
-    return 20 - len(cluster.waiting)
+def lost_host(cluster):
+    """How many of twenty tasks for tomorrow a worker holds, and how many would stay with a lost host."""
+    cluster.version = os.environ.get("RABBITMQ", cluster.version)
+    Reminders(cluster, 20)
+    return [cluster.held(), cluster.held() - cluster.held(also_cancelled=False)]
+
+
+def backlog_after_countdowns(cluster):
+    """Forty countdown tasks end before a backlog. The most of its tasks that the worker has reserved at once,
+    how many it has in the end, and how many tasks were ever with a cancelled consumer.
+    """
+    reminders, most, cancelled = Reminders(cluster, 40), 0, 0
+    reminders.send(200)
+    for number in range(100):
+        message = reminders.messages[number]
+        message.ack() if number % 3 else message.reject()
+        reminders.turn()
+        most = max(most, cluster.held() - max(0, 39 - number))
+        cancelled += cluster.held() - cluster.held(also_cancelled=False)
+    return [most, cluster.held(), cancelled]
 
 
 def command_queue(cluster):

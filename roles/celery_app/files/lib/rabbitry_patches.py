@@ -272,6 +272,7 @@ def gathered_events(worker: Any) -> None:
 
 @patch(
     "celery",
+    "amqp:Channel.send_method",
     "kombu:Consumer._basic_consume",
     "celery.worker.state:reserved_requests",
     since=(5, 2),
@@ -282,7 +283,7 @@ def countdown_prefetch(worker: Any) -> None:
 
     Celery raises its prefetch for each of them, but RabbitMQ fixes a consumer's prefetch when it begins: with
     quorum queues, and with kombu 5.7 on RabbitMQ 4, eight tasks for tomorrow stop the queue. So the worker
-    replaces a consumer that is full of them. It keeps the old one's tasks, which the new one does not count.
+    starts a consumer anew that is full of them, and keeps its tasks.
     """
     from celery.signals import task_received
     from rabbitry_prefetch import Renewal
