@@ -19,7 +19,7 @@ from ..ledger_entry import Missing
 from ..redis import persistence, rescue
 from ..redis.client import NotReady, Refused
 from .control import Control
-from .data_dir import content
+from .data_dir import STOP, content
 from .description import Service
 
 KIND = "data"
@@ -84,12 +84,14 @@ def _has_older_part(entry: Entry) -> bool:
     return any(stat.S_ISDIR(part.st_mode) and part.st_mtime < entry.get("since", 0) for part in parts)
 
 
-def refuse_unmounted(service: str, path: Path) -> None:
+def refuse_unmounted(service: str, path: Path, supervisor: str) -> None:
     """Raise HintedError if the disk for a service's data directory `path` is not mounted."""
     if disk := _unmounted(path):
+        # A server that has started in the bare mount point must not go on writing into the real data.
+        stop = STOP[supervisor].format(service)
         raise HintedError(
             _is_on_unmounted(service, disk),
-            f"sudo mount {shlex.quote(disk)} && ./inv restart {service}   # if it is gone, edit {FSTAB}",
+            f"{stop} && sudo mount {shlex.quote(disk)} && ./inv up   # if the disk is gone, edit {FSTAB}",
         )
 
 

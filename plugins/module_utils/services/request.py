@@ -123,7 +123,7 @@ def _notice_loss(run: Converge, data: DataOptions, services: Sequence[Service]) 
 
     Raises HintedError if the disk for its data is not mounted.
     """
-    lost_data.refuse_unmounted(data["service"], Path(data["path"]))
+    lost_data.refuse_unmounted(data["service"], Path(data["path"]), run.control.kind)
     entry = run.ledger.find(lost_data.KIND, data["service"])
     service = next((one for one in services if one.name == data["service"]), None)
     if not (entry and service and entry["path"] == data["path"]):

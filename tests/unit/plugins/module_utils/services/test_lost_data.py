@@ -94,11 +94,11 @@ def test_files_in_a_bare_mount_point_are_not_the_data(ledger, data, monkeypatch,
     monkeypatch.setattr(lost_data.trees, "is_mount", lambda point: is_mounted and point == data)
     assert (drift(ledger.find(lost_data.KIND, "redis-server")) is None) == is_mounted
     if is_mounted:
-        lost_data.refuse_unmounted("redis-server", data)
+        lost_data.refuse_unmounted("redis-server", data, "systemd")
         return
     with pytest.raises(HintedError, match="which is not mounted") as refusal:
-        lost_data.refuse_unmounted("redis-server", data)
-    assert refusal.value.hint.startswith(f"sudo mount {data} ")
+        lost_data.refuse_unmounted("redis-server", data, "systemd")
+    assert refusal.value.hint.startswith(f"sudo systemctl stop redis-server && sudo mount {data} ")
 
 
 @pytest.mark.linux("the list of a process's open files")
