@@ -23,7 +23,7 @@ from ..plugin_utils import dry_state, passwords, reads, tags
 from ..plugin_utils.collection import COLLECTION, resolve_inventory_path, role_options
 from ..plugin_utils.fault import Fault, refusal
 from ..plugin_utils.fingerprint import changed_parts
-from ..plugin_utils.inventory import open_variables, variable_files, variables
+from ..plugin_utils.inventory import variable_files, variables
 from ..plugin_utils.inventory.apps import applications, needs_others
 from ..plugin_utils.inventory.broker_kind import check_server
 from ..plugin_utils.inventory.programs import judge_packages
@@ -34,7 +34,6 @@ from ..plugin_utils.preflight import (
     broker_change,
     deploy,
     encryption,
-    missing_records,
     python,
     questions,
     replacement,
@@ -44,7 +43,7 @@ from ..plugin_utils.preflight import (
 from ..plugin_utils.preflight.containers import judge_contained
 from ..plugin_utils.preflight.deploy_record import Recorder
 from ..plugin_utils.preflight.facts import host_facts
-from ..plugin_utils.preflight.host import judge, judge_disks
+from ..plugin_utils.preflight.host import judge, judge_disks, judge_records
 from ..plugin_utils.preflight.managed import managed_logins
 from ..plugin_utils.preflight.probed_host import ProbedHost, unused_roles, with_places
 from ..plugin_utils.run_record import DeployRecord, HostRecord
@@ -341,13 +340,7 @@ def read_roles(
     if facts["package_manager"] == "dnf":
         # Only the command for firewalld needs the address of every host, and each takes time to resolve.
         target = replace(target, addresses=resolver.of_hosts("stack_address", inventory.hosts))
-    unanswered = [
-        warning
-        for app in applications(stack)
-        if app["label"] not in inventory.kept and not faults
-        for path in variable_files.of_application(given, inventory.state, app)
-        for warning in open_variables.warnings(path, app["environment"] or {})
-    ]
+    built = [app for app in applications(stack) if app["label"] not in inventory.kept and not faults]
     host = ProbedHost(
         target=inventory.target,
         stack=stack,
@@ -360,7 +353,7 @@ def read_roles(
         facts=facts,
         engine=engine,
         current=gather.current_of(given),
-        of_variable_files=[*variable_files.hidden(given), *unanswered],
+        of_variable_files=variable_files.warnings(given, inventory.state, built),
     )
     return host, resolver.values(["wiring_project"], given)[0].get("wiring_project", "")
 
@@ -390,11 +383,8 @@ def judge_host(inventory: Inventory, host: ProbedHost, project: str) -> list[str
             way, _ = inventory.resolver.values([name for name in names if name in given], given)
             wanted = with_places(host, inventory.hosts, way, variable_files.append_command(given, wanted.env))
         of_system, warnings = judge(facts, wanted)
-        faults += of_system
-        # `rebuild` deletes by the ledgers.
-        writes_anew = bool(given.get("rabbitry_full")) and not wanted.rebuilds
-        of_records, about_records = missing_records.judge(facts, wanted.host, writes_anew=writes_anew)
-        faults += of_records
+        of_records, about_records = judge_records(facts, wanted, is_full=bool(given.get("rabbitry_full")))
+        faults += of_system + of_records
         warnings += about_records
     faults += host.faults()
     if not engine and not given.get("rabbitry_new_passwords"):

@@ -104,7 +104,7 @@ class Unexpected(HintedError):
         return Unexpected(f"unexpected {kind} in {place}{f': {text}' if text else ''}", log=lines)
 
 
-# The errors that end a module with a message instead of a traceback.
+# The errors that a step of a deployment answers as its result, like a module.
 REPORTED = (HintedError, OSError, KeyError, ValueError)
 
 

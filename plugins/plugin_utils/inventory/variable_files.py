@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
@@ -19,7 +19,7 @@ from ...module_utils import projects
 from ..collection import COLLECTION
 from ..schema.app_types import App
 from ..stack.description import stack_hosts
-from . import group_files
+from . import group_files, open_variables
 from .variables import PREFIX
 
 # A file that a further line would spoil: a vault, a mapping in braces, or a document that has ended.
@@ -90,16 +90,20 @@ def append_command(given: Mapping[str, Any], env: str) -> str:
     return f"{folder}{write} {{line}} >> {shlex.quote(str(path))}"
 
 
-def of_application(given: Mapping[str, Any], state: Path, app: App) -> list[Path]:
+def _of_application(given: Mapping[str, Any], state: Path, app: App) -> list[Path]:
     """The files into which `init` or `new app` may have written an application's variables."""
     if app.get("project"):
         return [one.settings_file for one in projects.recorded(state) if one.name == app["name"]]
     return [] if app["name"] else [path for path in dict.fromkeys(_paths(given)) if path.is_file()]
 
 
-def hidden(given: Mapping[str, Any]) -> list[str]:
-    """Return a warning for each file of the host or of its groups that Ansible ignores."""
-    return [text for folder, names in _places(given) for text in group_files.warnings(folder, names)]
+def warnings(given: Mapping[str, Any], state: Path, apps: Sequence[App]) -> list[str]:
+    """Warn of the host's files that Ansible ignores, and of variables for which `init` has asked in vain."""
+    found = [text for folder, names in _places(given) for text in group_files.warnings(folder, names)]
+    for app in apps:
+        for path in _of_application(given, state, app):
+            found += open_variables.warnings(path, app["environment"] or {})
+    return found
 
 
 def _paths(given: Mapping[str, Any]) -> Iterator[Path]:

@@ -23,6 +23,11 @@ from .ports import firewall_notes, judge_ports
 from .python import judge_python
 from .wanted import Wanted
 
+LOSS = (
+    "New records do not know what the host had before the first `up`, so `destroy` then leaves the packages, "
+    "accounts and files that are there now."
+)
+
 
 def judge_trust(seen: HostFacts, ports: Collection[int], host: str) -> Iterator[Fault]:
     """Yield a fault for each sign of an intrusion in the probed facts `seen`, and for each server that root
@@ -115,3 +120,18 @@ def judge_host_name(seen: HostFacts, wanted: Wanted) -> Iterator[Fault]:
         name = seen["host_name"]
         what = f"the host name `{name}` of host {wanted.host} does not resolve there"
         yield Fault(f"{what}: {seen['resolve_error']}", f"echo '127.0.1.1 {name}' | sudo tee -a /etc/hosts")
+
+
+def judge_records(seen: HostFacts, wanted: Wanted, *, is_full: bool) -> tuple[list[Fault], list[str]]:
+    """Return (faults, warnings) about the services on a host that no ledger lists."""
+    if not seen["unrecorded"]:
+        return [], []
+    from ...module_utils.probe import unrecorded
+
+    message = unrecorded.sentence(wanted.host, seen["unrecorded"], f"{layout_of(seen)['state']}/ledger")
+    # `rebuild` runs all roles too, but deletes by the ledgers.
+    if is_full and not wanted.rebuilds:
+        return [], [f"{message}; `--full` writes them anew. {LOSS}"]
+    # The folder may be on a disk that is not mounted.
+    back = "If a backup or an unmounted disk has that folder, put it back instead of following the hint."
+    return [Fault(message, unrecorded.HINT, (back, LOSS))], []

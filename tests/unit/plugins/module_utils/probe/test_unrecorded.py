@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.probe import foreign_servers, host_facts
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor, systemd
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import missing_records
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import judge_records
 
 from tests.unit.shared.hosts.proc_files import write
-from tests.unit.shared.stack.healthy_model import SEEN
+from tests.unit.shared.stack.healthy_model import SEEN, WANTED
 
 pytestmark = pytest.mark.as_linux
 
@@ -41,13 +41,13 @@ def test_services_without_a_ledger_are_no_strangers_and_need_a_full_run(root: Pa
     write(root / "ledger/seal.run.json", "{}")
     facts = probed(root)
     assert facts["strangers"] == []
-    (fault,), _ = missing_records.judge(facts, "web1", writes_anew=False)
+    (fault,), _ = judge_records(facts, WANTED, is_full=False)
     assert fault.message == (
         "Rabbitry has set up rabbitmq-server, redis-server, stack-flower on host web1, "
         "but its records in `/var/lib/rabbitry/ledger` are missing"
     )
     assert fault.hint.startswith("./inv up --full")
-    faults, (warning,) = missing_records.judge(facts, "web1", writes_anew=True)
+    faults, (warning,) = judge_records(facts, WANTED, is_full=True)
     assert not faults and "`destroy` then leaves" in warning
 
 

@@ -36,7 +36,7 @@ def test_preflight_warns_only_of_the_files_of_its_host_and_groups(tmp_path: Path
     for name in ("group_vars/other.yml", "group_vars/other.yaml", "host_vars/web1.json"):
         write(tmp_path / name, "")
     given = {"ansible_inventory_sources": [tmp_path / "hosts.yml"], "inventory_hostname": "web1"}
-    of_host, of_all = variable_files.hidden({**given, "group_names": ["shop"]})
+    of_host, of_all = variable_files.warnings({**given, "group_names": ["shop"]}, tmp_path, [])
     assert of_host.startswith(
         f"`{tmp_path}/host_vars/web1.json` has no effect, because Ansible reads only `web1.yml`"
     )
