@@ -79,18 +79,19 @@ def in_python(tree: tuple[ast.AST, ...]) -> Iterator[tuple[int, str]]:
         elif isinstance(node, ast.Assign) and getattr(node.targets[0], "id", "") in ANSIBLE_DOCUMENTATION:
             skipped.add(node.value)
         elif isinstance(node, (ast.List, ast.Tuple)):
-            words = [_string(word) for word in node.elts]
+            words = [as_text(word) for word in node.elts]
             for shell, option, script in zip(words, words[1:], words[2:], strict=False):
                 if re.fullmatch(r"(/bin/)?sh -\w*c", f"{shell} {option}") and script:
                     yield node.lineno, script
-        elif node not in skipped and (string := _string(node)):
+        elif node not in skipped and (string := as_text(node)):
             skipped.update(getattr(node, "values", ()))
             yield from ((node.lineno, found) for found in in_string(_formatted(string)))
 
 
-def _string(node: ast.AST) -> str:
+def as_text(node: ast.AST) -> str:
+    """The text of a string or f-string, with VALUE for each field; "" for any other node."""
     if isinstance(node, ast.JoinedStr):
-        return "".join(_string(part) or VALUE for part in node.values)
+        return "".join(as_text(part) or VALUE for part in node.values)
     return node.value if isinstance(node, ast.Constant) and isinstance(node.value, str) else ""
 
 
