@@ -210,6 +210,9 @@ def write(
             raise
         if flushes:
             flush_descriptor(directory)
+    except OSError as error:
+        # The temporary name means nothing to a user.
+        raise OSError(error.errno, error.strerror, str(path)) from error
     finally:
         os.close(directory)
 
@@ -270,6 +273,8 @@ def own_directory(path: Path, mode: int, uid: int, gid: int) -> None:
     try:
         os.fchown(descriptor, uid, gid)
         os.fchmod(descriptor, mode)
+    except OSError as error:
+        raise OSError(error.errno, error.strerror, str(path)) from error
     finally:
         os.close(descriptor)
 

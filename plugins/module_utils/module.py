@@ -12,7 +12,6 @@ from typing import Any
 from ansible.module_utils import basic
 
 from . import hints, programs
-from .errors import as_hinted
 
 
 @contextmanager
@@ -35,7 +34,9 @@ def ansible_module(
     try:
         yield module
     except Exception as caught:
-        error = as_hinted(caught)
+        from .obstacles import explained
+
+        error = explained(caught)
         place = f" on {socket.gethostname()}"
         message = error.message + place if names_host and place not in error.message else error.message
         result = {"hostname": socket.gethostname(), **(so_far or {}), **error.result}

@@ -118,9 +118,9 @@ from ..module_utils.module import ansible_module
 from ..module_utils.packages import managers
 from ..module_utils.packages.errors import PackageError
 from ..module_utils.packages.transaction import STATE, Transactions
+from ..module_utils.placement.uninstall_report import UninstallReport
 from ..module_utils.probe import foreign_servers, unrecorded
 from ..module_utils.uninstall import by_ledgers
-from ..module_utils.uninstall_report import UninstallReport
 
 TIMEOUT = 900  # seconds to wait for a package transaction that still runs
 

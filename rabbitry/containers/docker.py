@@ -171,8 +171,8 @@ def lines(container: Container, count: int, since: float = 0) -> list[str]:
 
 
 def _since_start(container: Container) -> list[str]:
-    details = container.attrs["State"]
-    return lines(container, LINES, _seconds(details["StartedAt"]) if details["Running"] else 0)
+    """The lines of a container's last start, also if that has failed."""
+    return lines(container, LINES, max(0, _seconds(container.attrs["State"]["StartedAt"])))
 
 
 def _processes(container: Container) -> list[Process]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.diagnosis.facts import IN_THE_WAY
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.service import UNKNOWN
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import problems_caused_by
@@ -20,7 +21,9 @@ def with_known_error(finding: Finding) -> Finding:
     quoted = [finding.wrong, *finding.evidence] if is_unknown else finding.evidence
     # The last lines of a service that a user has stopped say nothing about that.
     was_stopped = finding.own and finding.service
-    if not quoted or finding.blind or was_stopped or any(one.startswith((SURE, GUESSED)) for one in quoted):
+    # Nor may a known problem contradict what a trial has shown.
+    is_settled = finding.blind or was_stopped or finding.why == IN_THE_WAY
+    if not quoted or is_settled or any(one.startswith((SURE, GUESSED)) for one in quoted):
         return finding
     # Reading the pages takes time, which a healthy stack does not spend.
     from rabbitry.doctor.entries import entries

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health import changes
+from ansible_collections.rabbitry.stack.plugins.module_utils.diagnosis.differences import of_service
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
@@ -80,7 +80,7 @@ def plan(entry: Entry, found: Sequence[Finding], collected: StackEvidence) -> Se
             asking = [one for one in found if _asks_for_restart(entry, one, host, name)]
             if not asking and not any(_asks_for_start(entry, one, host, name) for one in found):
                 continue
-            if sentences := changes.differences(host.facts["drift"], name):
+            if sentences := [one["why"] for one in of_service(host.differences, name, host.services)]:
                 differences[host.host] = list(dict.fromkeys([*differences.get(host.host, ()), *sentences]))
             if host.fails(name):
                 steps.append(Step(host.host, name, False, f"it is {state['state']}"))

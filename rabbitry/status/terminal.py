@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.diagnosis.facts import MORE
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import FINDINGS, NOTHING_WRONG
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
@@ -45,10 +46,10 @@ class Limits:
 
 # What gives way, step by step, until a screen fits. Without findings, the tables become shorter.
 SHORTER = [Limits(rows, ROWS) for rows in range(ROWS, 0, -1)]
-# With findings, the notes go next, then evidence, then the tables.
+# With findings, the notes go next, then the tables, then the evidence of all but the first.
 SHORTER_WITH_FINDINGS = [
     *(Limits(rows, FEW_ROWS) for rows in range(ROWS, 0, -1)),
-    *(Limits(1, 0, evidence) for evidence in (ALL, 3, 2)),
+    Limits(1, 0),
     *(Limits(0, 0, evidence) for evidence in (ALL, 3, 2, 1)),
 ]
 
@@ -67,6 +68,12 @@ def show(
     for write, lines in ((report.foreign, top), (report.note, findings), (report.foreign, tables)):
         for line in lines:
             write(line)
+
+
+def _ends(log: Sequence[str], most: int) -> list[str]:
+    """The first and the last lines below a finding, without the command that shows more."""
+    lines = [line for line in log if not line.startswith(f"{MORE}: ")]
+    return lines if len(lines) <= most else [lines[0], *lines[len(lines) - most + 1 :]]
 
 
 @dataclass(frozen=True)
@@ -117,9 +124,9 @@ class Screen:
             groups.setdefault((tuple(fault.log), fault.hint), []).append(
                 terminal_text.one_line(fault.message)
             )
-        for (log, hint), messages in groups.items():
-            # A cause is in the first line, and a log's error in the last ones.
-            kept = log if len(log) <= most else (log[0], *log[len(log) - most + 1 :])
+        for at, ((log, hint), messages) in enumerate(groups.items()):
+            # The first finding stays whole. A cause is in the first line, and the facts are in the last ones.
+            kept = log if len(log) <= most or not at else _ends(log, most)
             # In a pipe a message stays one line, for `grep`.
             *others, last = (
                 report.wrapped(one, len("error: ")) if sys.stderr.isatty() else one for one in messages

@@ -29,6 +29,8 @@ DOWN = {
 def pairs() -> list[pytest.param]:  # type: ignore[valid-type]
     """Random pairs of different services, neither of which hides the other or has to be alone."""
     known = [one for one in entries().values() if PLATFORM in one.hosts and one.check and not one.alone]
+    # A change is among the facts of its service's other finding.
+    known = [one for one in known if one.slug != "host/changed_by_hand"]
     possible = [pair for pair in combinations(known, 2) if _visible(*pair) and _visible(*reversed(pair))]
     chosen = Random(SEED).sample(possible, min(PAIRS, len(possible)))
     return [

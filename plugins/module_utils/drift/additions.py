@@ -6,16 +6,12 @@ import shlex
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from ..diagnosis.drop_ins import UNIT_FOLDERS, changes_unit, turning_off, unit_files, unit_of
 from ..ledger import Entry
 from ..releases import repair
 from ..releases.manifest import Manifest
 from ..releases.side_by_side import VersionedDirectory
 from ..virtualenv import contents
-
-# Where `systemctl edit` and `systemctl set-property` write, with `--runtime` too.
-UNIT_FOLDERS = tuple(
-    Path(f"/{top}/systemd/{name}") for top in ("etc", "run") for name in ("system", "system.control")
-)
 
 # {message, hint}
 Addition = dict[str, str]
@@ -25,27 +21,12 @@ def of_units(entries: Sequence[Entry], folders: Sequence[Path] = UNIT_FOLDERS) -
     """Yield a warning for each file, added by hand, that changes or replaces the systemd unit of a service in
     these ledger entries.
     """
-    seen = {str(entry["name"]) for entry in entries if entry["kind"] == "file"}
-    for entry in entries:
-        if entry["kind"] != "service" or entry.get("supervisor") != "systemd":
-            continue
-        seen |= set(entry["unit_path"])
-        unit = (entry.get("definition") or {}).get("unit") or f"{entry['name']}.service"
-        # systemd also reads `stack-.service.d` and `stack-worker-.service.d` for `stack-worker-a.service`.
-        names = [unit, *(f"{unit[: at + 1]}.service" for at, letter in enumerate(unit) if letter == "-")]
-        paths = [
-            path for folder in folders for name in names for path in sorted(folder.glob(f"{name}.d/*.conf"))
-        ]
-        # A link in this place is an alias or a mask, which the service's state shows.
-        paths += [path for folder in folders if (path := folder / unit).is_file() and not path.is_symlink()]
-        for path in (path for path in paths if str(path) not in seen):
-            seen.add(str(path))
-            old = shlex.quote(str(path))
-            yield {
-                "message": f"`{path}` changes the service {entry['name']}, and is not from the inventory",
-                "hint": f"sudo mv {old} {old}.off && sudo systemctl daemon-reload && "
-                f"sudo systemctl restart {unit}",
-            }
+    seen = set()
+    for entry in (one for one in entries if one["kind"] == "service"):
+        for path in (path for path in unit_files(entry, entries, folders) if path not in seen):
+            seen.add(path)
+            hint = f"{turning_off(path)} && sudo systemctl restart {unit_of(entry)}"
+            yield {"message": changes_unit(path, entry["name"]), "hint": hint}
 
 
 def of_environments(entries: Sequence[Entry], damaged: set[str]) -> Iterator[Addition]:

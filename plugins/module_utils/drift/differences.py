@@ -1,99 +1,19 @@
-"""Says in one sentence how a file, package or service on this host differs from its ledger entry."""
+"""Says in one sentence how this host differs from a ledger entry of any kind, such as a release."""
 
 from __future__ import annotations
 
 import stat
-from collections.abc import Callable
 from pathlib import Path
 
-from .. import accounts, files
-from ..accounts import name_of_id
+from .. import files
+from ..diagnosis import comparison
+from ..diagnosis.comparison import EMPTY
 from ..ledger import Entry
-from ..ledger_entry import Missing, WrongPermissions
-from ..packages import managers
+from ..ledger_entry import Missing
 from ..releases import manifest, repair
 from ..releases.side_by_side import NOTE, VersionedDirectory
 from ..services import lost_data
 from ..shell_path import managed_block
-
-EMPTY = "is empty"
-
-
-def _attributes(entry: Entry) -> str | None:
-    status = files.behind_link(Path(entry["name"])).lstat()
-    actual = {
-        "mode": files.mode_of(status),
-        "user": name_of_id("user", status.st_uid),
-        "group": name_of_id("group", status.st_gid),
-    }
-    for key, value in actual.items():
-        if entry.get(key) not in (None, "", value):
-            return WrongPermissions(f"`{entry['name']}` has {key} `{value}`, not `{entry.get(key)}`")
-    return None
-
-
-def _file(entry: Entry) -> str | None:
-    try:
-        content = files.read(Path(entry["name"]))
-    except files.Refused as refused:
-        return refused.message
-    if content is None:
-        return Missing(f"`{entry['name']}` is gone")
-    if files.digest(content) != entry.get("sha256"):
-        return f"`{entry['name']}` has other content" if content else Missing(f"`{entry['name']}` {EMPTY}")
-    return _attributes(entry)
-
-
-def _directory(entry: Entry) -> str | None:
-    # Without an owner it is recorded only for `destroy`; what is needed in it has entries of its own.
-    if not entry.get("user"):
-        return None
-    status = files.status(files.behind_link(Path(entry["name"])))
-    if status is None or not stat.S_ISDIR(status.st_mode):
-        return Missing(f"the directory `{entry['name']}` is gone")
-    return _attributes(entry)
-
-
-def _link(entry: Entry) -> str | None:
-    path = Path(entry["name"])
-    if not path.is_symlink():
-        return Missing(f"the link `{path}` is gone")
-    target = str(path.readlink())
-    return (
-        None
-        if target == entry.get("target")
-        else f"`{path}` points to `{target}`, not to `{entry.get('target')}`"
-    )
-
-
-def _absent(entry: Entry) -> str | None:
-    return f"`{entry['name']}` is there again" if files.status(Path(entry["name"])) else None
-
-
-def _account(entry: Entry) -> str | None:
-    is_there = accounts.exists(entry["kind"], entry["name"])
-    return None if is_there else f"the {entry['kind']} `{entry['name']}` is gone"
-
-
-def _package(entry: Entry) -> str | None:
-    # Without a version it came as a dependency, which the package manager may drop.
-    if "version" not in entry:
-        return None
-    manager = managers.manager_or_none()
-    version = manager.installed().get(entry["name"]) if manager else None
-    if version is None:
-        return Missing(f"the package `{entry['name']}` is not installed")
-    if entry["version"] != version:
-        return f"the package `{entry['name']}` is version {version}, not {entry['version']}"
-    return None
-
-
-def _service(entry: Entry) -> str | None:
-    units = entry.get("unit_path") or []
-    for path in [units] if isinstance(units, str) else units:
-        if files.status(Path(path)) is None:
-            return Missing(f"`{path}` of the service `{entry['name']}` is gone")
-    return None
 
 
 def _version(entry: Entry) -> str | None:
@@ -119,16 +39,9 @@ def _is_empty(path: Path) -> bool:
     return status is not None and stat.S_ISREG(status.st_mode) and not status.st_size
 
 
-CHECKS: dict[str, Callable[[Entry], str | None]] = {
+CHECKS: comparison.Checks = {
+    **comparison.CHECKS,
     "block": managed_block.drift,
-    "file": _file,
-    "directory": _directory,
-    "link": _link,
-    "absent": _absent,
-    "user": _account,
-    "group": _account,
-    "package": _package,
-    "service": _service,
     lost_data.KIND: lost_data.sentence,
     "release": _version,
     "venv": _version,
@@ -140,8 +53,4 @@ def drift(entry: Entry) -> str | None:
 
     Whether services run and the broker has its definitions is checked in verify.py.
     """
-    check = CHECKS.get(str(entry["kind"]))
-    try:
-        return check(entry) if check else None
-    except PermissionError:  # without root, as on a Mac
-        return WrongPermissions(f"`{entry['name']}` cannot be read")
+    return comparison.drift(entry, CHECKS)

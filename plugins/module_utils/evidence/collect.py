@@ -15,13 +15,14 @@ from typing import cast
 
 from .. import masking
 from ..drift import verify
+from ..health.evidence import Evidence
 from ..health.facts_section import FactsSection
 from ..health.sections import NO_SECTIONS, HostDocument, Pulse, Sections, ServiceState
 from ..health.server_sections import NO_BROKER
 from ..model import Stack
 from ..probe import host_facts
 from ..waiting import in_time
-from . import app, backups, certificates, hosts, logs, processes, rabbitmq, redis, status, system
+from . import app, backups, certificates, failing, hosts, logs, processes, rabbitmq, redis, status, system
 from .question import Depth, DockerFacts, Question
 
 SCHEMA = 2
@@ -135,13 +136,20 @@ def collect(question: Question, collectors: Collectors | None = None) -> HostDoc
     sections = Sections()
     for section, _ in answers.values():
         sections |= section
+    faults = {name: fault for name in collectors if (fault := answers.get(name, late)[1])}
+    if "logs" in collectors:
+        seen = Evidence(question.host, time.time(), sections)
+        section, fault = ask(
+            lambda _: {"access": tried} if (tried := failing.collect(question, seen)) else {}
+        )
+        sections, faults = sections | section, faults | ({"access": fault} if fault else {})
     document: HostDocument = {
         "schema": SCHEMA,
         "host": question.host,
         "time": time.time(),
         "seconds": round(time.monotonic() - started, 3),
         "sections": sections,
-        "faults": {name: fault for name in collectors if (fault := answers.get(name, late)[1])},
+        "faults": faults,
     }
     secrets = [*question.secrets.values(), *app.secrets_of(question)]
     masked: HostDocument = masking.masked(document, secrets, _names(question.stack, sections))

@@ -1,12 +1,13 @@
-"""Collects the recent log lines of services: since the start of the present process, or the last ones."""
+"""Collects the recent log lines of services: those of the present process, or of the start that failed."""
 
 from __future__ import annotations
 
 import re
 import time
 
+from ..diagnosis.own_error import last_start
+from ..health.limits import CRASHES, SHORT_LIFE
 from ..services import supervisor
-from ..services.control import tail
 from ..services.log_lines import since
 from .question import Question
 
@@ -21,47 +22,41 @@ ROUTINE = re.compile(
 # The lines by which a RabbitMQ node without a majority pauses, and by which it serves again.
 PAUSES = re.compile(r"Cluster minority\S* status detected")
 SERVES = "Server startup complete"
-# Files in which RabbitMQ's start script writes why it failed, on Debian and with Homebrew.
-BOOT_LOGS = {
-    "rabbitmq-server": (
-        "/var/log/rabbitmq/rabbitmq-server.error.log",
-        "/var/log/rabbitmq/rabbitmq-server.log",
-    )
-}
 RECENT = 3600.0
 # Seconds by which a process may write its first lines before the supervisor counts it as started.
 SLACK = 2.0
-# After this many restarts, the last one within these seconds, the lines of the process before count too.
-CRASHES, MOMENT = 2, 20.0
 
 
 def collect(question: Question) -> dict[str, list[str]]:
     """Return {service: the last lines of its log}, about 120, oldest first, without routine ones.
 
-    For a running service only lines since its start and of the last hour: older ones may be about faults that
-    were repaired since.
+    These are only lines of its last start, and for a running service of the last hour: older ones may be
+    about faults that were repaired since.
     """
     states = supervisor.states(question.services, question.ledgers)
     lines_by_service = {}
     for name in question.services:
         state = states[name]
-        crashing = state["restarts"] >= CRASHES and state["running"] and time.time() - state["since"] < MOMENT
-        start = state["since"] - (MOMENT if crashing else SLACK) if state["running"] else None
-        lines_by_service[name] = without_routine(_lines(question, name, start))
+        has_crashed = state["restarts"] >= CRASHES and time.time() - state["since"] < SHORT_LIFE
+        if state["running"] and not has_crashed:
+            lines = _since(question, name, state["since"] - SLACK)
+        else:
+            lines = last_start(
+                supervisor.logs(name, WINDOW, question.ledgers),
+                was_restarted=bool(state["restarts"]),
+                has_process=bool(state.get("pid")),
+            )
+        lines_by_service[name] = without_routine(lines)
     return lines_by_service
 
 
-def _lines(question: Question, name: str, start: float | None) -> list[str]:
-    """A service's last lines; with its `start`, only the recent ones since then."""
+def _since(question: Question, name: str, start: float) -> list[str]:
+    """The recent lines of a service that has run since `start`."""
     recent = time.time() - RECENT
-    if start is not None and question.stack.app_of(name):
+    if question.stack.app_of(name):
         # The application chooses the format and the time zone of its lines.
         return supervisor.output_since(name, max(start, recent), WINDOW, question.ledgers)
-    lines = supervisor.logs(name, WINDOW, question.ledgers)
-    lines += [line for path in BOOT_LOGS.get(name, ()) for line in tail(path, LINES // 2)]
-    if start is None:
-        return lines
-    lines = since(lines, start)
+    lines = since(supervisor.logs(name, WINDOW, question.ledgers), start)
     return _with_pause(since(lines, recent), lines)
 
 

@@ -34,10 +34,8 @@ def collect(question: Question, root: Path = Path("/")) -> System:
     HTTP status.
     """
     disks = machine.disks([str(path) for name in WRITTEN if (path := root / name).exists()])
-    shared_memory = files.status((root / "dev/shm").resolve())
     return {
         "clock": time.time(),
-        "is_shared_memory_closed": bool(shared_memory and ~shared_memory.st_mode & 0o333),
         "overcommit": files.text_or_empty(root / "proc/sys/vm/overcommit_memory").strip(),
         "disks": disks,
         "selinux": _selinux(root),

@@ -8,9 +8,11 @@ from dataclasses import KW_ONLY, dataclass, field, replace
 from functools import cached_property
 from typing import cast
 
+from ..diagnosis.facts import Access
 from ..durations import running_for
 from ..in_application.fact_types import AppFacts
-from ..model import App, Stack
+from ..ledger_entry import CLOSED, Difference
+from ..model import BROKER, App, Stack
 from ..services import out_of_service, resting
 from . import old_files
 from .facts_section import NO_FACTS, FactsSection
@@ -50,6 +52,8 @@ from .server_sections import (
 from .servers import BrokerState, RedisState
 
 SCHEMA = 2
+# The reasons of a service whose unit systemd does not accept.
+REFUSED_UNIT = ("its unit is bad-setting", "its unit is error")
 
 
 @dataclass(frozen=True)
@@ -151,6 +155,11 @@ class Evidence:
     def silent_peers(self) -> Mapping[str, str]:
         """The other hosts that accept no connection from this one, as {host: the connection's error}."""
         return self._all["peers"] or {}
+
+    @property
+    def access(self) -> Mapping[str, Access]:
+        """What the accounts of the failing services cannot do, by service."""
+        return self._all["access"] or {}
 
     @property
     def processes(self) -> Sequence[Process]:
@@ -323,16 +332,24 @@ class Evidence:
 
     def was_stopped(self, service: str) -> bool:
         """Whether a user stopped the service: no problem of the host leaves it in that state."""
-        return self.service(service)["state"] == "stopped"
+        state = self.service(service)
+        return state["state"] == "stopped" and state["reason"] not in REFUSED_UNIT
 
     def log(self, service: str) -> tuple[str, ...]:
-        """The last lines of the service's log, oldest first; if it runs, only those since its start."""
+        """The last lines of the service's last start, oldest first; after a crash also of the one before."""
         return tuple((self._all["logs"] or {}).get(service, ()))
 
     def last_line(self, service: str, pattern: str) -> str:
         """The last line of the service's log that matches `pattern`, "" without one."""
         wanted = re.compile(pattern)
         return next((line.strip() for line in reversed(self.log(service)) if wanted.search(line)), "")
+
+    @cached_property
+    def differences(self) -> list[Difference]:
+        """What differs from the declared state, without the objects that a failing RabbitMQ cannot list."""
+        is_silent = self.fails(BROKER) or self.service(BROKER)["state"] == "starting" or self.broker.fault
+        unasked = ("definitions", "plugins") if is_silent else ()
+        return [one for one in self.facts["drift"] if one["kind"] not in (CLOSED, *unasked)]
 
     def drift(self, name: str = "", *kinds: str) -> tuple[str, ...]:
         """Sentences on what was changed on this host since `up`, filtered by the changed things' name and

@@ -61,6 +61,10 @@ class Finding:
     """The tasks that it is about. Each further one gets an alert, also while an earlier alert is open."""
     why: str = ""
     """The reason; a check sets it if the entry's reason is not that of what was found."""
+    is_symptom: bool = False
+    """Whether it only says that a service fails, so that any hint from the facts is better than its own."""
+    facts: tuple[str, ...] = ()
+    """The lines on what differs and what the service's account cannot do; its error is in `evidence`."""
     slug: str = ""
     """The name of the check and of its entry, as in `redis/rdb_permission`."""
     cause: str = ""
@@ -74,6 +78,7 @@ class Finding:
     def __post_init__(self) -> None:
         """Leave out empty lines, which stand for lines that a log does not have."""
         object.__setattr__(self, "evidence", tuple(line for line in self.evidence if line))
+        object.__setattr__(self, "facts", tuple(self.facts))
         object.__setattr__(self, "subject", self.subject or self.service)
 
     @property

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from ..diagnosis.facts import IN_THE_WAY
 from ..model import BACKEND, BROKER, Account, App, Stack
-from . import changes
+from . import with_facts
 from .entry import Problem
 from .evidence import Evidence
 from .finding import QUEUE, SEVERITIES, Finding
@@ -61,19 +62,36 @@ class Judge:
     others: Sequence[App] = ()
 
     def findings(self, evidence: Sequence[Evidence]) -> list[Finding]:
-        """The findings of all hosts, worst first, without those that another finding causes."""
+        """The findings of all hosts, worst first, without those that another finding causes, and each
+        with the facts about its service.
+        """
         hosts = [of_host.host for of_host in evidence]
+        every = [finding for release in with_all_releases(evidence) for finding in self.every(release)]
+        by_host = {of_host.host: of_host for of_host in evidence}
+        pairs = [
+            (cause, with_facts.facts_of(cause, self._services_of(cause, every), by_host[cause.host]))
+            for cause in self.causes(every)
+        ]
+        shown = [facts for _, facts in pairs]
         return sorted(
-            self.causes(
-                [finding for release in with_all_releases(evidence) for finding in self.every(release)]
+            (
+                with_facts.completed(cause, facts)
+                for cause, facts in pairs
+                if not with_facts.is_shown(cause, shown, by_host[cause.host])
             ),
             key=lambda finding: (
                 hosts.index(finding.host),
                 finding.blind,
                 SEVERITIES.index(finding.severity),
+                finding.why != IN_THE_WAY,
                 finding.slug,
             ),
         )
+
+    def _services_of(self, cause: Finding, every: Sequence[Finding]) -> list[str]:
+        """The server that a finding is about, and the services on its host whose findings it explains."""
+        hidden = (one.service for one in every if one.host == cause.host and self.hides(cause, one))
+        return [*SERVERS.get(cause.slug.partition("/")[0], ()), *filter(None, hidden)]
 
     def every(self, evidence: Evidence) -> list[Finding]:
         """Run all checks on one host's evidence, and return every finding, also those that others cause. A
@@ -113,13 +131,7 @@ class Judge:
         left = [
             finding for finding in findings if not any(self._says_more(other, finding) for other in findings)
         ]
-        roots = [finding for finding in left if not any(self.hides(cause, finding) for cause in left)]
-        # A damaged path is named by some finding that is shown.
-        paths = [
-            one for one in left if one.slug == changes.CHANGED and one.subject.startswith(changes.DIRECTORY)
-        ]
-        unnamed = [path for path in paths if not any(self.hides(root, path) for root in roots)]
-        return [finding for finding in left if finding in roots or finding in unnamed]
+        return [finding for finding in left if not any(self.hides(cause, finding) for cause in left)]
 
     def cause_of(self, symptom: Finding, full: Sequence[Finding]) -> Finding | None:
         """What `doctor`, whose findings are `full`, reports in place of a finding in quick evidence: the same
@@ -146,8 +158,6 @@ class Judge:
         ends = (*(broker.amqp for broker in self.stack.brokers), self.stack.endpoints.redis)
         if cause.host != other.host and cause.host not in {end.on for end in ends}:
             return False
-        if other.slug == changes.CHANGED:
-            return changes.explains(cause, other)
         apps = [set(app.services) for app in self.stack.apps]
         if len({at for at, own in enumerate(apps) if own & {cause.service, other.service}}) > 1:
             return False
@@ -217,7 +227,7 @@ def _with_cause(symptom: Finding, cause: Finding, *, names_host: bool) -> Findin
         return cause
     where = f"on {cause.host} " if names_host else ""
     evidence = (f"because {where}{cause.wrong}", *cause.evidence)
-    return replace(symptom, cause=cause.slug, evidence=evidence, command=cause.command)
+    return replace(symptom, cause=cause.slug, evidence=evidence, facts=cause.facts, command=cause.command)
 
 
 def with_all_releases(evidence: Sequence[Evidence]) -> list[Evidence]:

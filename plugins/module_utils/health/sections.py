@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 from typing import TypedDict, cast
 
 from ..backup.shapes import Untaken
+from ..diagnosis.facts import Access
 from ..host.machine import Disk
 from ..in_application.fact_types import AppFacts, CelerySettings
 from ..outcomes.stranded import Stranded as Stranded
@@ -268,8 +269,6 @@ class System(TypedDict, total=False):
 
     clock: float
     overcommit: str
-    is_shared_memory_closed: bool
-    """Whether the mode of /dev/shm keeps some account from creating files there."""
     """vm.overcommit_memory, or ""."""
     disks: list[Disk]
     selinux: Selinux
@@ -320,6 +319,8 @@ class Sections(TypedDict, total=False):
     pulse: Pulse | None
     logs: dict[str, list[str]] | None
     """{service: the last lines of its log}."""
+    access: dict[str, Access] | None
+    """{failing service: what its account cannot do}."""
     processes: Sequence[Process] | None
     backup: DailyBackup | None
     servers: Status | None
@@ -370,7 +371,7 @@ NO_MEMORY: HostMemory = {
 }  # fmt: skip
 NO_SYSTEM: System = {
     "clock": 0.0, "overcommit": "", "disks": [], "selinux": {"enforcing": False, "denials": []}, "flower": {},
-    "homebrew": None, "is_shared_memory_closed": False,
+    "homebrew": None,
 }  # fmt: skip
 NO_CERTIFICATE: ServedCertificate = {
     "host": "", "port": 0, "begins": 0, "ends": 0, "code": 0, "error": "", "names": [],
@@ -387,4 +388,5 @@ NO_APP_FACTS: AppFacts = {
 NO_SECTIONS: Sections = {
     "facts": None, "pulse": None, "logs": None, "processes": None, "backup": None, "servers": None,
     "system": None, "rabbitmq": None, "redis": None, "app": None, "certificates": None, "peers": None,
+    "access": None,
 }  # fmt: skip

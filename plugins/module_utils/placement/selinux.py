@@ -16,7 +16,7 @@ from .. import programs
 from ..changes import Changes
 from ..files import Refused
 from ..ledger import Entry, Ledger
-from ..uninstall_report import UninstallReport
+from .uninstall_report import UninstallReport
 
 KIND = "selinux"
 ENFORCE = Path("/sys/fs/selinux/enforce")

@@ -3,27 +3,15 @@
 from __future__ import annotations
 
 import json
-import re
 import subprocess
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from datetime import datetime
 from pathlib import Path
 
 from .. import programs
+from ..diagnosis.log_times import time_of
 
-TIMES = (
-    # RabbitMQ, Celery and the journal's short-iso; without a zone the time is this machine's
-    (
-        re.compile(r"(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)(?:[.,]\d+)?([+-]\d\d:?\d\d|Z)?"),
-        "%Y-%m-%d %H:%M:%S",
-    ),
-    # Redis
-    (re.compile(r"(\d\d \w{3} \d{4}) (\d\d:\d\d:\d\d)\.\d+()"), "%d %b %Y %H:%M:%S"),
-    # Flower
-    (re.compile(r"\[\w (\d{6}) (\d\d:\d\d:\d\d)()"), "%y%m%d %H:%M:%S"),
-)
 # The newest lines that are returned of each service.
 MOST = 10_000
 # Time zones differ by multiples of so many seconds.
@@ -80,20 +68,6 @@ def units(names: Sequence[str]) -> list[str]:
     """The options of journalctl for services, with the temporary worker that `deploy` starts for a worker."""
     temporary = [f"{name}.temporary.service" for name in names if name.startswith("stack-worker")]
     return [f"--unit={name}" for name in (*names, *temporary)]
-
-
-def time_of(text: str) -> float | None:
-    """The timestamp in a log line, in seconds since 1970; None when it has none."""
-    for pattern, form in TIMES:
-        if found := pattern.search(text[:60]):
-            day, clock, zone = found.groups()
-            try:
-                moment = datetime.strptime(f"{day} {clock}", form)
-            except ValueError:
-                return None
-            zone = datetime.strptime(zone.replace("Z", "+0000"), "%z").tzinfo if zone else None
-            return moment.replace(tzinfo=zone).timestamp()
-    return None
 
 
 def since(lines: list[str], moment: float) -> list[str]:

@@ -12,16 +12,18 @@ import time
 import urllib.error
 import urllib.request
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from .. import tls
+from ..diagnosis import denied_write
 from ..errors import Fault
-from ..tracebacks import with_first_cause
+from ..masking import masked
 from ..waiting import wait_while
-from . import deadlines, denied_write, site
-from .control import Control, State, size_of
+from . import deadlines, site
+from .control import Control, State, SupervisorError, size_of
 from .description import Ready, Service
+from .environment_file import secrets_in
 from .lazy_https import LazyHTTPSHandler
 from .site import SECONDS, UNIX
 from .supervisor import log_of
@@ -124,7 +126,7 @@ POLL = 0.05
 # Seconds between questions to the supervisor: each takes systemd some 20 ms, which a starting service lacks.
 ASK = 0.5
 CRASHES = 2
-LINES, SEARCHED_LINES = 30, 300
+SEARCHED_LINES = 300
 UNCHECKED_SECONDS = 1  # a service without a check for readiness must run this long to count as ready
 ERROR = re.compile(
     r"^\s*((?:[\w.]*(?:Error|Exception|Failure)\b|FATAL|fatal|error:|ERROR)[:\s].*|.*: error: .*)$"
@@ -161,6 +163,19 @@ def before_start(
     return recorded
 
 
+def start(control: Control, services: Sequence[Service], started: Mapping[str, BeforeStart]) -> None:
+    """Start services. Raises SupervisorError, with the facts about a service that the supervisor refuses."""
+    try:
+        control.start(services)
+    except SupervisorError as error:
+        states = control.states(services)
+        for service in (one for one in services if states[one.name].reason and not states[one.name].pid):
+            problem = f"cannot be started: {states[service.name].reason}"
+            fault = _fault(control, service, problem, started[service.name].marks)
+            raise SupervisorError(fault.message, fault.hint, fault.log or (error.message,)) from error
+        raise
+
+
 def wait(
     control: Control, services: Sequence[Service], started: Mapping[str, BeforeStart]
 ) -> tuple[dict[str, State], list[ServiceFault]]:
@@ -193,7 +208,7 @@ def wait(
             if not_ready and time.monotonic() - began > seconds:
                 problem = f"is not ready after {timeouts[name]:g} s: {not_ready}"
             if problem:
-                faults.append(_fault(control, service, problem, previous.marks))
+                faults.append(_fault(control, service, problem, previous.marks, is_running=state.running))
             elif not not_ready:
                 ready[name] = state
             if problem or not not_ready:
@@ -235,11 +250,19 @@ def _not_ready(service: Service, state: State, old_pid: int) -> str:
     return why_not_ready(service.ready, service.working_dir)
 
 
-def _fault(control: Control, service: Service, problem: str, marks: Mapping[str, float]) -> ServiceFault:
-    lines = with_first_cause(log_of(control, service, SEARCHED_LINES, marks), LINES)
-    errors = [match.group(1).strip() for line in lines if (match := ERROR.match(line))]
+def _fault(
+    control: Control, service: Service, problem: str, marks: Mapping[str, float], *, is_running: bool = False
+) -> ServiceFault:
+    """The fault of a service that has a `problem`, with the facts; its start's log begins at `marks`."""
+    from . import failure
+
+    secrets = secrets_in(service.environment_file)
+    log: list[str] = masked(log_of(control, service, SEARCHED_LINES, marks), secrets)
+    facts = failure.facts(control, service, log, is_running=is_running)
+    errors = [match.group(1).strip() for line in facts.error if (match := ERROR.match(line))]
     cause = f"; its log says: {errors[-1][:200]}" if errors else ""
     message = f"service `{service.name}` on {socket.gethostname()} {problem}{cause}"
     is_of_release = service.working_dir.endswith("/current")
-    hint = (is_of_release and denied_write.hint("\n".join(lines))) or control.log_command(service)
-    return ServiceFault(message, hint, tuple(lines), service=service.name)
+    hint = facts.advice()[0] or (denied_write.hint("\n".join(log)) if is_of_release else "")
+    lines = (*facts.error, *(facts if hint else replace(facts, more="")).lines())
+    return ServiceFault(message, hint or facts.more, lines, service=service.name)

@@ -10,7 +10,7 @@ from ..changes import Changes
 from ..files import Refused
 from ..ledger import Entry
 from ..ledger_entry import Facts
-from ..uninstall_report import UninstallReport
+from ..placement.uninstall_report import UninstallReport
 from . import user_files
 from .user_files import User
 

@@ -15,7 +15,7 @@ from ..gate.hosts import Gate
 from ..gate.ledgers import AllLedgers
 from ..host import trees
 from ..layout import HERE
-from ..uninstall_report import DataDirectory
+from ..placement.uninstall_report import DataDirectory
 
 # Not among the daily backups, of which old ones are deleted.
 KEPT = Path(f"{HERE.prefix}/var/backups/rabbitry-data")

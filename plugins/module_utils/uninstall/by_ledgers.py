@@ -17,9 +17,9 @@ from ..packages.base_manager import Manager
 from ..packages.managers import forget
 from ..phrases import some
 from ..placement import selinux
+from ..placement.uninstall_report import BEFORE, UninstallReport
 from ..services import launchd, out_of_service, supervisor, supervisord, systemd
 from ..shell_path import managed_block
-from ..uninstall_report import BEFORE, UninstallReport
 from . import application_data
 
 

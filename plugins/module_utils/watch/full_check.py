@@ -58,14 +58,14 @@ def answer() -> None:
 
 
 def findings_beyond_polls(judge: Judge, evidence: Evidence) -> list[Finding]:
-    """The findings that the watcher's polls miss, or for which `doctor`'s full evidence has another command.
-    The latter raise no alert of their own.
+    """The findings that the watcher's polls miss, or for which `doctor`'s full evidence has facts or another
+    command. The latter raise no alert of their own.
     """
     quick = {finding.key: finding.command for finding in judge.every(evidence.quick())}
     return [
         replace(finding, patience=NEVER) if finding.key in quick else finding
         for finding in judge.findings([evidence])
-        if finding.command != quick.get(finding.key) and not finding.blind
+        if (finding.facts or finding.command != quick.get(finding.key)) and not finding.blind
     ]
 
 

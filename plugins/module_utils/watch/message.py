@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from types import MappingProxyType
 
+from ..diagnosis.own_error import has_error
 from ..health.finding import Finding
 from ..health.flow import Flow
 from ..health.verdict import Tally
@@ -132,6 +133,10 @@ def _lines(
     yield f"{host}: {finding.wrong}, {'still, ' if state == 'again' else ''}since {since}"
     if because := _because(finding, causes):
         yield f"  because {because}"
+    if (cause := causes.get(finding.key)) and cause.facts:
+        # Other last lines of a log may be what a task has printed.
+        error = cause.evidence if has_error(cause.evidence) else ()
+        yield from (f"  {line}" for line in (*error, *cause.facts))
     command = restarted.get(finding.stalled) or causes.get(finding.key, finding).command
     yield from (f"  {line}" for line in printed(command).splitlines())
 

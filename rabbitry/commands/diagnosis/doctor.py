@@ -38,7 +38,7 @@ FAULT, BLIND = 1, 2
 # The fields of a finding that `--json` prints.
 KEYS = (
     *("slug", "host", "wrong", "evidence", "why", "command", "page", "severity"),
-    *("own", "service", "subject", "blind", "by_hand"),
+    *("own", "service", "subject", "blind", "by_hand", "facts"),
 )
 
 
@@ -170,6 +170,8 @@ def _show_finding(finding: Finding) -> None:
     report.line(f"  {finding.wrong}")
     for line in finding.evidence:
         report.line(f"  evidence: {line}")
+    for line in finding.facts:
+        report.line(f"  {line}")
     report.line(f"  why: {finding.why}")
     report.line("\n" + report.hint(finding.command, "  "))
     if finding.page:

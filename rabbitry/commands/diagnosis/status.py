@@ -71,7 +71,7 @@ def _with_causes(environment: Environment, overview: Overview) -> Overview:
     """Add the findings of `doctor` if they may explain one of `status`; only then are they collected."""
     effects = {slug for problem in KNOWN for slug in problem.explains}
     found = [finding for finding in overview.findings if not finding.blind]
-    if any(finding.severity == "stops" or finding.slug in effects for finding in found):
+    if any(finding.severity == "stops" or finding.is_symptom or finding.slug in effects for finding in found):
         with suppress(StackError), report.progress() as progress:  # the symptoms are shown all the same
             progress.tell("Looking for the cause")
             full = doctor.examine(collect.from_hosts(environment), doctor.choose(()))
@@ -97,7 +97,7 @@ def faults_of(overview: Overview) -> list[Fault]:
         Fault(
             f"{overview.sentence(finding)} [{finding.cause or finding.slug}]",
             finding.command,
-            finding.evidence,
+            (*finding.evidence, *finding.facts),
         )
         for finding in overview.findings
     ]

@@ -9,7 +9,7 @@ from ..evidence import Evidence
 from ..finding import Finding
 from ..limits import STALLED, TICK_AGE
 from . import service as services
-from .service import STOPPED, hang_finding, last_lines, seconds_since_start, service_of, waits_for_server
+from .service import STOPPED, hang_finding, seconds_since_start, service_of, waits_for_server
 
 # On the command line of each beat that Rabbitry starts, also under `dev`.
 OUR_SCHEDULER = "rabbitry_beat:scheduler"
@@ -72,7 +72,7 @@ def down(stack: Stack, evidence: Evidence) -> Finding | None:
     service = _service(stack, evidence)
     if waits_for_server(evidence, service):
         return None
-    return services.down(evidence, service, *last_lines(evidence, service, 1))
+    return services.down(evidence, service)
 
 
 def _service(stack: Stack, evidence: Evidence) -> str:

@@ -5,22 +5,20 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 
+from ...diagnosis import denied_write
 from ...durations import age
 from ...in_application.fact_types import OverdueTask
 from ...model import COMPOSE, Stack, Worker
-from ...services import denied_write
 from ..evidence import Evidence
 from ..finding import Finding
 from ..limits import AT_ONCE, STALLED, START_TIME, TASK_MARGIN
 from .service import (
-    LAST_WORDS,
     STOPPED,
     UNKNOWN,
     down,
+    error_lines,
     failure_finding,
     hang_finding,
-    last_lines,
-    reason_line,
     seconds_since_start,
     service_of,
 )
@@ -44,14 +42,14 @@ def is_settled(worker: Worker, evidence: Evidence) -> bool:
 def worker_down(stack: Stack, evidence: Evidence) -> list[Finding]:
     """A worker's process is not up."""
     services = [worker.service for worker in workers(stack, evidence)]
-    found = (down(evidence, name, *last_lines(evidence, name, LOG_LINES)) for name in services)
+    found = (down(evidence, name) for name in services)
     return [finding for finding in found if finding]
 
 
 def program_down(stack: Stack, evidence: Evidence) -> list[Finding]:
     """Another program of the application's release is not up, such as its web server."""
     services = [program.service for program in stack.app.programs if program.host == evidence.host]
-    found = (failure_finding(evidence, name, LOG_LINES) for name in services)
+    found = (failure_finding(evidence, name) for name in services)
     return [_with_way_out(finding, evidence) for finding in found if finding]
 
 
@@ -61,8 +59,8 @@ def _with_way_out(finding: Finding, evidence: Evidence) -> Finding:
     has_given_up = state["state"] == "failed" and state["restarts"]
     if not (evidence.crashes(name) or state["state"] == "crashing" or has_given_up):
         return finding
-    command = denied_write.hint("\n".join(evidence.log(name)[-LAST_WORDS:])) or f"./inv logs {name}"
-    has_no_error = evidence.log(name) and not reason_line(evidence, name)
+    command = denied_write.hint("\n".join(evidence.log(name))) or f"./inv logs {name}"
+    has_no_error = evidence.log(name) and not error_lines(evidence, name)
     if has_no_error and state["reason"] in ("", "exit status 0"):
         command += "   # a command that is meant to end belongs in `stack_app_release_commands`"
     return replace(finding, command=command, why="it ends by itself after each start")
@@ -171,6 +169,7 @@ def _unanswered_ping(stack: Stack, worker: Worker, evidence: Evidence) -> Findin
         service=worker.service,
         why="its remote control was turned off on the host" if control is False else UNKNOWN,
         stalled=evidence.has_deployed_settings,
+        is_symptom=control is not False,
     )
 
 

@@ -10,7 +10,6 @@ from ...model import Stack
 from ...phrases import NO_PYTHON
 from ..evidence import Evidence
 from ..finding import Finding, not_checked
-from .celery import workers
 from .service import SENTINEL
 
 REFUSED = re.compile(
@@ -18,12 +17,9 @@ REFUSED = re.compile(
     r"|Temporary failure in name resolution|No route to host|Network is unreachable|\[SSL: (?!CERTIFICATE)"
 )
 NO_BACKEND = ("", "disabled", "disabled://")
-# Errors about a result backend or a broker of a kind that Celery does not have.
-OLD_BACKEND = r"Unknown result backend: 'amqp'|celery\.backends\.amqp|No such transport: rpc"
 MIXED = r"Cannot mix new (and old setting keys|setting names with old)"
 # The end of the evidence on a setting that an environment variable overrides.
 OVERRIDDEN = "CELERY_RESULT_BACKEND in the environment wins"
-SHADOWED = r"cannot import name '.*' from (partially initialized module )?'celery'|'celery' is not a package"
 
 
 def wrong_app(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -35,8 +31,11 @@ def wrong_app(stack: Stack, evidence: Evidence) -> Finding | None:
     if error:
         return Finding(f"the application `{stack.app.module}` cannot be imported: {error}")
     reason = evidence.app["fault"] or evidence.app["unread"]
-    # The closed folder has a finding, which says more.
-    if "Permission denied" in reason and any(one["kind"] == CLOSED for one in evidence.facts["drift"]):
+    # What is in the account's way has a finding, which says more.
+    is_closed = any(one["kind"] == CLOSED for one in evidence.facts["drift"])
+    if "Permission denied" in reason and (
+        is_closed or any(one["obstacles"] for one in evidence.access.values())
+    ):
         return None
     command = "./inv doctor --save evidence.json"
     return not_checked(f"the application `{stack.app.module}`", reason, command) if reason else None
@@ -56,11 +55,7 @@ def new_python(stack: Stack, evidence: Evidence) -> Finding | None:
 def shadow_module(stack: Stack, evidence: Evidence) -> Finding | None:
     """A file of the application has the name of a package that it needs, and is imported instead of it."""
     shadows = evidence.app["shadows"]
-    return (
-        Finding(f"`{shadows[0]}` hides the package of its name", _worker_lines(stack, evidence, SHADOWED))
-        if shadows
-        else None
-    )
+    return Finding(f"`{shadows[0]}` hides the package of its name") if shadows else None
 
 
 def mixed_settings(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -97,10 +92,7 @@ def backend_amqp(stack: Stack, evidence: Evidence) -> Finding | None:
         ("broker", app["broker"], ("rpc:",)),
     ):
         if url.startswith(schemes):
-            return Finding(
-                f"the {what} is `{url}`, which Celery does not have",
-                _worker_lines(stack, evidence, OLD_BACKEND),
-            )
+            return Finding(f"the {what} is `{url}`, which Celery does not have")
     return None
 
 
@@ -119,9 +111,7 @@ def result_disabled(stack: Stack, evidence: Evidence) -> Finding | None:
     ignored = app["conf"]["task_ignore_result"] or app["results_chosen"]
     if app["backend"] not in NO_BACKEND or ignored:
         return None
-    return Finding(
-        f"`{stack.app.module}` has no result backend", _worker_lines(stack, evidence, r"results:\s+disabled")
-    )
+    return Finding(f"`{stack.app.module}` has no result backend")
 
 
 def connection_refused(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -133,12 +123,5 @@ def connection_refused(stack: Stack, evidence: Evidence) -> Finding | None:
     ):
         # A sentinel that is down has a finding, and the URL is not at fault.
         if REFUSED.search(error) and not (str(url).startswith("sentinel://") and evidence.fails(SENTINEL)):
-            log_line = _worker_lines(stack, evidence, r"Cannot connect to|Error 111 connecting")
-            return Finding(f"the {what} of `{stack.app.module}`, `{url}`, does not answer: {error}", log_line)
+            return Finding(f"the {what} of `{stack.app.module}`, `{url}`, does not answer: {error}")
     return None
-
-
-def _worker_lines(stack: Stack, evidence: Evidence, pattern: str) -> tuple[str, ...]:
-    """The last line that matches a pattern, from the log of each worker on this host."""
-    lines = [evidence.last_line(worker.service, pattern) for worker in workers(stack, evidence)]
-    return tuple(line for line in lines if line)

@@ -9,7 +9,7 @@ from ..evidence import Evidence
 from ..finding import Finding, not_checked
 from ..limits import STALLED
 from ..sections import Attempt
-from .service import reason_line
+from .service import error_lines
 
 
 def cannot_send(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -35,7 +35,7 @@ def page_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
             continue
         command = f"./inv logs {name}" if service else "./inv dev   # its terminal shows the traceback"
         if attempt["is_sure"]:
-            wrong, lines = f"`{name}` {attempt['fault']}", (reason_line(evidence, name),)
+            wrong, lines = f"`{name}` {attempt['fault']}", error_lines(evidence, name)
             finding = Finding(wrong, lines, subject=name, command=command, patience=STALLED)
         else:
             finding = not_checked(f"the page of `{name}`", attempt["fault"], command)

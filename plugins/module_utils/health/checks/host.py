@@ -6,11 +6,12 @@ import re
 import time
 from collections.abc import Iterator, Mapping
 
+from ...diagnosis.differences import of_service
 from ...host.ports import Listener
 from ...ledger_entry import CLOSED, Difference
 from ...model import Stack
 from ...phrases import NOT_RUNNING, shortened
-from ..changes import by_subject, of_service, opening, remedy
+from ..changes import by_subject, is_damage, opening, remedy
 from ..evidence import Evidence
 from ..facts_section import NO_RUN
 from ..finding import Finding
@@ -19,9 +20,6 @@ from ..limits import NEVER
 # RabbitMQ's port for its cluster, and the port of epmd, the Erlang port mapper.
 CLUSTER_PORT, EPMD_PORT = 25672, 4369
 MOST_LINES = 5
-# Python's error does not name this folder.
-SHARED_MEMORY = "/dev/shm"
-NO_SEMAPHORE = re.compile(r"\.SemLock\((?:.*\n){1,8}.*PermissionError")
 
 
 def port_in_use(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -91,31 +89,19 @@ def changed_by_hand(stack: Stack, evidence: Evidence) -> list[Finding]:
 def files_damaged(stack: Stack, evidence: Evidence) -> list[Finding]:
     """A service fails, and a file or package that it needs is missing, or has a wrong owner or mode."""
     changes = [] if _is_unfinished(evidence) else _changes(evidence)
-    damage = {name: of_service(changes, name) for name in evidence.services if evidence.fails(name)}
-    return [
-        Finding(
-            f"{name} fails, and {lines[0]}",
-            _first_lines(lines[1:]),
-            service=name,
-            command=remedy(changes, lines) or "./inv up",
-        )
-        for name, lines in damage.items()
-        if lines
-    ]
+    found = []
+    for name in filter(evidence.fails, evidence.services):
+        damage = filter(is_damage, of_service(changes, name, evidence.services))
+        if first := next(iter(by_subject(damage).values()), None):
+            found.append(Finding(f"{name} fails, and {first[0]}", service=name))
+    return found
 
 
 def folder_closed(stack: Stack, evidence: Evidence) -> list[Finding]:
     """A folder that is not Rabbitry's keeps a service from the files below it."""
     closed = [drift for drift in evidence.facts["drift"] if drift["kind"] == CLOSED]
     here = f"   # on {evidence.host}"
-    found = [Finding(one["why"], subject=one["name"], command=opening(one["name"]) + here) for one in closed]
-    for name in filter(evidence.fails, evidence.services):
-        if evidence.system["is_shared_memory_closed"] and NO_SEMAPHORE.search("\n".join(evidence.log(name))):
-            wrong = f"{name} may not create its semaphores in `{SHARED_MEMORY}`"
-            why = "the pool of a worker needs them"
-            command = f"sudo chmod a+rwx,+t {SHARED_MEMORY}{here}"
-            return [*found, Finding(wrong, subject=SHARED_MEMORY, why=why, command=command)]
-    return found
+    return [Finding(one["why"], subject=one["name"], command=opening(one["name"]) + here) for one in closed]
 
 
 def added_by_hand(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -154,11 +140,7 @@ def in_maintenance(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def _changes(evidence: Evidence) -> list[Difference]:
     """The changes on the host since `up`, except stopped services, which other checks report."""
-    return [
-        drift
-        for drift in evidence.facts["drift"]
-        if not (_is_stopped(drift) or _is_starting(drift, evidence) or drift["kind"] == CLOSED)
-    ]
+    return [one for one in evidence.differences if not _is_stopped(one)]
 
 
 def _first_lines(lines: list[str]) -> tuple[str, ...]:
@@ -172,12 +154,6 @@ def _is_unfinished(evidence: Evidence) -> bool:
 
 def _is_stopped(change: Difference) -> bool:
     return bool(change["kind"] == "service" and NOT_RUNNING in change["why"])
-
-
-def _is_starting(change: Difference, evidence: Evidence) -> bool:
-    """Whether the change is not a real one: RabbitMQ is still starting and cannot list its objects yet."""
-    starting = evidence.service("rabbitmq-server")["state"] == "starting"
-    return starting and change["kind"] in ("definitions", "plugins")
 
 
 def daemon_as_root(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -268,26 +244,22 @@ COMMAND = {
 
 def unit_user(stack: Stack, evidence: Evidence) -> Finding | None:
     """systemd cannot use a service's account."""
-    return _unit_failure(evidence, ACCOUNT, r"credentials|user namespacing|step (?:USER|GROUP)")
+    return _unit_failure(evidence, ACCOUNT)
 
 
 def unit_namespace(stack: Stack, evidence: Evidence) -> Finding | None:
     """systemd cannot set up a service's sandbox."""
-    return _unit_failure(evidence, SANDBOX, r"mount namespacing|step NAMESPACE")
+    return _unit_failure(evidence, SANDBOX)
 
 
 def unit_chdir(stack: Stack, evidence: Evidence) -> Finding | None:
     """systemd cannot use a service's directory, program or environment file."""
-    pattern = r"working directory failed|Unable to locate executable|step (?:CHDIR|EXEC)|environment files"
-    return _unit_failure(evidence, COMMAND, pattern)
+    return _unit_failure(evidence, COMMAND)
 
 
-def _unit_failure(evidence: Evidence, reasons: Mapping[str, str], pattern: str) -> Finding | None:
+def _unit_failure(evidence: Evidence, reasons: Mapping[str, str]) -> Finding | None:
     for name, service in evidence.services.items():
         reason = service["reason"]
         if evidence.fails(name) and reason in reasons:
-            log_line = evidence.last_line(name, pattern)
-            return Finding(
-                f"systemd cannot start {name}: {reason} ({reasons[reason]})", (log_line,), service=name
-            )
+            return Finding(f"systemd cannot start {name}: {reason} ({reasons[reason]})", service=name)
     return None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from ...diagnosis.own_error import cut
 from ...model import BROKER, Stack
 from ...rabbitmq.upgrades import upgrade_refusal
 from ...version import numbers
@@ -14,20 +15,6 @@ from .service import down, server_finding
 
 UNAUTHORIZED = 401
 UP = re.compile(r"Server startup complete|completed with \d+ plugins")
-# Characters of a log line that are shown: Erlang prints a whole stack trace in one line.
-MOST_CHARACTERS = 300
-# The lines that say why a start has failed, the clearest first. Other errors have more than their level.
-REASONS = (
-    r"Error during startup: \S+.*\w",
-    r"Application rabbit exited with reason: (?!stopped)",
-    r"Kernel pid terminated",
-    r"(?i)\berror\b(?!\] <[\d.]+>[\s=]*$)",
-    r"BOOT FAILED",
-)
-# Before the reason, Erlang names each supervisor above the process that has failed.
-SUPERVISORS = re.compile(
-    r"(?:\{+shutdown,\{failed_to_start_child,\w+,)+(?=\{shutdown,\{failed_to_start_child)"
-)
 DAMAGED = r"(unknown_wal_file_format|wal_checksum_validation_failure|not_a_dets_file|invalid_segment_format)"
 # {word in such an error: the file that it is about}
 DAMAGED_FILES = {
@@ -58,9 +45,7 @@ def last_since_start(evidence: Evidence, pattern: str) -> str:
 
 def cut_lines(*lines: str) -> tuple[str, ...]:
     """Log lines, cut to a length that can be shown."""
-    return tuple(
-        line if len(line) <= MOST_CHARACTERS else f"{line[: MOST_CHARACTERS - 1]}…" for line in lines
-    )
+    return tuple(map(cut, lines))
 
 
 def cannot_start(evidence: Evidence, pattern: str, wrong: str) -> Finding | None:
@@ -78,7 +63,7 @@ def node_down(stack: Stack, evidence: Evidence) -> Finding | None:
     if BROKER not in evidence.services:
         return _out_of_reach(stack, evidence, fault) if fault else None
     is_closed = evidence.login is not None and "Connection refused" in evidence.login["text"]
-    found = down(evidence, BROKER, *cut_lines(_reason(evidence)))
+    found = down(evidence, BROKER)
     return found or without_database(evidence) or server_finding(evidence, BROKER, fault, is_closed=is_closed)
 
 
@@ -96,14 +81,6 @@ def without_database(evidence: Evidence) -> Finding | None:
     )  # fmt: skip
 
 
-def _reason(evidence: Evidence) -> str:
-    """The log line on why RabbitMQ does not start, without the Erlang supervisors that only passed the error
-    on.
-    """
-    lines = (start_error(evidence, pattern) for pattern in REASONS)
-    return SUPERVISORS.sub("…", next(filter(None, lines), ""))
-
-
 def data_unreadable(stack: Stack, evidence: Evidence) -> Finding | None:
     """RabbitMQ cannot start from a damaged file, as a power cut or a full disk leaves one."""
     match = re.search(DAMAGED, start_error(evidence, DAMAGED))
@@ -114,9 +91,7 @@ def data_unreadable(stack: Stack, evidence: Evidence) -> Finding | None:
     )
     kind = next(name for word, name in DAMAGED_FILES.items() if word in match[1])
     where = f" in `{folder[1]}`" if folder else ""
-    return Finding(
-        f"RabbitMQ cannot start: {kind}{where} is damaged ({match[1]})", cut_lines(_reason(evidence))
-    )
+    return Finding(f"RabbitMQ cannot start: {kind}{where} is damaged ({match[1]})")
 
 
 def _out_of_reach(stack: Stack, evidence: Evidence, fault: str) -> Finding:

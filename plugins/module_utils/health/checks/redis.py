@@ -12,7 +12,7 @@ from ..finding import Finding
 from ..limits import LONG, NEARLY_FULL, NEVER, SHORT, STALLED
 from ..server_sections import NO_UNACKNOWLEDGED
 from ..servers import REFUSED, WRITES
-from .service import down, reason_line, server_finding, service_of
+from .service import down, server_finding, service_of
 
 REDIS = "redis-server"
 # Lines that end an attempt to start, successful or not.
@@ -124,7 +124,7 @@ def server_down(stack: Stack, evidence: Evidence) -> Finding | None:
         return Finding(fault, service=REDIS, command=command, by_hand=True, patience=LONG)
     if fault and REDIS in stack.managed:
         return Finding(fault, service=REDIS, unless=(REDIS,), by_hand=True, patience=STALLED)
-    found = down(evidence, REDIS, start_error(evidence) or reason_line(evidence, REDIS))
+    found = down(evidence, REDIS)
     return found or server_finding(evidence, REDIS, fault, is_closed=False)
 
 

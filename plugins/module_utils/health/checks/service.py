@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import re
 from dataclasses import replace
 
+from ...diagnosis.own_error import has_error, own_error
 from ...model import BACKEND, BROKER, WATCHER, Stack
-from ...tracebacks import with_content, with_first_cause
 from ..evidence import Evidence
 from ..finding import Finding
 from ..limits import LONG, NEVER, STALLED
@@ -16,11 +15,6 @@ from .host_memory import is_kill, kill_count
 SENTINEL = "redis-sentinel"
 # States of a process that was stopped by a signal or by a debugger.
 STOPPED = ("T", "t")
-# What systemd itself logs of a service; the service's state has its reason already.
-OF_SYSTEMD = re.compile(r" systemd\[1\]: |^[\w@.-]+\.service: |^[A-Z][a-z ]+ [\w@.-]+\.service\b")
-# A line that says why a program ends, and the number of last lines among which it is looked for.
-SAYS_WHY = re.compile(r"(?i)(?:error|exception|fatal|critical)\b.*\w|denied|refused|cannot|can't|not found")
-LAST_WORDS = 30
 UNKNOWN = "the cause is not known"
 
 
@@ -30,26 +24,26 @@ def without_own_check(stack: Stack, evidence: Evidence) -> list[str]:
     return [name for name in evidence.services if name not in named]
 
 
-def down(evidence: Evidence, service: str, *log_lines: str) -> Finding | None:
+def down(evidence: Evidence, service: str) -> Finding | None:
     """The finding for a service of this host that is not running or keeps crashing, with its supervisor's
-    reason and `log_lines`; None if the service is up or not on this host.
+    reason; None if the service is up or not on this host. The judge adds the facts.
     """
     if not evidence.fails(service):
         return None
     state = evidence.services[service]
     reason = f": {state['reason']}" if state["reason"] else ""
-    if is_kill(reason):
-        log_lines += (kill_count(evidence),)
+    kills = (kill_count(evidence),) if is_kill(reason) else ()
+    found = Finding(f"{service} is {state['state']}{reason}", kills, service=service, is_symptom=True)
     if evidence.crashes(service):
-        wrong = f"{service} is crashing{reason} (started again {state['restarts']} times)"
-        return Finding(wrong, log_lines, service=service)
-    found = Finding(f"{service} is {state['state']}{reason}", log_lines, service=service)
+        return replace(
+            found, wrong=f"{service} is crashing{reason} (started again {state['restarts']} times)"
+        )
     if state["state"] == "missing":
         return replace(found, command="./inv up", by_hand=True)
     if state["reason"] == "its unit is masked":
         unit = state["unit"] or service
         command = f"sudo systemctl unmask {unit} && ./inv up   # the first on {evidence.host}"
-        return replace(found, command=command, by_hand=True, own=True)
+        return replace(found, command=command, by_hand=True, own=True, is_symptom=False)
     if state["state"] == "starting":
         # After a boot, a server may need minutes for its data.
         return replace(found, patience=LONG)
@@ -68,7 +62,13 @@ def hang_finding(evidence: Evidence, service: str) -> Finding | None:
         wrong = f"{service} is unhealthy{': ' + state['reason'] if state['reason'] else ''}"
     else:
         return None
-    return Finding(wrong, service=service, command=f"./inv restart {service}", patience=STALLED)
+    return Finding(
+        wrong,
+        service=service,
+        command=f"./inv restart {service}",
+        patience=STALLED,
+        is_symptom=not state["frozen"],
+    )
 
 
 def server_finding(evidence: Evidence, service: str, fault: str, *, is_closed: bool) -> Finding | None:
@@ -89,35 +89,20 @@ def server_finding(evidence: Evidence, service: str, fault: str, *, is_closed: b
         return None
     restart = f"./inv restart {service}"
     return Finding(
-        fault, tuple(last_lines(evidence, service, 3)), service=service, unless=(service,), why=UNKNOWN,
+        fault, service=service, unless=(service,), why=UNKNOWN, is_symptom=True,
         command=restart if is_closed else f"./inv logs {service}   # {UNKNOWN}; if no task runs: {restart}",
         by_hand=True, patience=STALLED,
     )  # fmt: skip
 
 
-def failure_finding(evidence: Evidence, service: str, lines: int = 1) -> Finding | None:
-    """The finding for a service that is down or hung, with the last `lines` of its log."""
-    return down(evidence, service, *last_lines(evidence, service, lines)) or hang_finding(evidence, service)
+def failure_finding(evidence: Evidence, service: str) -> Finding | None:
+    """The finding for a service that is down or hung."""
+    return down(evidence, service) or hang_finding(evidence, service)
 
 
-def last_lines(evidence: Evidence, service: str, count: int) -> list[str]:
-    """About `count` last lines of a service's log, without systemd's. If none of them says why the service
-    ended, its last recent error line is put first.
-
-    Of a traceback that is its first cause. No error explains why a user has stopped a service.
-    """
-    log = evidence.log(service)
-    own = [line for line in log if not OF_SYSTEMD.search(line)] or log
-    shown = with_content(own)[-count:] if evidence.was_stopped(service) else with_first_cause(own, count)
-    reason = "" if any(map(SAYS_WHY.search, shown)) else reason_line(evidence, service)
-    return [line.strip() for line in (reason, *shown) if line]
-
-
-def reason_line(evidence: Evidence, service: str) -> str:
-    """The last recent error that a service wrote itself; "" without one, and if a user stopped it."""
-    own = [line for line in evidence.log(service) if not OF_SYSTEMD.search(line)][-LAST_WORDS:]
-    errors = [] if evidence.was_stopped(service) else [line for line in own if SAYS_WHY.search(line)]
-    return errors[-1].strip() if errors else ""
+def error_lines(evidence: Evidence, service: str) -> tuple[str, ...]:
+    """The error that a service has reported since it was last ready; () without one."""
+    return tuple(own_error(evidence.log(service))) if has_error(evidence.log(service)) else ()
 
 
 def waits_for_server(evidence: Evidence, service: str) -> bool:

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, TypedDict, cast
 
 from ... import current_run, seal
-from ...errors import REPORTED, as_hinted
+from ...errors import REPORTED
 
 if TYPE_CHECKING:
     from ...arguments.release import ReleaseArguments
@@ -99,7 +99,9 @@ def _as_result(step: Callable[[], Mapping[str, object]]) -> StepResult:
     try:
         return cast(StepResult, step())
     except REPORTED as caught:
-        error = as_hinted(caught)
+        from ...obstacles import explained
+
+        error = explained(caught)
         more: StepResult = {
             "hostname": socket.gethostname(),
             "faults": error.result.get("faults", []),

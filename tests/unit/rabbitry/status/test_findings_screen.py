@@ -92,11 +92,12 @@ def test_stopped_services_come_with_their_rows(printed):
     assert {row[1] for row in marked(lines) if "stopped" in row} == {WORKER, BEAT}
 
 
-def test_long_evidence_keeps_its_first_and_last_line(printed):
-    faults = [Fault(name, f"./inv logs {name}", tuple(f"{name} {at}." for at in range(20))) for name in "ab"]
+def test_the_first_finding_is_whole_and_the_others_keep_their_first_and_last_lines(printed):
+    logs = {name: (*(f"{name} {at}." for at in range(11)), "more: ./inv logs") for name in "ab"}
+    faults = [Fault(name, f"./inv logs {name}", log) for name, log in logs.items()]
     lines = printed(seen(), faults)
-    assert len(lines) <= 24 and {"  a 0.", "  a 19.", "  b 0.", "  b 19."} <= {*lines}
-    assert "  a 9." in printed(seen(), faults, verbose=True)
+    assert len(lines) <= 24 and {*(f"  {line}" for line in logs["a"]), "  b 0.", "  b 10."} <= {*lines}
+    assert "  b 5." not in lines and "  b 5." in printed(seen(), faults, verbose=True)
 
 
 def test_many_findings_are_all_shown(printed):

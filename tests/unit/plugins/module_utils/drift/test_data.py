@@ -11,11 +11,11 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.gate.ledgers import AllLedgers
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
+from ansible_collections.rabbitry.stack.plugins.module_utils.placement.uninstall_report import UninstallReport
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall import application_data
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall.by_ledgers import (
     Retirement,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall_report import UninstallReport
 
 from tests.unit.shared.hosts.placement import directory
 from tests.unit.shared.hosts.removal_site import Site

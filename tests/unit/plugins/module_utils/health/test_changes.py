@@ -1,4 +1,4 @@
-"""A finding hides only the changes on a host that it explains."""
+"""A finding shows the changes on a host that concern it, and the others have their own findings."""
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import host
@@ -30,13 +30,13 @@ CHANGES = [
     ("slug", "cause", "hidden"),
     [
         ("host/command_not_found", Finding("gone"), {"/etc/profile.d/rabbitry.sh"}),
-        ("redis/eviction", Finding("evicts"), {"/etc/redis/redis.conf"}),
+        ("redis/eviction", Finding("evicts"), {"/var/lib/redis", "/etc/redis/redis.conf"}),
         (
             "redis/rdb_permission",
             Finding("`/var/lib/redis` is root's"),
             {"/var/lib/redis", "/etc/redis/redis.conf"},
         ),
-        ("rabbitmq/resource_alarm", Finding("alarm"), set()),
+        ("rabbitmq/resource_alarm", Finding("alarm"), {"/var/log/rabbitmq"}),
         ("host/unit_chdir", Finding("fails", service="stack-flower"), {"/etc/rabbitry/flowerconfig.py"}),
     ],
 )
@@ -49,6 +49,8 @@ def test_the_other_changes_are_still_named(slug, cause, hidden):
     found = judge.findings([evidence(facts={"drift": drift})])
     named = [one.wrong.strip("`") for one in found if one.slug != slug]
     assert sorted(named) == sorted({path for _, _, path in CHANGES} - hidden)
+    (own,) = (one for one in found if one.slug == slug)
+    assert all(path in " ".join((own.wrong, *own.facts)) for path in hidden)
 
 
 def judged(failing, *changes):
@@ -96,7 +98,9 @@ def test_a_finding_that_is_not_shown_hides_no_damaged_path():
     judge = Judge(stack(), checks, {problem.slug: problem for problem in KNOWN})
     assert [one.slug for one in judge.findings([host_evidence])] == ["host/files_damaged"]
     checks["rabbitmq/cookie_permissions"] = lambda *_: Finding("the cookie is open")
-    assert any("`/etc/rabbitry`" in one.wrong for one in judge.findings([host_evidence]))
+    assert any(
+        "`/etc/rabbitry`" in " ".join((one.wrong, *one.facts)) for one in judge.findings([host_evidence])
+    )
 
 
 def test_owners_are_restored_by_up_while_an_account_is_gone():
@@ -109,20 +113,6 @@ def test_a_masked_unit_is_unmasked_first():
     assert down(evidence(services), "stack-beat").command.startswith("sudo systemctl unmask stack-beat && ")
     services = {"redis-server": services["stack-beat"] | {"unit": "valkey.service"}}
     assert " unmask valkey.service && " in down(evidence(services), "redis-server").command
-
-
-@pytest.mark.parametrize(
-    ("call", "is_named"), [("sl = self._semlock = _billiard.SemLock(", True), ("open('/srv/a')", False)]
-)
-@pytest.mark.parametrize("is_closed", [True, False])
-def test_a_worker_that_gets_no_semaphore_has_its_folder_named(call, is_named, is_closed):
-    name = "stack-worker-default"
-    log = {
-        name: ["Traceback (most recent call last):", call, "PermissionError: [Errno 13] Permission denied"]
-    }
-    services, system = {name: {"running": False, "state": "crashing"}}, {"is_shared_memory_closed": is_closed}
-    found = host.folder_closed(stack(), evidence(services, logs=log, system=system))
-    assert [one.subject for one in found] == (["/dev/shm"] if is_named and is_closed else [])
 
 
 @pytest.mark.parametrize("drift", [[], [difference(*CLOSED)]])

@@ -14,11 +14,11 @@ from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.changes import Changes
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement import selinux
-from ansible_collections.rabbitry.stack.plugins.module_utils.services import systemd
-from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
-from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall_report import (
+from ansible_collections.rabbitry.stack.plugins.module_utils.placement.uninstall_report import (
     UninstallReport,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import systemd
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
 from tests.unit.shared.hosts.placement import Place, directory, file
 

@@ -90,7 +90,7 @@ def test_a_crash_loop_is_named_early_with_its_log(hand: FakeSupervisor) -> None:
         f"service `app` on {host} keeps ending (2 times in a row): exit status 3;"
         " its log says: ValueError: no such broker"
     )
-    assert fault.hint == "tail app.log" and fault.log[0] == "it begins"
+    assert fault.hint == "tail app.log" and "ValueError: no such broker" in fault.log
 
 
 @pytest.mark.parametrize(
@@ -147,7 +147,10 @@ def test_the_log_begins_where_this_start_began(hand: FakeSupervisor, tmp_path: P
         file.write("error: of this run\n")
     hand.set("app", state="failed")
     _, (fault,) = readiness.wait(hand, [one], places)
-    assert fault.log == ("error: of this run",)
+    assert fault.log == (
+        "error: of this run",
+        "not tried: what `app` can do, since this host has no such account",
+    )
 
 
 @pytest.fixture

@@ -12,6 +12,9 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
 from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.placement.uninstall_report import (
+    UninstallReport,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.shell_path import (
     managed_block,
     user_files,
@@ -21,9 +24,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.shell_path.director
     check_directories,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.shell_path.user_files import User
-from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall_report import (
-    UninstallReport,
-)
 
 USER = pwd.getpwuid(os.geteuid()).pw_name
 SBIN = ["/usr/local/sbin", "/usr/sbin"]

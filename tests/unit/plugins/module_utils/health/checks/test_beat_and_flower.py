@@ -77,8 +77,8 @@ def test_a_stopped_process_is_frozen() -> None:
 @pytest.mark.parametrize(("check", "service"), [(beat.down, "stack-beat"), (flower.down, "stack-flower")])
 def test_a_service_is_down_unless_it_waits_for_a_server(check: Any, service: str) -> None:
     crashing = {service: state("crashing", reason="exit status 1")}
-    found = check(stack(), evidence(crashing, logs={service: ["one", " two "]}))
-    assert found and (found.wrong, found.evidence) == (f"{service} is crashing: exit status 1", ("two",))
+    found = check(stack(), evidence(crashing))
+    assert found and found.wrong == f"{service} is crashing: exit status 1"
     waiting = {service: state("starting"), "redis-server": state("failed")}
     assert check(stack(), evidence(waiting)) is None
     assert check(stack(), evidence({service: state()})) is None

@@ -12,6 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks impor
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
 
+from tests.unit.shared.evidence.quick import JUDGE
 from tests.unit.shared.evidence.services import evidence as service_evidence
 from tests.unit.shared.stack.stack_document import stack
 
@@ -131,7 +132,8 @@ def test_what_systemd_cannot_prepare_is_told_by_its_status(check: Any, reason: s
     failing = {"stack-beat": service(False, reason)}
     found = check(stack(), evidence(failing, logs={"stack-beat": ["before", said]}))
     assert found and f"systemd cannot start stack-beat: {reason}" in found.wrong
-    assert found.evidence == (said,)
+    (shown,) = JUDGE.findings([evidence(failing, logs={"stack-beat": ["before", said]})])
+    assert shown.wrong == found.wrong and said in shown.evidence
     other = {"stack-beat": service(False, "exit status 1")}
     assert check(stack(), evidence(other, logs={"stack-beat": [said]})) is None
     assert check(stack(), evidence({"stack-beat": service(True, reason)})) is None

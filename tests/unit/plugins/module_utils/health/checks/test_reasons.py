@@ -8,7 +8,6 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import not_reached
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import rabbitmq_figures
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.service import last_lines
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.findings import Alerts
 
 from rabbitry.commands.diagnosis import doctor, status
@@ -192,14 +191,14 @@ def test_rabbitmq_is_shown_with_its_reason_and_not_with_the_empty_error_after_it
 
 def test_an_error_of_rabbitmq_without_a_known_form_is_shown_too():
     seen = broker_evidence.fails(f"{ERROR} the disk is on fire", f"{ERROR} ======", ERROR)
-    assert checks()["rabbitmq/node_down"](stack(), seen).evidence == (f"{ERROR} the disk is on fire",)
+    assert JUDGE.findings([replace(seen, app_name="")])[0].evidence == (f"{ERROR} the disk is on fire",)
 
 
 @pytest.mark.parametrize(("state", "is_shown"), [("stopped", False), ("failed", True)])
 def test_a_service_that_a_user_has_stopped_is_not_shown_with_an_earlier_exception(state, is_shown):
     log = ["Traceback (most recent call last):", '  File "a.py", line 1', "OSError: refused", "Sending task"]
     seen = evidence({BEAT: {"running": False, "state": state}}, logs={BEAT: log})
-    assert ("OSError: refused" in last_lines(seen, BEAT, 1)) is is_shown
+    assert ("OSError: refused" in JUDGE.findings([seen])[0].evidence) is is_shown
 
 
 @pytest.mark.parametrize(

@@ -155,7 +155,7 @@ def test_why_redis_does_not_start_is_what_its_last_attempt_said(
     found = named(host(EARLIER, "# >>> 'another yes'", *lines, "systemd: Failed with result", state=CRASHES))
     assert sorted(found) == sorted([slug, "server_down"])
     assert words in found[slug].wrong
-    assert found[slug].evidence[0] in found["server_down"].evidence[0]
+    assert found[slug].evidence[0] in [line.strip() for line in lines]
 
 
 def test_what_was_fixed_is_no_evidence() -> None:

@@ -12,10 +12,8 @@ from tests.unit.shared.stack.stack_document import stack
 
 @pytest.mark.parametrize("how", ["stopped", "failed", "missing"])
 def test_a_watcher_that_does_not_run_is_named(how: str) -> None:
-    found = watch.down(
-        stack(), evidence({WATCHER: state(how, restarts=0)}, logs={WATCHER: ["the last line"]})
-    )
-    assert found and found.wrong == f"{WATCHER} is {how}" and found.evidence == ("the last line",)
+    found = watch.down(stack(), evidence({WATCHER: state(how, restarts=0)}))
+    assert found and found.wrong == f"{WATCHER} is {how}"
 
 
 def test_nothing_is_wrong_with_one_that_runs_or_is_not_wanted() -> None:

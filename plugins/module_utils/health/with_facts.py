@@ -1,0 +1,86 @@
+"""Adds the facts about a failing service to the finding that reports it, whichever check has found it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+
+from ..diagnosis import differences
+from ..diagnosis.facts import IN_THE_WAY, Facts, no_access
+from ..diagnosis.own_error import own_error, supervisors_reason
+from ..ledger_entry import Difference
+from .evidence import Evidence
+from .finding import ENTRY, QUEUE, TASK, Finding
+
+# The checks that report differences which no other finding shows.
+OF_DIFFERENCES = ("host/changed_by_hand", "host/added_by_hand")
+PATH = re.compile(r"`(/[^`]+/[^`]+)`")
+
+
+def facts_of(finding: Finding, services: Sequence[str], evidence: Evidence) -> Facts:
+    """The facts that belong to a finding; `services` are those that it is about or explains."""
+    is_of_tasks = finding.slug.startswith(("celery/", "beat/")) and finding.subject.startswith(
+        (QUEUE, TASK, ENTRY)
+    )
+    if finding.blind or finding.harmless or finding.slug in OF_DIFFERENCES or is_of_tasks:
+        return Facts(host=finding.host)
+    alike = [
+        one for one in evidence.access if differences.roles_of(one) == differences.roles_of(finding.slug)
+    ]
+    failing = (one for one in (*services, *alike) if evidence.fails(one) or one in evidence.access)
+    service = finding.service or next(failing, "")
+    access, log = evidence.access.get(service) or no_access(), evidence.log(service)
+    if evidence.was_stopped(service) and not supervisors_reason(log):
+        # Nothing has failed. Only what would keep it from starting again matters.
+        proven = [one for one in access["obstacles"] if one["command"]]
+        access, log = {**no_access(), "obstacles": proven}, ()
+    elif not (evidence.fails(service) or finding.is_symptom):
+        log = ()
+    return Facts(
+        host=finding.host,
+        error=own_error(log),
+        differences=_differences(finding, service, evidence),
+        access=access,
+        more=f"./inv logs {service}",
+    )
+
+
+def _differences(finding: Finding, service: str, evidence: Evidence) -> list[Difference]:
+    """The differences of a finding's service and problem, and those at or below a path that it names."""
+    every = evidence.differences
+    own = differences.of_service(every, service, evidence.services) if service else []
+    own += [] if finding.service else differences.of_service(every, finding.slug)
+    named = tuple(f"{path}/" for path in PATH.findall(" ".join((finding.wrong, *finding.evidence))))
+    return [one for one in every if one in own or f"{one['name']}/".startswith(named)]
+
+
+def completed(finding: Finding, facts: Facts) -> Finding:
+    """The finding with the facts, and with their hint. A check that knows a cause which only the user can
+    remove keeps its own.
+    """
+    is_new = [
+        line
+        for line in finding.evidence
+        if not any(line.rstrip("…") in one or one in line for one in facts.error)
+    ]
+    said = "\n".join((finding.wrong, *finding.evidence))
+    found = replace(finding, evidence=(*facts.error, *is_new), facts=tuple(facts.lines(said)))
+    command, why = facts.advice()
+    has_fix = not finding.by_hand and finding.command.startswith(("./inv fix ", "./inv up"))
+    if not command or not (finding.is_symptom or has_fix):
+        return found
+    # A known problem's reason stands, unless the trial has shown another.
+    why = why if finding.is_symptom or why == IN_THE_WAY else finding.why
+    return replace(found, command=command, why=why, by_hand=finding.by_hand or why == IN_THE_WAY)
+
+
+def is_shown(finding: Finding, shown: Sequence[Facts], evidence: Evidence) -> bool:
+    """Whether a finding only reports differences that the facts of other findings have too."""
+    if finding.slug not in OF_DIFFERENCES:
+        return False
+    every = {one["why"] for one in evidence.facts["drift"]} | {
+        one["message"] for one in evidence.facts["additions"]
+    }
+    told = {sentence for facts in shown if facts.host == finding.host for sentence in facts.sentences}
+    return every.intersection((finding.wrong, *finding.evidence)) <= told
