@@ -29,7 +29,7 @@ from invoke.tasks import Task
 
 from rabbitry import report, unexpected
 from rabbitry.ansible import vault_password
-from rabbitry.cli import completion, help_text, short_options, wrong_turns
+from rabbitry.cli import completion, help_text, wrong_turns
 from rabbitry.cli.nearest_option import corrected
 from rabbitry.cli.words import (
     as_invoke_reads,
@@ -47,19 +47,19 @@ from rabbitry.stack.traits import DECLARED, Invocation, Traits, declared
 
 # What commands that work on a stack have in common.
 CHOOSING = """
-    --env: the environment to use; its file is .rabbitry/NAME.yml in a project, or inventory/NAME.yml
-    --inventory: use this inventory file instead
-    --on: where the stack runs: `hosts`, or `compose` for containers on this machine
+--env, -e: the environment to use; its file is .rabbitry/NAME.yml in a project, or inventory/NAME.yml
+--inventory, -i: use this inventory file instead
+--on, -o: where the stack runs: `hosts`, or `compose` for containers on this machine
 """
-WITHOUT = """
-    --without: skip these hosts, for example because they are down; separate their names with commas
-"""
-ALL = """
-    --all: in a project's folder, apply the command to all projects on the stack
-"""
+WITHOUT = "\n--without: skip these hosts, for example because they are down; separate their names with commas"
+ALL = "\n--all: in a project's folder, apply the command to all projects on the stack"
 # A line of a command's docstring that tells about an option, with the deeper indented lines that continue it.
+# A `risky` letter deletes, replaces or repeats something. It works, for the scripts that use it, but the help
+# leaves it out, and at a terminal it asks first: in other programs `-n` means "change nothing".
 OPTION = re.compile(
-    r"^(?P<indent> *)--(?P<name>[\w-]+): (?P<help>.*(?:\n(?P=indent) +(?!--[\w-]+: )\S.*)*)\n?", re.M
+    r"^(?P<indent> *)--(?P<name>[\w-]+)(?:, -(?P<letter>\w)|, risky -(?P<risky>\w))?: "
+    r"(?P<help>.*(?:\n(?P=indent) +\S.*)*)\n?",
+    re.M,
 )
 # {a command of other tools: ours for the same purpose}.
 ELSEWHERE = {"start": "up", "install": "up", "stop": "down", "ps": "status", "uninstall": "destroy"}
@@ -80,7 +80,8 @@ class Command(Task[Any]):
         self, path: str, text: str, traits: Traits | None = None, package: str = "rabbitry.commands"
     ) -> None:
         self.package, _, name = f"{package}.{path}".rpartition(".")
-        self.text, self.traits = inspect.cleandoc(text), DECLARED.setdefault(name, traits or Traits())
+        self.text, self.traits = inspect.cleandoc(text), traits or Traits()
+        DECLARED.setdefault(name, self.traits)
         super().__init__(self._run, name, positional=(), iterable=self.traits.repeated, auto_shortflags=False)
         self.__doc__ = OPTION.sub("", for_this_installation(self.text)).rstrip()
 
@@ -102,24 +103,25 @@ class Command(Task[Any]):
         return "\n".join([self.text, "", *lines])
 
     @property
-    def option_help(self) -> dict[str, str]:
-        """The help text of each of the command's options, by option name."""
+    def option_lines(self) -> dict[str, re.Match[str]]:
+        """What OPTION finds about each of the command's options, by option name."""
         text = for_this_installation(self.help_text) + (CHOOSING if self.is_on_stack else "")
         text += WITHOUT if self.traits.hosts in ("most", "any") else ""
         text += ALL if self.traits.projects == "one or all" else ""
-        return {found["name"]: " ".join(found["help"].split()) for found in OPTION.finditer(text)}
+        return {found["name"]: found for found in OPTION.finditer(text)}
 
-    def get_arguments(self, ignore_unknown_help: bool | None = None) -> list[Argument]:
-        """The options that the command line takes."""
-        return self.arguments(short_options.accepted(self.name))
+    @property
+    def option_help(self) -> dict[str, str]:
+        return {name: " ".join(found["help"].split()) for name, found in self.option_lines.items()}
 
-    def arguments(self, letters: Mapping[str, str]) -> list[Argument]:
-        """Return the command's options for Invoke, with the one-letter forms in `letters`."""
+    def get_arguments(self, ignore_unknown_help: bool | None = None, *, risky: bool = True) -> list[Argument]:
+        """Return the command's options for Invoke, with or without the risky letters."""
         # Invoke takes each option's help out of the task when it makes the option.
-        self.help = self.option_help
+        self.help, lines = self.option_help, self.option_lines
+        letters = {name: one["letter"] or (risky and one["risky"]) or "" for name, one in lines.items()}
         return [
             Argument(
-                names=[argument.names[0], *letters.get(argument.names[0], "")],
+                names=[argument.names[0], *letters[argument.names[0]]],
                 kind=argument.kind,
                 default=argument.default,
                 help=argument.help,
@@ -170,8 +172,13 @@ class Command(Task[Any]):
         """At a terminal, let the user confirm each risky one-letter option; raises StackError on a no."""
         if options.get("yes") or options.get("check") or not sys.stdin.isatty():
             return
-        for option, letter in short_options.risky(self.name, options, sys.argv[1:]).items():
-            if not report.confirm(f"`-{letter}` means `--{option}`: {self.option_help[option]}. Go on?"):
+        whole = {word.partition("=")[0] for word in sys.argv[1:]}
+        for option, line in self.option_lines.items():
+            letter, is_given = line["risky"], options.get(option.replace("-", "_"))
+            if not (letter and is_given) or f"--{option}" in whole:
+                continue
+            question = f"`-{letter}` means `--{option}`: {self.option_help[option]}. Go on?"
+            if any(re.match(f"-[a-z]*{letter}", word) for word in whole) and not report.confirm(question):
                 raise StackError("nothing was changed", f"./inv {self.name.replace('_', '-')} --help")
 
     def _on_stack(
@@ -260,9 +267,8 @@ class Commands(Collection):
 
     def to_contexts(self, ignore_unknown_help: bool | None = None) -> list[ParserContext]:
         """The options of the typed commands, for Invoke's parser."""
-        letters = short_options.public_letters if self.is_completing else short_options.accepted
         return [
-            ParserContext(name, args=self[name].arguments(letters(self[name].name)))
+            ParserContext(name, args=self[name].get_arguments(risky=not self.is_completing))
             for name in self.task_names
             if name in self.typed
         ]
@@ -276,7 +282,7 @@ class CommandLine(Program):
     def print_task_help(self, name: str) -> None:
         """Print the help of the command `name`, without the one-letter forms of risky options."""
         command = self.collection[name]
-        options = command.arguments(short_options.public_letters(command.name))
+        options = command.get_arguments(risky=False)
         report.line(help_text.of_command(name, command.__doc__ or "", options, command.traits.word))
 
     def print_help(self) -> None:

@@ -5,12 +5,12 @@ They come from this machine's files alone, so no host is asked, and nobody for a
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
 from rabbitry.call import names
-from rabbitry.cli import short_options
+from rabbitry.cli.help_text import SHARED
 from rabbitry.errors import StackError
 from rabbitry.installation import PRODUCT
 from rabbitry.stack import environment, secrets
@@ -77,7 +77,7 @@ SOURCES: dict[str, Callable[[Line], Iterable[str]]] = {
 }
 
 
-def of(words: Sequence[str], bare: str, valued: Callable[[], Collection[str]]) -> list[str] | None:
+def of(words: Sequence[str], bare: str, valued: Callable[[], Mapping[str, str]]) -> list[str] | None:
     """Return the values that a shell may offer for the last of `words`, which may be "". None if that word is
     an option or a command, not a value.
 
@@ -85,9 +85,7 @@ def of(words: Sequence[str], bare: str, valued: Callable[[], Collection[str]]) -
     is called only if necessary: it imports the command.
     """
     command, *before, typed = words
-    letters = {
-        f"-{letter}": name for name, letter in short_options.accepted(command.replace("-", "_")).items()
-    }
+    letters = {f"-{name[0]}": name for name in SHARED}
 
     def source(option: str) -> Callable[[Line], Iterable[str]] | None:
         return SOURCES.get(f"{command} {option}") or SOURCES.get(option)
@@ -97,6 +95,7 @@ def of(words: Sequence[str], bare: str, valued: Callable[[], Collection[str]]) -
     for word in (word for word in before if word != "="):
         flag, equals, value = word.partition("=")
         option = letters.get(flag, flag.removeprefix("--"))
+        option = valued().get(flag, "") if option.startswith("-") else option
         if waiting:
             options[waiting], waiting = word, ""
         elif word == "--":

@@ -18,10 +18,10 @@ NO_OPTION = re.compile(r"-\.?\d|-[^=]*\s|-$")
 OF_EXPLAIN = re.compile(r"--[a-z][a-z-]*(=.*)?|-[a-z]|-[ft](?![a-z]*:).+|-", re.S)
 
 
-def value_options(one: Task[Any]) -> set[str]:
-    """The options of a command that have a value, short ones too."""
+def value_options(one: Task[Any]) -> dict[str, str]:
+    """The options of a command that have a value: {each way to type one: its name}."""
     return {
-        f"{'-' * min(len(name), 2)}{name}"
+        f"{'-' * min(len(name), 2)}{name}": argument.names[0]
         for argument in one.get_arguments()
         if argument.takes_value
         for name in argument.names
@@ -51,7 +51,7 @@ def with_option_names(argv: Iterable[str], commands: Collection | None = None) -
     words, rest = whole[:end], whole[end:]
     if not words or (commands and words[0] not in commands.task_names):
         return whole
-    valued = value_options(commands[words[0]]) if commands else set()
+    valued = value_options(commands[words[0]]) if commands else {}
     words = _with_bare_help(words, valued)
     if not (option := declared(words[0]).word):
         return words + rest

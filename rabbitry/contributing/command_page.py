@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import ast
 import importlib
-from collections.abc import Mapping
+import re
+from collections.abc import Iterable
 
-from rabbitry.cli import short_options
 from rabbitry.cli.command import ALL, CHOOSING, OPTION, WITHOUT, Command
 from rabbitry.errors import listed
 from rabbitry.installation import CALL, PRODUCT
@@ -42,20 +42,19 @@ TABLE = "| option | |\n| --- | --- |\n"
 
 def page() -> str:
     """Return the text of the page, which lists each command with its options."""
-    common = {match["name"]: match["help"] for match in OPTION.finditer(CHOOSING)}
-    shared = {}
     commands = [one for one in vars(importlib.import_module(TASKS)).values() if isinstance(one, Command)]
-    for match in OPTION.finditer(WITHOUT + ALL):
-        names = [one.name for one in commands if one.option_help.get(match["name"]) == match["help"]]
-        common[match["name"]] = match["help"]
-        shared[match["name"]] = f"{match['help']} (only for {listed(names)})"
+    common = {line["help"] for line in OPTION.finditer(CHOOSING + WITHOUT + ALL)}
+    head = HEAD + _table(OPTION.finditer(CHOOSING))
+    for line in OPTION.finditer(WITHOUT + ALL):
+        names = [one.name for one in commands if line["help"] in one.option_help.values()]
+        head += f"| `--{line['name']}` | {line['help']} (only for {listed(names)}) |\n"
     text = ""
     for name, command in sorted((one.name, one) for one in commands):
-        own = {option: about for option, about in command.option_help.items() if common.get(option) != about}
+        own = [line for line in command.option_lines.values() if line["help"] not in common]
         text += f"\n## {name.replace('_', '-')}\n\n{OPTION.sub('', command.text).strip()}\n"
-        text += f"\n{_table(own, name)}" if own else ""
+        text += f"\n{_table(own)}" if own else ""
         text += _smoke_checks() if name == "smoke" else ""
-    return HEAD + _table(common | shared, "") + CALL.sub("rabbitry", text) + COMPLETION
+    return head + CALL.sub("rabbitry", text) + COMPLETION
 
 
 def _smoke_checks() -> str:
@@ -71,8 +70,9 @@ def _smoke_checks() -> str:
     return text
 
 
-def _table(options: Mapping[str, str], command: str) -> str:
-    letters = {option: f", `-{letter}`" for option, letter in short_options.public_letters(command).items()}
-    return TABLE + "".join(
-        f"| `--{name}`{letters.get(name, '')} | {text} |\n" for name, text in options.items()
-    )
+def _table(lines: Iterable[re.Match[str]]) -> str:
+    text = TABLE
+    for line in lines:
+        letter = f", `-{line['letter']}`" if line["letter"] else ""
+        text += f"| `--{line['name']}`{letter} | {' '.join(line['help'].split())} |\n"
+    return text

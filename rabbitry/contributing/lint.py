@@ -25,7 +25,7 @@ ACTIONLINT = "actionlint=1.7.12"
 def lint(all: bool = False) -> int:
     """Run every linter; returns 1 when one complains.
 
-    --all: on all files
+    --all, -a: on all files
     """
     names = files(ROOT, all)
     linters = commands(ROOT, names)

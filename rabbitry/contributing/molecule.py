@@ -114,10 +114,10 @@ HEAD = ["scenario", "platform", *STEPS.values(), "all", "verdict"]
 def molecule(role: str = "", scenario: str = "", platform: str = "", keep: bool = False) -> int:
     """Run the chosen scenarios, by default all; returns 1 when one failed that must not fail.
 
-    --role: the role; `--role` may be left out
-    --scenario: only this scenario
-    --platform: on this platform, such as bookworm-noinit
-    --keep: leave the test host running
+    --role, -r: the role; `--role` may be left out
+    --scenario, -s: only this scenario
+    --platform, -p: on this platform, such as bookworm-noinit
+    --keep, -k: leave the test host running
     """
     runs = molecule_scenarios.choose(role, scenario, platform)
     if code := programs.call([sys.executable, "-m", "tests.molecule.instance", "check"], folder=ROOT):

@@ -57,7 +57,7 @@ HEAD = "| Variable | Type | Default | What it is |\n| --- | --- | --- | --- |"
 def render(check: bool = False, root: Path = ROOT) -> int:
     """Update all generated pages, or list the outdated ones and return 1 if there are any.
 
-    --check: only compare them
+    --check, -c: only compare them
     """
     texts = outdated(root)
     for path, text in texts.items():

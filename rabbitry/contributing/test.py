@@ -35,8 +35,8 @@ def test(suite: str = "", verbose: bool = False, shard: str = "") -> int:
 
     If a suite is named, it fails when its test hosts cannot be started; otherwise such tests are skipped.
 
-    --suite: only this folder of tests/, with all that it has
-    --verbose: print the name of each test
+    --suite, -s: only this folder of tests/, with all that it has
+    --verbose, -v: print the name of each test
     --shard: one part of a suite, such as `flow-3`. `list` names all shards, and `all` runs every test that
       has not passed yet for this version
     """

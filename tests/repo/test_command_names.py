@@ -10,7 +10,6 @@ from invoke.collection import Collection
 
 import tasks
 from rabbitry.cli.command import Command, own_and_passed_on, with_option_names
-from rabbitry.cli.short_options import LETTERS
 from rabbitry.doctor.entries import entries
 from tests.support.repository import ROOT, files, for_each, nodes, python_files, text
 
@@ -54,7 +53,6 @@ NAMES |= {name.replace("_", "-") for name in NAMES}
 # {why these are no traits: {file: the words that it may compare or list}}.
 ALLOWED = {
     "the grammar of one command's words": {"cli/words.py": "bench call explain"},
-    "the letters of release 1.0.0": {"cli/short_options.py": " ".join(LETTERS)},
     "the layout of the help and of the manual": {
         "cli/help_text.py": "call certificates deploy describe dev doctor images init logs new nodes rebuild "
         "reset status topology up",

@@ -60,9 +60,9 @@ def deploy(
     code is 3 when the release is in use, and a task had to be killed; 4 when it is in use, a smoke task
     has not run, and no task has succeeded.
 
-    --app: the application, if the stack has several; you can omit `--app` itself
-    --list: only show which releases were in use, and when
-    --json: print the list of releases as JSON
+    --app, -a: the application, if the stack has several; you can omit `--app` itself
+    --list, -l: only show which releases were in use, and when
+    --json, -j: print the list of releases as JSON
     --despite-failures: keep the release even if tasks fail or programs exit, and skip `stack_app_smoke_tasks`
     --any-commit: do not ask if the running commit is not in the history of your source
     --verbose: print each step, hint and setting

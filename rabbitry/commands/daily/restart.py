@@ -23,7 +23,7 @@ def restart(environment: Environment, service: str = "") -> None:
     others stay as they are. Before RabbitMQ or Redis restarts, the workers finish their tasks and stop; they
     start again after it.
 
-    --service: only services whose name contains this text; you can omit `--service` itself
+    --service, -s: only services whose name contains this text; you can omit `--service` itself
     """
     stack = Stack.load(environment.stack)
     stack = stack.without(absent.left_out(environment))

@@ -25,10 +25,10 @@ def rollback(
     StackError when a host does not have that release; nothing is changed then. The exit code is 3 when
     the release is in use, and a task had to be killed.
 
-    --app: the application, if the stack has several; you can omit `--app` itself
-    --to: the release to return to, given as the first characters of its ID from --list
-    --list: only show which releases were in use, and when
-    --json: print the list of releases as JSON
+    --app, -a: the application, if the stack has several; you can omit `--app` itself
+    --to, -t: the release to return to, given as the first characters of its ID from --list
+    --list, -l: only show which releases were in use, and when
+    --json, -j: print the list of releases as JSON
     """
     stack = releases.choose(environment, app)
     if list or as_json:

@@ -21,8 +21,8 @@ def run(
 
     StackError without a command, and for an unknown application, host or stack.
 
-    --app: the application, if the stack has several; you can omit `--app` itself
-    --host: the host to run the command on; by default the first host of the application
+    --app, -a: the application, if the stack has several; you can omit `--app` itself
+    --host, -h: the host to run the command on; by default the first host of the application
     """
     command = list(argv[argv.index("--") + 1 :]) if "--" in argv else []
     if not command:

@@ -84,15 +84,15 @@ def dead_letters(
     The exit code is 1 when one of them could not be sent, or not be looked at. StackError for an unknown
     identifier.
 
-    --id: only the dead letters with these task IDs; you can omit `--id` itself
-    --task: only the dead letters of the task with this name
-    --all: select all dead letters
-    --app: only this application's dead letters; in a project's folder, the default is that project
-    --show: print each message in full, with its error if that was recorded
-    --send: send each message back to its queue; if it has expired, its expiry time is removed
-    --drop: delete the messages, after confirmation
-    --yes: do not ask for confirmation
-    --json: print the dead letters as JSON
+    --id, -d: only the dead letters with these task IDs; you can omit `--id` itself
+    --task, -t: only the dead letters of the task with this name
+    --all, -a: select all dead letters
+    --app, -p: only this application's dead letters; in a project's folder, the default is that project
+    --show, -s: print each message in full, with its error if that was recorded
+    --send, risky -n: send each message back to its queue; if it has expired, its expiry time is removed
+    --drop, risky -r: delete the messages, after confirmation
+    --yes, -y: do not ask for confirmation
+    --json, -j: print the dead letters as JSON
     """
     app = environment.app(app)
     choice = Choice(tuple(id.split()), task, all, app)

@@ -53,11 +53,11 @@ def doctor(
 ) -> int:
     """Print the findings; 0 without findings, 1 with a fault, 2 when some checks were only not possible.
 
-    --slug: check only for these problems; you can omit `--slug` itself
-    --host: check only this host
-    --json: print the findings as JSON
-    --save: also save the data that `doctor` has collected to this file, without passwords
-    --from: check a file that `--save` wrote, instead of the hosts
+    --slug, -s: check only for these problems; you can omit `--slug` itself
+    --host, -h: check only this host
+    --json, -j: print the findings as JSON
+    --save, -a: also save the data that `doctor` has collected to this file, without passwords
+    --from, -f: check a file that `--save` wrote, instead of the hosts
     """
     began = time.monotonic()
     chosen = choose(slug.split())

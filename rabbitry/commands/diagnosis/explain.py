@@ -28,8 +28,8 @@ OF_STACK = re.compile(r"/(?:opt|etc|lib)/rabbitry/|\bstack-(?:worker|beat|flower
 def explain(text: str = "", file: str = "") -> int:
     """Print the problems whose symptoms are in a text, the likeliest first; returns 0, or 2 without any.
 
-    --text: the error message, or the name of a log file; you can omit `--text` itself
-    --file: read this file, even if its name looks like an error message
+    --text, -t: the error message, or the name of a log file; you can omit `--text` itself
+    --file, -f: read this file, even if its name looks like an error message
     """
     is_of_stack = False
 

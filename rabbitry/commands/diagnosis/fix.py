@@ -259,11 +259,11 @@ def fix(
 ) -> int:
     """Fix one problem or all that `doctor` finds; the exit code is 1 when problems are left.
 
-    --name: the problem, such as celery/worker_down; you can omit `--name` itself
-    --all: fix every problem that is safe to fix automatically
-    --host: only on this host
-    --check: only show what would be done
-    --yes: do not ask for confirmation
+    --name, -n: the problem, such as celery/worker_down; you can omit `--name` itself
+    --all, -a: fix every problem that is safe to fix automatically
+    --host, -h: only on this host
+    --check, -c: only show what would be done
+    --yes, -y: do not ask for confirmation
     """
     abilities.require(environment, "fixes")
     if all:

@@ -39,12 +39,12 @@ def logs(
 
     With `since`, `task` or `as_json` the lines of all hosts are in the order of their times.
 
-    --service: only services whose name contains this text; you can omit `--service` itself
-    --follow: keep printing new lines until Ctrl-C
-    --lines: how many lines to print for each service, unless you use --since or --task
-    --since: print all lines since this time, such as 10m, 2h, 14:30 or "2026-12-20 14:30"
-    --task: print all lines about the task with this ID
-    --json: print the lines with their times as JSON
+    --service, -s: only services whose name contains this text; you can omit `--service` itself
+    --follow, -f: keep printing new lines until Ctrl-C
+    --lines, -l: how many lines to print for each service, unless you use --since or --task
+    --since, -n: print all lines since this time, such as 10m, 2h, 14:30 or "2026-12-20 14:30"
+    --task, -t: print all lines about the task with this ID
+    --json, -j: print the lines with their times as JSON
     """
     if chosen_lines := bool(since or task or as_json):
         if follow:

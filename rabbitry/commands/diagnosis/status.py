@@ -30,8 +30,8 @@ from rabbitry.status.page import Page
 def status(environment: Environment, as_json: bool = False, html: str = "", verbose: bool = False) -> int:
     """Print the stack's state; returns 0 when no check has a finding.
 
-    --json: print the status as JSON
-    --html: write the status to this file as a web page, with charts
+    --json, -j: print the status as JSON
+    --html, -h: write the status to this file as a web page, with charts
     --verbose: print all rows and notes, also beside findings
     """
     if html and not (folder := Path(html).absolute().parent).is_dir():

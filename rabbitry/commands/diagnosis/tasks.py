@@ -63,20 +63,20 @@ def tasks(
 ) -> int:
     """Find the tasks that `name` chooses, or do one thing with them; `name` has their identifiers then.
 
-    --name: a task's ID or part of its name; you can omit `--name` itself
-    --app: search only this application; in a project's folder, the default is that project
+    --name, -n: a task's ID or part of its name; you can omit `--name` itself
+    --app, -a: search only this application; in a project's folder, the default is that project
     --depth: how many of the oldest messages to search in each RabbitMQ queue; by default 5000.
       It also allows a search of classic queues with consumers, which can change the order of tasks
     --failed: list recent failures, grouped by task and exception; add a name to filter the list
-    --revoke: make workers discard the tasks with these IDs instead of running them
-    --terminate: with --revoke, also stop tasks that are running
-    --again: resend these tasks, if their arguments are still stored in a dead letter or a result.
-      With Redis as the broker, also the tasks that a killed worker has left, by ID or by queue.
-      With --failed, resend the failed tasks that were saved during a deployment or because
-      of `stack_keep_failed_arguments`
-    --empty: delete the messages of this queue, after confirmation
-    --yes: do not ask for confirmation
-    --json: print what was found as JSON
+    --revoke, risky -r: make workers discard the tasks with these IDs instead of running them
+    --terminate, risky -t: with --revoke, also stop tasks that are running
+    --again, risky -g: resend these tasks, if their arguments are still stored in a dead letter or a result.
+      With Redis as the broker, also the tasks that a killed worker has left, by ID or by queue. With
+      --failed, resend the failed tasks that were saved during a deployment or because of
+      `stack_keep_failed_arguments`
+    --empty, risky -m: delete the messages of this queue, after confirmation
+    --yes, -y: do not ask for confirmation
+    --json, -j: print what was found as JSON
     """
     actions = {"failed": failed, "revoke": revoke, "again": again and not failed, "empty": empty}
     # The name of a queue may have blanks.

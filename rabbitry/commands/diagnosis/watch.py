@@ -28,8 +28,8 @@ def watch(environment: Environment, *, test: bool = False, as_json: bool = False
 
     With `test` a message goes to all that they tell, and the exit code is 0 when all have taken it.
 
-    --test: send a test alert to every address in `stack_watch_notify`
-    --json: print each host's report as JSON
+    --test, -t: send a test alert to every address in `stack_watch_notify`
+    --json, -j: print each host's report as JSON
     """
     stack = current(environment)
     abilities.require(environment, "watcher", stack)

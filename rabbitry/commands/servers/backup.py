@@ -29,8 +29,8 @@ def backup(environment: Environment, to: str = "", key: str = "", *, list: bool 
 
     It is of the whole stack, also in a project's folder. StackError if it lacks a part that it should have.
 
-    --to: the directory to create; by default a new one in .state
-    --key: encrypt with the key in this file; `prompt` asks for the key
+    --to, -t: the directory to create; by default a new one in .state
+    --key, -k: encrypt with the key in this file; `prompt` asks for the key
     --list: only list the backups that are stored on this machine and on the hosts
     """
     if list:

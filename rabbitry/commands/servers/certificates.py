@@ -32,11 +32,11 @@ def certificates(
 ) -> int:
     """Show, print the trusted CAs, or replace; returns 1 when clients refuse a certificate.
 
-    --json: print the certificates as JSON
-    --ca: print the CA certificates that clients should trust, in PEM format
-    --renew: replace all certificates now, and keep the running release; `up` renews them when a third of
-      their lifetime is left
-    --new-ca: replace the CA; this takes three runs, so that clients keep working in between
+    --json, -j: print the certificates as JSON
+    --ca, -c: print the CA certificates that clients should trust, in PEM format
+    --renew, risky -r: replace all certificates now, and keep the running release; `up` renews them when a
+      third of their lifetime is left
+    --new-ca, risky -n: replace the CA; this takes three runs, so that clients keep working in between
     """
     stack = current(environment)
     if stack.tls is None:

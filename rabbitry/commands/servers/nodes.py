@@ -43,11 +43,11 @@ def nodes(
     An interrupted change can be repeated. StackError when the user declines, and when the cluster needs the
     node.
 
-    --remove: move this host's queues to the other brokers, and remove its broker from the cluster
-    --replace: replace this host's lost RabbitMQ node with a new one
-    --recover: let this host's RabbitMQ node continue alone, after most nodes were permanently lost
-    --yes: do not ask for confirmation
-    --json: print the nodes as JSON
+    --remove, risky -r: move this host's queues to the other brokers, and remove its broker from the cluster
+    --replace, risky -p: replace this host's lost RabbitMQ node with a new one
+    --recover, risky -c: let this host's RabbitMQ node continue alone, after most nodes were permanently lost
+    --yes, -y: do not ask for confirmation
+    --json, -j: print the nodes as JSON
     """
     # With lost hosts the model cannot be updated, so use the last one.
     stack = Stack.load(environment.stack) if recover else current(environment)

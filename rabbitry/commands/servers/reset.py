@@ -20,7 +20,7 @@ def reset(environment: Environment, *, yes: bool = False) -> None:
 
     StackError when the user declines, the definitions cannot be exported, or no task runs afterwards.
 
-    --yes: do not ask for confirmation
+    --yes, -y: do not ask for confirmation
     """
     stack = current(environment)
     abilities.require(environment, "reset", stack)

@@ -41,9 +41,10 @@ def restore(
     If this controller does not have the backup's environment, only inventory and passwords are restored;
     the user then runs `up` and `restore` again.
 
-    --source: the backup to restore, as DIR or HOST:DIR, by default the newest; you can omit `--source` itself
-    --key: the file with the key of an encrypted backup; `prompt` asks for the key
-    --yes: do not ask for confirmation
+    --source, -s: the backup to restore, as DIR or HOST:DIR, by default the newest; you can omit `--source`
+      itself
+    --key, -k: the file with the key of an encrypted backup; `prompt` asks for the key
+    --yes, -y: do not ask for confirmation
     --overwrite: also overwrite users, permissions, policies, results and locks that changed after the backup
     """
     stack, options = current(environment), _options(key, overwrite)

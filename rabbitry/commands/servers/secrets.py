@@ -17,9 +17,9 @@ from rabbitry.stack.secrets import read
 def secrets(environment: Environment, name: str = "", *, fetch: bool = False, as_json: bool = False) -> None:
     """Print a secret or a table of all, or copy them from the hosts.
 
-    --name: the password's name; you can omit `--name` itself
-    --fetch: copy the passwords from the hosts; use this after a colleague has changed them
-    --json: print the list as JSON
+    --name, -n: the password's name; you can omit `--name` itself
+    --fetch, risky -f: copy the passwords from the hosts; use this after a colleague has changed them
+    --json, -j: print the list as JSON
     """
     if fetch:
         _fetch(environment)

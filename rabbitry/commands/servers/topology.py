@@ -94,8 +94,8 @@ def topology(environment: Environment, *, plan: bool = False, as_json: bool = Fa
     double tasks afterwards. StackError for changes that need `up`: a missing broker, or the password of an
     account that the stack's own services use.
 
-    --plan: only show how the broker differs from the inventory
-    --json: print the differences as JSON
+    --plan, -p: only show how the broker differs from the inventory
+    --json, -j: print the differences as JSON
     """
     if environment.stack.exists():
         stack = Stack.load(environment.stack)

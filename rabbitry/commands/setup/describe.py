@@ -13,7 +13,7 @@ from rabbitry.stack.model import Stack
 def describe(environment: Environment, as_json: bool = False) -> None:
     """Write stack.json and print its path with an overview, or print the file itself.
 
-    --json: print the description as JSON
+    --json, -j: print the description as JSON
     """
     with report.progress() as progress:
         playbooks.run("describe", environment, listen=progress.hear, all_or_none=False)

@@ -76,7 +76,7 @@ def destroy(
 
     For a project, only that project is removed, and the servers stay.
 
-    --yes: do not ask for confirmation
+    --yes, -y: do not ask for confirmation
     --delete-data: keep no copy of the applications' data directories
     --verbose: list every service, package and file before the question
     --app: remove only this project; in a project's folder, the default is that project

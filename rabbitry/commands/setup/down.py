@@ -16,7 +16,7 @@ from rabbitry.stack.model import Stack
 def down(environment: Environment, *, drain: int = 0) -> None:
     """Stop every service, or those of a project beside others; queues, results and configuration stay.
 
-    --drain: first give the workers up to this many seconds to finish all tasks
+    --drain, -d: first give the workers up to this many seconds to finish all tasks
     """
     stack = Stack.saved(environment.stack)
     if stack and environment.project and len(stack.apps) > 1:

@@ -54,7 +54,7 @@ def images(environment: Environment, *, force: bool = False) -> None:
 
     Images from elsewhere, such as the official ones, are left as they are.
 
-    --force: rebuild images that already exist
+    --force, -f: rebuild images that already exist
     """
     engine = docker.client(TIMEOUT)
     rows: list[tuple[str, ...]] = []

@@ -53,9 +53,9 @@ def init(
 ) -> None:
     """Write the files that do not exist yet: in a project its settings, elsewhere those of a team's folder.
 
-    --env: create an environment with this name for your servers, in .rabbitry/NAME.yml
+    --env, -e: create an environment with this name for your servers, in .rabbitry/NAME.yml
     --host: with --env, a server as USER@HOST or USER@HOST:PORT; repeat the option to add worker hosts
-    --from: also copy inventory, variables, passwords and backups from this clone of Rabbitry
+    --from, -f: also copy inventory, variables, passwords and backups from this clone of Rabbitry
     --join: add the project to the stack of this environment on your machine; not needed for `local`
     """
     if not IS_INSTALLED:

@@ -50,8 +50,8 @@ def new(what: str = "", source: str = "", root: Path = ROOT, join: str = "") -> 
 
     StackError names all faults at once; nothing is written then, and no file is ever overwritten.
 
-    --what: the word `app`, followed by a name for the application; you can omit `--what` itself
-    --source: the project's folder, `git+https://…@ref`, or a package such as `shop==1.4.2`
+    --what, -w: the word `app`, followed by a name for the application; you can omit `--what` itself
+    --source, -s: the project's folder, `git+https://…@ref`, or a package such as `shop==1.4.2`
     --join: add the project to the stack of this environment on your machine; not needed for `local`
     """
     words = what.split()

@@ -30,8 +30,8 @@ def smoke(
 ) -> int:
     """Run every check, or those with a word of `only` in their names; returns 1 when one fails.
 
-    --json: print the results as JSON
-    --junit: write the results to this file, as JUnit XML
+    --json, -j: print the results as JSON
+    --junit, -u: write the results to this file, as JUnit XML
     """
     stack = scope.stack_for_command(environment, current(environment))
     from rabbitry.servers import app_serializer, reach

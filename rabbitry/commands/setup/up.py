@@ -55,13 +55,13 @@ def up(
 ) -> None:
     """Set up or change the stack as the inventory declares it.
 
-    --check: only show what would change
-    --full: run every step, even where nothing has changed
-    --limit: change only these hosts, separated by commas
-    --upgrade: install newer packages of RabbitMQ and Redis, one host after another
-    --new-passwords: replace all generated passwords
-    --watch: run `dev` afterwards; with containers, mount your code and restart them when it changes
-    --verbose: print each Ansible task and each changed setting
+    --check, -c: only show what would change
+    --full, -f: run every step, even where nothing has changed
+    --limit, -l: change only these hosts, separated by commas
+    --upgrade, risky -u: install newer packages of RabbitMQ and Redis, one host after another
+    --new-passwords, risky -n: replace all generated passwords
+    --watch, -w: run `dev` afterwards; with containers, mount your code and restart them when it changes
+    --verbose, -v: print each Ansible task and each changed setting
     --servers-only: set up only RabbitMQ and Redis, so that you can start the workers yourself
     --default-logins: let every user of this machine connect to RabbitMQ as `guest`, and to Redis without a
       password

@@ -219,7 +219,7 @@ def test_every_parameter_of_a_command_s_function_is_an_option_with_its_help(verb
 
 @pytest.mark.parametrize("verb", COMMANDS, ids=lambda verb: str(verb.name))
 def test_no_line_of_an_options_help_is_dropped(verb):
-    options = re.search(r"(?ms)^ *--[\w-]+: .*", verb.function.__doc__)
+    options = re.search(r"(?ms)^ *--[\w-]+[:,] .*", verb.function.__doc__)
     assert not options or OPTION.sub("", options[0]).split() == []
 
 

@@ -32,7 +32,9 @@ def offered(tmp_path, monkeypatch):
 
     def offered(line):
         words = line.split(" ")
-        return completion_values.of(words, getattr(tasks, words[0]).traits.word, lambda: {"--countdown"})
+        return completion_values.of(
+            words, getattr(tasks, words[0]).traits.word, lambda: {"--countdown": "countdown", "-a": "app"}
+        )
 
     return offered
 
@@ -46,6 +48,7 @@ def offered(tmp_path, monkeypatch):
         ("call --env = prod --countdown 5 --json ", ["shop.add"]),
         ("schedule --env=prod --run ", ["from the table", "often"]),
         ("deploy -e prod ", ["app"]),
+        ("tasks -e prod -a ", ["app"]),
         # An argument, a value that nobody knows, and a stack that is not there.
         ("call -e prod shop.add ", []),
         ("call -e prod --countdown ", []),

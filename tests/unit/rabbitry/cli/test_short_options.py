@@ -9,11 +9,13 @@ from types import SimpleNamespace
 import pytest
 
 from rabbitry import tasks
-from rabbitry.cli import short_options
 from rabbitry.cli.command import Command, CommandLine, Commands
 from rabbitry.stack.environment import Environment
 
-RISKY = [(verb, *pair) for verb, letters in short_options.RISKY.items() for pair in letters.items()]
+LINES = [(one.name, one.option_lines) for one in vars(tasks).values() if isinstance(one, Command)]
+RISKY = [
+    (verb, name, line["risky"]) for verb, lines in LINES for name, line in lines.items() if line["risky"]
+]
 
 
 def run(*words: str) -> None:
@@ -37,9 +39,9 @@ def up(monkeypatch: pytest.MonkeyPatch):
         def function(environment: Environment, check=False, verbose=False, new_passwords=False) -> None:
             """Up.
 
-            --check: only tell
-            --verbose: say more
-            --new-passwords: replace all generated passwords
+            --check, -c: only tell
+            --verbose, -v: say more
+            --new-passwords, risky -n: replace all generated passwords
             """
             ran.append(new_passwords)
 
@@ -60,6 +62,10 @@ def test_a_risky_letter_asks_first(up, word: str, capsys: pytest.CaptureFixture[
     assert up(word, answer="\n") == []
     assert "`-n` means `--new-passwords`: replace all generated passwords." in capsys.readouterr().err
     assert up(word, answer="y\n") == [True]
+
+
+def test_no_letter_has_stopped_being_risky() -> None:
+    assert len(RISKY) == 16
 
 
 def test_a_script_is_not_asked(up) -> None:
@@ -87,9 +93,9 @@ def test_a_new_option_takes_no_letter_and_moves_none(monkeypatch: pytest.MonkeyP
         """Logs.
 
         --fresh: new in this release
-        --follow: go on
+        --follow, -f: go on
         """
 
     monkeypatch.setitem(sys.modules, "rabbitry.commands.logs", SimpleNamespace(logs=logs))
     names = [argument.names for argument in Command("logs", "Logs.").get_arguments()]
-    assert names == [("fresh",), ("follow", "f"), ("all",)]
+    assert names == [("fresh",), ("follow", "f")]
