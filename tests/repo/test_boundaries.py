@@ -81,7 +81,7 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/contributing/ports.py": ("rabbitry", *PURE),
     "rabbitry/contributing/repository.py": ("rabbitry", "pathspec"),
     # It names the ports that a firewall must guard.
-    "rabbitry/projects/servers.py": ("rabbitry", f"{COLLECTION}.plugins.plugin_utils.schema.ports"),
+    "rabbitry/projects/servers.py": ("rabbitry", f"{COLLECTION}.plugins.plugin_utils.schema.ports", *SHARED),
     # It notes the deleted passwords as the playbooks do.
     "rabbitry/projects/leftovers.py": ("rabbitry", *PURE),
     # It asks the schema which variables are an application's, and reads the user's lists.
