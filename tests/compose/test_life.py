@@ -6,8 +6,12 @@ What is not marked as long is the fast case of the default run.
 from __future__ import annotations
 
 import json
+import shutil
+from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
+import yaml
 
 from rabbitry.smoke.probe_tasks import ProbeTasks
 from tests.support import application
@@ -19,6 +23,16 @@ from tests.support.wait import wait_until
 KEY = "kept by a user"
 
 pytestmark = [pytest.mark.hosts, pytest.mark.steps]
+
+
+@pytest.fixture(scope="module")
+def stack(images: None, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Contained]:
+    """The one stack with untouched defaults, since `up` looks for other servers at the usual ports."""
+    found = Contained.write(tmp_path_factory.mktemp("contained"), on_default_ports=True)
+    try:
+        yield found
+    finally:
+        found.forget()
 
 
 @pytest.mark.long
@@ -116,6 +130,25 @@ def test_down_waits_for_the_task_that_runs_and_up_finds_the_data(stack: Containe
     assert "the stack is stopped; hint: " in stack.inv("status", check=False).out
     stack.inv("up", seconds=UP)
     assert stack.clients().redis().get(KEY) == "1"
+
+
+@pytest.mark.long
+def test_up_ships_a_changed_task(stack: Contained, tmp_path: Path) -> None:
+    source = shutil.copytree(ROOT / "roles/celery_app/files/sample", tmp_path / "sample")
+    tasks, decisions = (
+        source / "sample/tasks.py",
+        stack.inventory.parent / "group_vars" / stack.inventory.name,
+    )
+    tasks.write_text(tasks.read_text().replace("x + y", "x * y"))
+    decisions.write_text(
+        yaml.safe_dump(
+            yaml.safe_load(decisions.read_text())
+            | {"stack_app_source": str(source), "stack_queues": ["default", "math"]}
+        )
+    )
+    stack.inv("up", seconds=UP)
+    assert json.loads(stack.inv("call", "--json", "sample.tasks.add", "2", "3").out)["value"] == 6
+    assert "checks passed" in stack.inv("smoke").text
 
 
 def test_destroy_leaves_nothing(stack: Contained) -> None:

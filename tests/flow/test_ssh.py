@@ -129,6 +129,12 @@ class TestOneHostBySudoWithAPassword:
     def test_call_and_schedule_need_no_password(self, site: ssh.Site) -> None:
         application.check_call_and_schedule(lambda *words: site.inv(*words, "--env", "vps", seconds=QUICK))
 
+    def test_a_changed_task_is_deployed_and_smoke_passes_again(self, site: ssh.Site) -> None:
+        site.run("sed -i 's/x + y/x * y/' roles/celery_app/files/sample/sample/tasks.py")
+        site.typed("deploy", "--env", "vps", answers=[ssh.PASSWORD], seconds=UP)
+        assert site.inv("call", "sample.tasks.add", "2", "3", "--env", "vps").out.split()[-1] == "6"
+        assert "checks passed" in site.inv("smoke", "--env", "vps", seconds=QUICK).out
+
     def test_status_and_logs_ask_for_it(self, site: ssh.Site) -> None:
         told = site.typed("status", "--env", "vps", answers=[ssh.PASSWORD]).out
         assert [name for name in SERVICES if not re.search(rf"web1 +{name} +running", told)] == [], told

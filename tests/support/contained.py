@@ -11,7 +11,7 @@ import socket
 import sys
 import tempfile
 from collections.abc import Iterator, Mapping
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -50,12 +50,13 @@ class Contained:
     inventory: Path
 
     @classmethod
-    def write(cls, folder: Path, **decisions: object) -> Contained:
-        """Write the inventory of a stack on free ports."""
+    def write(cls, folder: Path, *, on_default_ports: bool = False, **decisions: object) -> Contained:
+        """Write the inventory of a stack on free ports, or `on_default_ports` if none of those is taken."""
         (folder / "group_vars").mkdir(parents=True)
         (folder / "group_vars/all").symlink_to(ROOT / "inventory/group_vars/all")
         name = f"contained{os.getpid()}"
-        model = {**dict(zip(PORTS, free(len(PORTS)), strict=True)), **decisions}
+        ports = dict(zip(PORTS, free(len(PORTS)), strict=True))
+        model = {**({} if on_default_ports and _are_defaults_free() else ports), **decisions}
         (folder / f"group_vars/{name}.yml").write_text(yaml.safe_dump(model), encoding="utf-8")
         inventory: dict[str, Any] = load("inventory/local.yml")
         groups = inventory["all"]["children"]["local"]
@@ -213,6 +214,15 @@ def _forgotten() -> list[str]:
     form = f'{{{{.ID}}}} {{{{.Label "{HOLDER}"}}}}'
     listed = docker("ps", "-a", "--filter", f"label={HOLDER}", "--format", form).out.splitlines()
     return [one for one, pid in map(str.split, listed) if is_gone(pid)]
+
+
+def _are_defaults_free() -> bool:
+    defaults = load("inventory/group_vars/all/stack.yml")
+    with suppress(OSError):
+        for name in PORTS:
+            socket.create_server(("127.0.0.1", defaults[name])).close()
+        return True
+    return False
 
 
 def free(count: int) -> list[int]:
