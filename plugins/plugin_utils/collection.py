@@ -29,12 +29,15 @@ def default_variables(loader: Any) -> dict[str, object]:
 
 
 def resolve_inventory_path(loader: Any, path: str) -> str:
-    """Resolve a path from the inventory against the playbook's folder. For a playbook in playbooks/steps the
-    folder of site.yml counts, so that the path means the same in both.
+    """Resolve a path from the inventory against the playbook's folder. For a playbook in playbooks/steps or
+    beside a known problem the folder of site.yml counts, so that the path means the same in all.
     """
     base = Path(loader.get_basedir())
-    steps = base.name == "steps" and base.parent.name == "playbooks"
-    return os.path.normpath((base.parent if steps else base) / Path(path).expanduser())
+    if base.match("playbooks/steps"):
+        base = base.parent
+    elif base.resolve().is_relative_to(COLLECTION / "troubleshooting"):
+        base = base.parents[2] / "playbooks"
+    return os.path.normpath(base / Path(path).expanduser())
 
 
 def role_options(roles: Path, load: Callable[[str], Any]) -> dict[str, dict[str, Option]]:

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
+import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import collection
 
 
@@ -14,3 +17,9 @@ def test_an_edit_of_the_sample_is_no_change_of_the_roles(tmp_path, monkeypatch):
         path.write_text(text)
         checksums.append(collection.checksum("roles"))
     assert checksums[0] == checksums[1] == checksums[2] != checksums[3]
+
+
+@pytest.mark.parametrize("folder", ["playbooks", "playbooks/steps", "troubleshooting/rabbitmq/drained"])
+def test_a_relative_path_means_the_same_in_each_of_our_playbooks(folder):
+    loader = SimpleNamespace(get_basedir=lambda: str(collection.COLLECTION / folder))
+    assert collection.resolve_inventory_path(loader, "../shop") == str(collection.COLLECTION / "shop")
