@@ -125,6 +125,7 @@ def test_a_program_that_crashed_before_does_not_take_a_release_back(served: Chec
     kept = served.inv("deploy", seconds=300)
     assert page(served) == "three\n" and f"`{CONSUMER}` keeps failing" in kept.out
     served.host.write(CONSUMER_FILE, CONSUMES)
+    served.host.write(HEALTH, "two\n")
     assert "not proven" not in served.inv("deploy", seconds=300).out
 
 
