@@ -38,5 +38,5 @@ def print_pages(findings: Sequence[Finding]) -> None:
     """Print a warning for each page or excused program that fails, or could not be checked."""
     for finding in sorted(findings, key=lambda finding: not finding.blind):
         kind = "note:" if finding.blind else report.paint("warning:", "yellow")
-        said = terminal_text.one_line(": ".join([finding.wrong, *finding.evidence]))
+        said = terminal_text.one_line(": ".join([finding.wrong, *finding.evidence[-1:]]))
         report.line(f"\n{kind} on {finding.host}, {said}\n{report.hint(finding.command)}")

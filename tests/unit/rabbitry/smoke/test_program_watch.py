@@ -122,7 +122,8 @@ def test_a_program_that_has_recovered_is_no_fault(program):
 
 
 def test_a_failing_page_is_a_warning_in_one_line_after_two_requests(capsys):
-    program = Program(pages=(BROKEN,), listens=[PORT], log=("KeyError: 'SECRET_KEY'",))
+    log = ("Traceback (most recent call last):", '  File "web.py", line 1', "KeyError: 'SECRET_KEY'")
+    program = Program(pages=(BROKEN,), listens=[PORT], log=log)
     findings = program.findings(PORT)
     assert [finding.slug for finding in findings] == [PAGE] and program.looks == 2
     programs.print_pages(findings)
