@@ -19,6 +19,7 @@ from typing import TypedDict
 from . import files, programs
 from .accounts import name_of_id
 from .errors import HintedError, as_hinted
+from .layout import is_darwin
 
 RUN, ENTER, READ, WRITE = "run", "enter", "read", "write"
 LETTERS = {RUN: "rx", ENTER: "x", READ: "r", WRITE: "rw"}
@@ -93,13 +94,15 @@ def of_package(name: str) -> Obstacle | None:
     """The obstacle for a path, or the name of a library, that an installed package should have brought and
     that is missing; None for any other.
     """
+    if is_darwin():
+        return None
     pattern = name if name.startswith("/") else f"*/{name}"
     with suppress(OSError, subprocess.TimeoutExpired):
         if programs.find("dpkg-query"):
             listed = programs.run(["dpkg-query", "--search", pattern], SECONDS).stdout
             owners, again = (
                 re.findall(r"(?m)^([\w.+-]+)(?::\w+)?: (/.*)", listed),
-                "apt-get install --reinstall",
+                "sudo apt-get install --reinstall",
             )
         else:
             query = ["rpm", "--query", "--file", "--queryformat", "%{NAME}\n"]
@@ -107,12 +110,12 @@ def of_package(name: str) -> Obstacle | None:
             done = programs.run([*query, path], SECONDS)
             owners, again = (
                 [(one, path) for one in done.stdout.split() if not done.returncode],
-                "dnf reinstall",
+                "sudo dnf reinstall",
             )
         for package, path in owners:
             if not os.path.exists(path):  # noqa: PTH110
                 message = f"`{path}` of the package `{package}` is missing"
-                return _found(message, f"sudo {again} -y {package}", path=path)
+                return _found(message, f"{again} -y {package}", path=path)
     return None
 
 
@@ -133,7 +136,7 @@ def explained(error: Exception) -> HintedError:
             remark = f"   # {found['remark']}" if found["remark"] else ""
             hint = found["command"] + remark if found["command"] else f"df -h {folder} && df -i {folder}"
             return HintedError(f"`{path}` cannot be {'run' if is_program else 'written'}: {said}", hint)
-    return as_hinted(error)
+    return HintedError(f"`{path}` cannot be used: {error.strerror}", f"ls -ld {shlex.quote(path)}")
 
 
 def _is_executable(path: str) -> bool:

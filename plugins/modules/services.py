@@ -197,7 +197,7 @@ faults:
   returned: failure
   type: list
 log:
-  description: The last log lines of the first service that did not become ready.
+  description: The error and the other facts of the first service that did not become ready.
   returned: failure
   type: list
 """

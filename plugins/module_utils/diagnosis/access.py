@@ -8,7 +8,8 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ..ledger import Ledger
-from ..obstacles import READ, WRITE, Obstacle, of_filesystem, of_path
+from ..obstacles import WRITE, Obstacle, of_filesystem, of_path
+from ..packages.contents import Contents
 from . import needs, network, trial
 from .trial import CONNECT, RESOLVE, Need
 
@@ -19,10 +20,8 @@ def obstacles(user: str, wanted: Sequence[Need], ledgers: Sequence[Ledger]) -> l
     Raises KeyError for an unknown account, and OSError if it cannot be tried.
     """
     failures = trial.failures(user, wanted)
-    if any(one.action == RESOLVE for one in failures):
-        resolver = [Need(READ, path) for path in needs.RESOLVER if Path(path).exists()]
-        if closed := trial.failures(user, resolver):
-            failures = [*closed, *(one for one in failures if one.action != RESOLVE)]
+    if any(one.target in needs.RESOLVER for one in failures):
+        failures = [one for one in failures if one.action != RESOLVE]
     found = [
         network.obstacle(user, one)
         if one.action in (RESOLVE, CONNECT)
@@ -40,7 +39,7 @@ def obstacles(user: str, wanted: Sequence[Need], ledgers: Sequence[Ledger]) -> l
 
 
 def _unless_declared(obstacle: Obstacle, ledgers: Sequence[Ledger]) -> Obstacle:
-    """The obstacle, without its command if that would change an owner or mode that Rabbitry declares."""
+    """The obstacle, without its command if that would change an owner or mode that Rabbitry restores."""
     path = Path(obstacle["path"])
     is_declared = obstacle["path"] and any(
         path == (own := Path(os.path.realpath(entry["name"])))
@@ -49,4 +48,5 @@ def _unless_declared(obstacle: Obstacle, ledgers: Sequence[Ledger]) -> Obstacle:
         for entry in ledger.entries
         if entry["kind"] == "tree" or entry.get("mode")
     )
-    return {**obstacle, "command": ""} if is_declared else obstacle
+    is_packaged = obstacle["path"] and any(Contents.read(one).package_of(str(path)) for one in ledgers)
+    return {**obstacle, "command": ""} if is_declared or is_packaged else obstacle

@@ -35,11 +35,12 @@ def roles_of(name: str) -> tuple[str, ...]:
 
 
 def of_service(
-    differences: Iterable[Difference], name: str, services: Collection[str] = ()
+    differences: Iterable[Difference], name: str, services: Collection[str] = (), app: str | None = None
 ) -> list[Difference]:
     """The differences that concern a service or a problem, without the units of the host's other `services`.
 
-    Whether a service runs is its state, and no such difference.
+    `app` is the name in the ledgers of the service's application, "" for the default one. Whether a service
+    runs is its state, and no such difference. A missing account concerns all, since no owner can be restored.
     """
     roles = roles_of(name) if "/" in name else (*roles_of(name), SHARED)
     others = {*services} - {name} if name in services else set()
@@ -50,5 +51,9 @@ def of_service(
             for part in one["name"].split("/")[-2:]
         )
 
-    own = (one for one in differences if one["owner"].startswith(roles) and not is_of_another(one))
+    def is_own(one: Difference) -> bool:
+        role, _, of_app = one["owner"].partition("-")
+        return role in roles and (app is None or role == SHARED or of_app == app) and not is_of_another(one)
+
+    own = (one for one in differences if is_own(one) or (roles and one["kind"] in ("user", "group")))
     return [one for one in own if one["kind"] != "service" or "damage" in one]

@@ -57,7 +57,7 @@ def obstacles(service: Entry, entries: Sequence[Entry], was_ready: float) -> Ite
     """The files of others that change a failing service's unit or configuration. One gets no command if the
     service has started with it: by the time at which it `was_ready` for `up`, or by the journal.
     """
-    own = {entry["name"] for entry in entries}
+    own, is_in_journal = {entry["name"] for entry in entries}, service.get("supervisor") == "systemd"
     folders = [Path(path).parent for path in service.get("watch", [])[:1]]
     patterns = ALSO_READ.get(service["name"], ())
     settings = [
@@ -69,7 +69,7 @@ def obstacles(service: Entry, entries: Sequence[Entry], was_ready: float) -> Ite
     ]
     for path in (*unit_files(service, entries), *settings):
         changed = path.lstat().st_ctime
-        is_proven = was_ready > changed or _has_served(unit_of(service), changed)
+        is_proven = was_ready > changed or (is_in_journal and _has_served(unit_of(service), changed))
         yield {
             "message": changes_unit(path, service["name"]),
             "command": "" if is_proven else _moving(path) if path in settings else turning_off(path),

@@ -39,11 +39,6 @@ def no_access(untried: str = "") -> Access:
     return {"obstacles": [], "drop_ins": [], "untried": untried}
 
 
-def restoring(differences: Sequence[Difference]) -> str:
-    """The command that restores these differences. Only `fix permissions` reads all of a very large tree."""
-    return FIX_PERMISSIONS if {one.get("damage") for one in differences} == {PERMISSIONS} else UP
-
-
 @dataclass(frozen=True, kw_only=True)
 class Facts:
     """A service's own `error`, its `differences` and its `access`; `more` is the command for its log."""
@@ -53,16 +48,14 @@ class Facts:
     differences: Sequence[Difference] = ()
     access: Access = field(default_factory=no_access)
     more: str = ""
-
-    @property
-    def sentences(self) -> list[str]:
-        """All that differs from the declared state."""
-        drop_ins = (one["message"] for one in self.access["drop_ins"])
-        return list(dict.fromkeys([*drop_ins, *(one["why"] for one in self.differences)]))
+    is_retried: bool = False
+    """Whether its supervisor starts it again by itself."""
 
     def lines(self, said: str = "") -> list[str]:
         """The lines that follow the error, without the sentences that the text `said` has already."""
-        differs = shortened((one for one in self.sentences if one not in said), MOST, f"{UP} --check")
+        added = (one["message"] for one in self.access["drop_ins"])
+        sentences = dict.fromkeys([*added, *(one["why"] for one in self.differences)])
+        differs = shortened((one for one in sentences if one not in said), MOST, f"{UP} --check")
         blocked = shortened((one["message"] for one in self.access["obstacles"]), MOST)
         labelled = {
             "differs": differs,
@@ -77,10 +70,13 @@ class Facts:
         placed = [one for one in self.differences if one["kind"] not in LIVE]
         names = {one["name"] for one in placed}
         foreign = [one for one in self.access["obstacles"] if one["command"] and one["path"] not in names]
-        suspects = [] if placed else [one for one in self.access["drop_ins"] if one["command"]]
+        is_explained = placed or self.access["obstacles"]
+        suspects = [] if is_explained else [one for one in self.access["drop_ins"] if one["command"]]
         if removed := foreign[:MOST] or suspects:
             commands = [*dict.fromkeys(one["command"] for one in removed), UP]
             remarks = dict.fromkeys(filter(None, (one["remark"] for one in removed)))
             remark = "; ".join([f"the `sudo` part on {self.host}", *remarks])
             return f"{' && '.join(commands)}   # {remark}", IN_THE_WAY
-        return (restoring(placed), DIFFERS) if placed else ("", "")
+        # `fix permissions` reads all of a very large tree, which `up` does not, but it starts no service.
+        is_of_modes = self.is_retried and {one.get("damage") for one in placed} == {PERMISSIONS}
+        return (FIX_PERMISSIONS if is_of_modes else UP, DIFFERS) if placed else ("", "")

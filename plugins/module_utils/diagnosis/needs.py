@@ -11,9 +11,9 @@ from pathlib import Path
 from ..obstacles import READ, RUN, WRITE
 from .trial import CONNECT, EITHER, RESOLVE, Need
 
-# What the C library reads for every program, to find its account.
-SYSTEM = ("/etc/passwd", "/etc/group", "/etc/nsswitch.conf")
+# What the C library reads for every program, to find its account and to resolve names.
 RESOLVER = ("/etc/hosts", "/etc/resolv.conf", "/etc/nsswitch.conf")
+SYSTEM = ("/etc/passwd", "/etc/group", *RESOLVER)
 # The words of an error about a path and about an address; Erlang has the names of the error numbers.
 OF_PATH = re.compile(
     r"(?i)denied|not permitted|read-only|no space|quota|cannot open|\be(?:acces|perm|rofs|nospc)\b"
@@ -32,7 +32,6 @@ NAME = re.compile(rf"""(?:host name|for host|resolve) ["'`]?{HOST}""")
 IMPLIED = {
     r"SemLock\(|_semlock": [Need(WRITE, "/dev/shm")],
     r"No usable temporary directory": [Need(WRITE, "/tmp")],
-    r"nxdomain|Name or service not known|in name resolution": [Need(READ, one) for one in RESOLVER],
 }
 # So many paths and addresses of an error are tried.
 MOST = 6

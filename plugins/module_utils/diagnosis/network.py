@@ -9,6 +9,7 @@ from contextlib import suppress
 
 from .. import programs
 from ..host import ports
+from ..layout import is_darwin
 from ..obstacles import Obstacle
 from .trial import REFUSED, RESOLVE, TIMED_OUT, Failure
 
@@ -36,7 +37,7 @@ def obstacle(user: str, failure: Failure) -> Obstacle:
             **found,
             "message": message + ("; nothing listens there" if failure.detail == REFUSED else ""),
         }
-    if commands := _opening_loopback():
+    if commands := [] if is_darwin() else _opening_loopback():
         message += ", although a program listens there, and a firewall filters this host's own connections"
         return {**found, "message": message, "command": " && ".join(commands), "remark": KEPT}
     return {**found, "message": f"{message}, although a program listens there"}

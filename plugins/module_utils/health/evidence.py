@@ -12,7 +12,7 @@ from ..diagnosis.facts import Access
 from ..durations import running_for
 from ..in_application.fact_types import AppFacts
 from ..ledger_entry import CLOSED, Difference
-from ..model import BROKER, App, Stack
+from ..model import BACKEND, BROKER, App, Stack
 from ..services import out_of_service, resting
 from . import old_files
 from .facts_section import NO_FACTS, FactsSection
@@ -346,9 +346,10 @@ class Evidence:
 
     @cached_property
     def differences(self) -> list[Difference]:
-        """What differs from the declared state, without the objects that a failing RabbitMQ cannot list."""
+        """What differs from the declared state, without what a failing server could not be asked."""
         is_silent = self.fails(BROKER) or self.service(BROKER)["state"] == "starting" or self.broker.fault
-        unasked = ("definitions", "plugins") if is_silent else ()
+        unasked: tuple[str, ...] = ("definitions", "plugins") if is_silent else ()
+        unasked += ("settings",) if self.fails(BACKEND) else ()
         return [one for one in self.facts["drift"] if one["kind"] not in (CLOSED, *unasked)]
 
     def drift(self, name: str = "", *kinds: str) -> tuple[str, ...]:

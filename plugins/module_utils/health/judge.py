@@ -68,17 +68,13 @@ class Judge:
         hosts = [of_host.host for of_host in evidence]
         every = [finding for release in with_all_releases(evidence) for finding in self.every(release)]
         by_host = {of_host.host: of_host for of_host in evidence}
-        pairs = [
-            (cause, with_facts.facts_of(cause, self._services_of(cause, every), by_host[cause.host]))
-            for cause in self.causes(every)
-        ]
-        shown = [facts for _, facts in pairs]
+        shown = []
+        for cause in self.causes(every):
+            services = self._services_of(cause, every)
+            facts = with_facts.facts_of(cause, services, self.stack, by_host[cause.host])
+            shown.append(with_facts.completed(cause, facts))
         return sorted(
-            (
-                with_facts.completed(cause, facts)
-                for cause, facts in pairs
-                if not with_facts.is_shown(cause, shown, by_host[cause.host])
-            ),
+            (one for one in shown if not with_facts.is_shown(one, shown, by_host[one.host])),
             key=lambda finding: (
                 hosts.index(finding.host),
                 finding.blind,

@@ -7,49 +7,54 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ..diagnosis import differences
-from ..diagnosis.facts import IN_THE_WAY, Facts, no_access
+from ..diagnosis.facts import IN_THE_WAY, UP, Access, Facts, no_access
 from ..diagnosis.own_error import own_error, supervisors_reason
 from ..ledger_entry import Difference
+from ..model import Stack
 from .evidence import Evidence
-from .finding import ENTRY, QUEUE, TASK, Finding
+from .finding import DEFAULT_APP, ENTRY, QUEUE, TASK, Finding
 
 # The checks that report differences which no other finding shows.
 OF_DIFFERENCES = ("host/changed_by_hand", "host/added_by_hand")
 PATH = re.compile(r"`(/[^`]+/[^`]+)`")
 
 
-def facts_of(finding: Finding, services: Sequence[str], evidence: Evidence) -> Facts:
+def facts_of(finding: Finding, services: Sequence[str], stack: Stack, evidence: Evidence) -> Facts:
     """The facts that belong to a finding; `services` are those that it is about or explains."""
     is_of_tasks = finding.slug.startswith(("celery/", "beat/")) and finding.subject.startswith(
         (QUEUE, TASK, ENTRY)
     )
-    if finding.blind or finding.harmless or finding.slug in OF_DIFFERENCES or is_of_tasks:
+    if finding.blind or finding.slug in OF_DIFFERENCES or is_of_tasks:
         return Facts(host=finding.host)
-    alike = [
-        one for one in evidence.access if differences.roles_of(one) == differences.roles_of(finding.slug)
-    ]
+    roles = differences.roles_of(finding.slug) if finding.severity == "stops" else ()
+    alike = [one for one in evidence.access if roles and differences.roles_of(one) == roles]
     failing = (one for one in (*services, *alike) if evidence.fails(one) or one in evidence.access)
     service = finding.service or next(failing, "")
     access, log = evidence.access.get(service) or no_access(), evidence.log(service)
+    # Of a service that has not failed, it only matters what would keep it from stopping or starting.
+    proven: Access = {**no_access(), "obstacles": [one for one in access["obstacles"] if one["command"]]}
+    if finding.harmless:
+        return Facts(host=finding.host, access=proven if finding.is_symptom else no_access())
     if evidence.was_stopped(service) and not supervisors_reason(log):
-        # Nothing has failed. Only what would keep it from starting again matters.
-        proven = [one for one in access["obstacles"] if one["command"]]
-        access, log = {**no_access(), "obstacles": proven}, ()
+        access, log = proven, ()
     elif not (evidence.fails(service) or finding.is_symptom):
         log = ()
     return Facts(
         host=finding.host,
         error=own_error(log),
-        differences=_differences(finding, service, evidence),
+        differences=_differences(finding, service, stack, evidence),
         access=access,
         more=f"./inv logs {service}",
+        is_retried=evidence.service(service)["state"] not in ("stopped", "failed"),
     )
 
 
-def _differences(finding: Finding, service: str, evidence: Evidence) -> list[Difference]:
+def _differences(finding: Finding, service: str, stack: Stack, evidence: Evidence) -> list[Difference]:
     """The differences of a finding's service and problem, and those at or below a path that it names."""
     every = evidence.differences
-    own = differences.of_service(every, service, evidence.services) if service else []
+    app = stack.app_of(service)
+    name = app.name if app and app.name != DEFAULT_APP else ""
+    own = differences.of_service(every, service, evidence.services, name) if service else []
     own += [] if finding.service else differences.of_service(every, finding.slug)
     named = tuple(f"{path}/" for path in PATH.findall(" ".join((finding.wrong, *finding.evidence))))
     return [one for one in every if one in own or f"{one['name']}/".startswith(named)]
@@ -67,7 +72,7 @@ def completed(finding: Finding, facts: Facts) -> Finding:
     said = "\n".join((finding.wrong, *finding.evidence))
     found = replace(finding, evidence=(*facts.error, *is_new), facts=tuple(facts.lines(said)))
     command, why = facts.advice()
-    has_fix = not finding.by_hand and finding.command.startswith(("./inv fix ", "./inv up"))
+    has_fix = not finding.by_hand and (finding.command.startswith("./inv fix ") or finding.command == UP)
     if not command or not (finding.is_symptom or has_fix):
         return found
     # A known problem's reason stands, unless the trial has shown another.
@@ -75,12 +80,15 @@ def completed(finding: Finding, facts: Facts) -> Finding:
     return replace(found, command=command, why=why, by_hand=finding.by_hand or why == IN_THE_WAY)
 
 
-def is_shown(finding: Finding, shown: Sequence[Facts], evidence: Evidence) -> bool:
-    """Whether a finding only reports differences that the facts of other findings have too."""
+def is_shown(finding: Finding, others: Sequence[Finding], evidence: Evidence) -> bool:
+    """Whether a finding only reports differences that `others` on its host show too. A folder stands for the
+    paths in it.
+    """
     if finding.slug not in OF_DIFFERENCES:
         return False
-    every = {one["why"] for one in evidence.facts["drift"]} | {
-        one["message"] for one in evidence.facts["additions"]
-    }
-    told = {sentence for facts in shown if facts.host == finding.host for sentence in facts.sentences}
-    return every.intersection((finding.wrong, *finding.evidence)) <= told
+    here = (one for one in others if one.host == finding.host and one.slug not in OF_DIFFERENCES)
+    text = "\n".join(line for one in here for line in (one.wrong, *one.evidence, *one.facts))
+    folders = tuple(f"{one['name']}/" for one in evidence.differences if one["why"] in text)
+    untold = {one["why"] for one in evidence.differences if not f"{one['name']}/".startswith(folders)}
+    untold |= {one["message"] for one in evidence.facts["additions"] if one["message"] not in text}
+    return untold.isdisjoint((finding.wrong, *finding.evidence))

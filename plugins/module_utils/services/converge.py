@@ -180,7 +180,7 @@ class Converge:
             if service.name == order.EPMD and not before[service.name].pid:
                 epmd.end_unused(service.ready.tcp)
         self.before_start.update(readiness.before_start(self.control, services, before))
-        readiness.start(self.control, services, self.before_start)
+        readiness.start(self.control, services)
 
     def first_start(self, name: str) -> str:
         """The data directory of a service that began without data and has not been ready since; else ""."""

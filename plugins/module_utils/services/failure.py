@@ -32,12 +32,11 @@ def facts(control: Control, service: Service, log: Sequence[str], *, is_running:
     ledgers = ledger.load_all(ledger.ROOT)
     pairs = [(one.owner, entry) for one in ledgers for entry in one.entries if entry["kind"] != "link"]
     found = [difference(owner, one["kind"], one["name"], why) for owner, one in pairs if (why := drift(one))]
+    owners = {one["name"]: owner for owner, one in pairs if one["kind"] == "service"}
     return Facts(
         host=socket.gethostname(),
         error=own_error(log),
-        differences=of_service(
-            found, service.name, [one["name"] for _, one in pairs if one["kind"] == "service"]
-        ),
+        differences=of_service(found, service.name, owners, owners.get(service.name, "").partition("-")[2]),
         access=tried(service, control.kind, log, ledgers, is_running=is_running),
         more=control.log_command(service),
     )

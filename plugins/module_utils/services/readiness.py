@@ -17,6 +17,7 @@ from pathlib import Path
 
 from .. import tls
 from ..diagnosis import denied_write
+from ..diagnosis.own_error import last_start
 from ..errors import Fault
 from ..masking import masked
 from ..waiting import wait_while
@@ -163,16 +164,20 @@ def before_start(
     return recorded
 
 
-def start(control: Control, services: Sequence[Service], started: Mapping[str, BeforeStart]) -> None:
-    """Start services. Raises SupervisorError, with the facts about a service that the supervisor refuses."""
+class NotStarted(SupervisorError):
+    """The supervisor refuses to start a service; the error has the facts about it, and names the host."""
+
+
+def start(control: Control, services: Sequence[Service]) -> None:
+    """Start services. Raises NotStarted if the supervisor refuses one of them, or else SupervisorError."""
     try:
         control.start(services)
     except SupervisorError as error:
         states = control.states(services)
         for service in (one for one in services if states[one.name].reason and not states[one.name].pid):
             problem = f"cannot be started: {states[service.name].reason}"
-            fault = _fault(control, service, problem, started[service.name].marks)
-            raise SupervisorError(fault.message, fault.hint, fault.log or (error.message,)) from error
+            fault = _fault(control, service, problem, None)
+            raise NotStarted(fault.message, fault.hint, fault.log or (error.message,)) from error
         raise
 
 
@@ -251,13 +256,19 @@ def _not_ready(service: Service, state: State, old_pid: int) -> str:
 
 
 def _fault(
-    control: Control, service: Service, problem: str, marks: Mapping[str, float], *, is_running: bool = False
+    control: Control,
+    service: Service,
+    problem: str,
+    marks: Mapping[str, float] | None,
+    *,
+    is_running: bool = False,
 ) -> ServiceFault:
-    """The fault of a service that has a `problem`, with the facts; its start's log begins at `marks`."""
+    """The fault of a service that has a `problem`, with the facts; its log begins at `marks`, if any."""
     from . import failure
 
     secrets = secrets_in(service.environment_file)
     log: list[str] = masked(log_of(control, service, SEARCHED_LINES, marks), secrets)
+    log = last_start(log, was_restarted=False, has_process=False) if marks is None else log
     facts = failure.facts(control, service, log, is_running=is_running)
     errors = [match.group(1).strip() for line in facts.error if (match := ERROR.match(line))]
     cause = f"; its log says: {errors[-1][:200]}" if errors else ""

@@ -15,12 +15,14 @@ from ..arguments.spec import defaults, extended
 from ..changes import removal
 from ..errors import HintedError
 from ..ledger import load_all
+from ..obstacles import explained
 from ..packages.errors import PackageError
 from . import lost_data, order, power_cut, restarts, sandbox, supervisor
 from .control import Control
 from .converge import Converge
 from .data_dir import DataOptions
 from .description import InvalidService, Service
+from .readiness import NotStarted
 
 TEXT, PATH, NUMBER = ({"type": kind, "required": True} for kind in ("str", "path", "int"))
 DICTS = {"type": "list", "elements": "dict", "default": []}
@@ -48,11 +50,10 @@ def execute(arguments: Mapping[str, Any], check: bool) -> dict[str, Any]:
         return _execute(arguments, check)
     except (Failure, PackageError):
         raise
-    except HintedError as problem:
-        raise Failure(f"{problem} on {socket.gethostname()}", hint=problem.hint) from None
-    except OSError as error:
-        where = f"`{error.filename}`: " if error.filename else ""
-        raise Failure(f"cannot change {where}{error.strerror or error} on {socket.gethostname()}") from None
+    except (HintedError, OSError) as error:
+        problem, place = explained(error), f" on {socket.gethostname()}"
+        message = problem.message if isinstance(error, NotStarted) else problem.message + place
+        raise Failure(message, problem.hint, problem.log) from None
 
 
 def by_name(names: Sequence[str], state: str) -> None:

@@ -166,7 +166,9 @@ class Rounds:
         said, pasted = "", set()
         while True:
             findings = self.findings()
-            said += "".join(f"{one['slug']}: {one['wrong']} {one['evidence']}\n" for one in findings)
+            said += "".join(
+                f"{one['slug']}: {one['wrong']} {one['evidence']} {one['facts']}\n" for one in findings
+            )
             hints = {one["command"] for one in findings if one["slug"] == "host/folder_closed"}
             if not hints:
                 print(said)

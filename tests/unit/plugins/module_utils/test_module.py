@@ -38,7 +38,7 @@ def test_a_failure_has_the_hint_the_log_and_what_was_done_before(failure: Any) -
 
 def test_an_error_of_the_system_names_its_file(failure: Any) -> None:
     result = failure(PermissionError(13, "Permission denied", "/etc/redis"))
-    assert result["msg"] == "[Errno 13] Permission denied: '/etc/redis'" and result["failed"]
+    assert result["msg"] == "`/etc/redis` cannot be used: Permission denied" and result["failed"]
 
 
 @pytest.mark.parametrize("message", ["Redis is down", f"Redis is down on {HOST}"])

@@ -165,9 +165,10 @@ def test_a_refused_write_names_the_path_with_the_attribute(tmp_path, monkeypatch
 
 def test_a_refusal_without_an_obstacle_keeps_the_systems_words(tmp_path):
     error = OSError(errno.EPERM, "Operation not permitted", str(tmp_path))
-    assert obstacles.explained(error).message == str(error)
+    assert obstacles.explained(error).message == f"`{tmp_path}` cannot be used: Operation not permitted"
 
 
+@pytest.mark.as_linux
 @pytest.mark.parametrize(
     ("listens", "policy", "said", "command"),
     [
@@ -185,6 +186,7 @@ def test_a_firewall_is_blamed_only_where_a_program_listens(monkeypatch, listens,
     assert said in found["message"] and found["command"] == command
 
 
+@pytest.mark.as_linux
 @pytest.mark.parametrize("is_there", [False, True])
 def test_a_missing_library_is_named_with_its_package(tmp_path, monkeypatch, is_there):
     error = "redis-server: error while loading shared libraries: libj.so.2: No such file or directory"
@@ -206,6 +208,8 @@ def test_an_added_file_is_suspect_until_the_service_has_started_with_it(
     added, ours = (own(tmp_path / "conf.d" / name, 0o644) for name in ("a.conf", "b.conf"))
     monkeypatch.setattr(drop_ins.programs, "run", lambda *_: SimpleNamespace(stdout=served))
     service = {"kind": "service", "name": "rabbitmq-server", "watch": [str(tmp_path / "rabbitmq.conf")]}
+    service |= {"supervisor": "systemd", "unit_path": []}
+    monkeypatch.setattr(drop_ins, "unit_files", lambda *_: [])
     (found,) = drop_ins.obstacles(service, [{"kind": "file", "name": str(ours)}], was_ready)
     assert f"`{added}`" in found["message"]
     assert found["command"] == (f"sudo mv {added} {added}.off" if is_suspect else "")

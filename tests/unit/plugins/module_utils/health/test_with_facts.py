@@ -66,14 +66,38 @@ def test_no_known_problem_hides_a_difference(problem):
     assert "\n".join(line for one in found for line in (one.wrong, *one.facts)).count(EDITED["why"]) == 1
 
 
-def test_the_unit_of_another_service_is_no_difference_of_this_one():
-    unit = EDITED | {"owner": "celery_worker", "name": "/etc/systemd/system/stack-worker-mail.service"}
+@pytest.mark.parametrize(
+    ("how", "others", "hint"),
+    [
+        ("crashing", [], "./inv fix permissions"),
+        ("stopped", [], "./inv up"),
+        ("crashing", [{"owner": "site", "kind": "user", "name": "celery", "why": "gone"}], "./inv up"),
+    ],
+)
+def test_owners_and_modes_are_left_to_their_fix_only_where_that_is_enough(how, others, hint):
+    assert JUDGE.findings([seen([EDITED | {"damage": "permissions"}, *others], how)])[0].command == hint
+
+
+@pytest.mark.parametrize(
+    ("owner", "name"),
+    [("celery_worker", "/etc/systemd/system/stack-worker-mail.service"), ("celery_app-shop", "/a")],
+)
+def test_a_file_of_another_service_or_application_is_no_difference_of_this_one(owner, name):
+    unit = EDITED | {"owner": owner, "name": name}
     services = {WORKER: state("crashing"), "stack-worker-mail": state()}
     found = JUDGE.findings([evidence(services, facts={"drift": [unit]})])
     assert [(one.slug, one.facts) for one in found] == [
         ("celery/worker_down", ()),
         ("host/changed_by_hand", ()),
     ]
+
+
+def test_differences_that_the_facts_only_count_keep_their_finding():
+    drift = [
+        EDITED | {"name": f"/etc/{at}", "why": f"`/etc/{at}` is gone", "damage": "missing"} for at in range(7)
+    ]
+    text = " ".join(line for one in JUDGE.findings([seen(drift)]) for line in (one.wrong, *one.facts))
+    assert all(text.count(one["why"]) == 1 for one in drift)
 
 
 def test_a_cause_that_only_the_user_can_remove_keeps_its_hint_and_has_the_facts():
