@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -16,6 +17,10 @@ from ..diagnosis.log_times import time_of
 MOST = 10_000
 # Time zones differ by multiples of so many seconds.
 ZONE_STEP = 900
+# What journald writes into a unit's log after it has dropped lines of it.
+DROPPED = re.compile(
+    r"(?:^|systemd-journald\[\d+\]: )Suppressed (\d+) messages from (?:\S*/)?(\S+)\.service$"
+)
 
 
 @dataclass(frozen=True)
@@ -43,13 +48,13 @@ class Wanted:
 
     def among(self, every: Iterable[Line]) -> list[Line]:
         """Select the wanted lines of a log. A line without a timestamp, as in a traceback, belongs to the
-        line before it.
+        line before it. Any dropped line may have been about the task, so journald's notice counts too.
         """
         kept: deque[Line] = deque(maxlen=self.most)
         shown = False
         for line in every:
             shown = self.task in line.text or (shown and time_of(line.text) is None)
-            if shown and line.time >= self.since:
+            if (shown or DROPPED.search(line.text)) and line.time >= self.since:
                 kept.append(line)
         return list(kept)
 
@@ -68,6 +73,14 @@ def units(names: Sequence[str]) -> list[str]:
     """The options of journalctl for services, with the temporary worker that `deploy` starts for a worker."""
     temporary = [f"{name}.temporary.service" for name in names if name.startswith("stack-worker")]
     return [f"--unit={name}" for name in (*names, *temporary)]
+
+
+def dropped(lines: Iterable[str]) -> Counter[str]:
+    """{service: how many of its lines journald has dropped}, by the notices among these lines."""
+    counts: Counter[str] = Counter()
+    for notice in filter(None, map(DROPPED.search, lines)):
+        counts[notice[2]] += int(notice[1])
+    return counts
 
 
 def since(lines: list[str], moment: float) -> list[str]:

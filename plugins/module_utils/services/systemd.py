@@ -26,6 +26,8 @@ SANDBOX = (
     "RestrictSUIDSGID=yes",
     "LockPersonality=yes",
 )
+# By default journald drops a service's lines beyond some hundred a second, errors too. 0 means that default.
+ALL_LINES = ("LogRateLimitIntervalSec=1s", "LogRateLimitBurst=1000000")
 # The units of servers that an application may use, as the distributions name them. `After=` starts none of
 # them, and means nothing for one that the host lacks.
 SERVER_UNITS = (
@@ -157,6 +159,8 @@ def _service(service: Service) -> list[str]:
         lines.append(f"UMask={service.umask}")
     if service.runtime_dirs:
         lines.append("RuntimeDirectory=" + " ".join(f"rabbitry/{name}" for name in service.runtime_dirs))
+    if order.is_client(service):
+        lines += ALL_LINES
     return lines if service.unit else [*lines, *SANDBOX]
 
 

@@ -18,7 +18,7 @@ from rabbitry.ansible.current_model import current
 from rabbitry.connections import connect
 from rabbitry.connections.connection import Connection
 from rabbitry.controller import programs
-from rabbitry.errors import StackError
+from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import services
 from rabbitry.stack.environment import Environment
 
@@ -72,6 +72,8 @@ def logs(
             _print(sorted(found, key=lambda pair: pair[1].time), as_json)
         if since or task:
             _note_cut(found)
+        for host, theirs in timed.answers.items():
+            _warn_of_dropped(host, [line.text for line in theirs])
         faults = timed.faults
     else:
         last = connect.each(
@@ -81,6 +83,7 @@ def logs(
             if len(connections) > 1:
                 report.note(f"{host}: {', '.join(names[host])}")
             report.foreign("\n".join(texts).rstrip())
+            _warn_of_dropped(host, texts)
         faults = last.faults
     if faults:
         raise StackError.of(faults)
@@ -143,6 +146,16 @@ def _print(found: Sequence[tuple[str, Line]], as_json: bool) -> None:
         report.foreign(f"{written} {host} {line.service}: {line.text}")
     if not found:
         report.note("no such lines")
+
+
+def _warn_of_dropped(host: str, texts: Sequence[str]) -> None:
+    for service, count in log_lines.dropped(texts).items():
+        message = (
+            f"journald on {host} has dropped {count:,} lines of `{service}`, which was over its rate limit"
+        )
+        report.warnings(
+            [Fault(message, f"systemctl cat {service}   # on {host}; look for LogRateLimitBurst")]
+        )
 
 
 def _note_cut(found: Sequence[tuple[str, Line]]) -> None:

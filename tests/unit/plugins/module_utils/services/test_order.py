@@ -109,3 +109,8 @@ def test_only_a_workers_unit_lines_are_refused_without_systemd():
         request._refuse_unsupported(
             [service("stack-worker-a", unit_options=lines)], supervisord.Supervisord()
         )
+
+
+@pytest.mark.parametrize(("name", "is_lifted"), [("stack-worker-a", True), ("rabbitry-epmd", False)])
+def test_journalds_limit_is_lifted_without_a_change_to_a_servers_unit(name: str, is_lifted: bool) -> None:
+    assert ("\nLogRateLimitBurst=" in systemd.render(service(name))) == is_lifted

@@ -156,3 +156,25 @@ def test_ctrl_c_ends_the_readers_that_no_signal_reaches(environment, readers, mo
     for pid in pids:
         with pytest.raises(ProcessLookupError):
             os.kill(pid, 0)
+
+
+@pytest.mark.parametrize(
+    ("line", "warnings"),
+    [
+        (
+            "15:00:00 web1 systemd-journald[31]: Suppressed 1200 messages from stack-beat.service",
+            2,
+        ),
+        ("15:00:00 web1 launch[7]: Suppressed 1200 messages from stack-beat.service", 0),
+    ],
+)
+def test_a_warning_says_when_lines_were_dropped(environment, monkeypatch, capsys, line, warnings):
+    monkeypatch.setattr(Connection, "log", lambda *_: [line])
+    verb.logs(environment, "worker-default")
+    assert " ".join(capsys.readouterr().err.split()).count("dropped 1,200 lines of `stack-beat`") == warnings
+
+
+def test_the_lines_of_a_task_have_journalds_notice() -> None:
+    texts = ["[2026-12-20 15:00:00,000: INFO] other", "Suppressed 7 messages from stack-beat.service"]
+    lines = [verb.Line(1, "stack-beat", text) for text in texts]
+    assert verb.Wanted(50, task="one").among(lines) == lines[1:]
