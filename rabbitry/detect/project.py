@@ -292,6 +292,9 @@ def _add_environment(
     witnesses = Witnesses(deployed, stated, own, hosts, site.django, scheme, driver, before, quoted)
     project.environment = [*values.entries(variables, witnesses)]
     _replace_dotenv_databases(project, layout, site, in_dotenv)
+    project.environment = values.with_sent_values(
+        project.environment, files, layout.source, django=site.django
+    )
     services = {process.name.text for process in deployments.processes}
     project.differences += differences.of_variables(variables, project.environment, witnesses, services)
     together = deployments.together(*(start.process for start in starts))

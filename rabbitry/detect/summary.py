@@ -29,6 +29,8 @@ ACCOUNT = "the services get an account of their own, unless stack_app_run_as nam
 ASKED = {
     Kind.NEEDED: "values for {}",
     Kind.OPEN: "values for {}; a server does not get those that you had",
+    Kind.DEVELOPMENT: "the server's values for {}; those in your files are for development",
+    Kind.SENT: "the server's values for {}; those in your .env are for development, or known to others",
     Kind.DOMAIN: "your domain, if it has one, in {}",
 }
 
@@ -63,10 +65,12 @@ def _other_broker(own: Stated) -> str:
 
 def asked_values(entries: Sequence[Entry]) -> list[str]:
     """What the user has to write into the file of secrets, which has these `entries`."""
-    names = some((entry.name for entry in entries if entry.kind != Kind.PERHAPS), MOST)
+    names = some((entry.name for entry in entries if entry.kind not in (Kind.PERHAPS, Kind.SENT)), MOST)
+    known = some((entry.name for entry in entries if entry.kind == Kind.SENT), MOST)
     perhaps = some((entry.name for entry in entries if entry.kind == Kind.PERHAPS), MOST)
     return [
         *([f"values for {names}"] if names else []),
+        *([f"new values for {known}; all who read the project know those in your .env"] if known else []),
         *([f"values for {perhaps}, if a server runs the code that needs them"] if perhaps else []),
     ]
 

@@ -6,14 +6,18 @@ import enum
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from pathlib import PurePosixPath
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.masking import is_secret, may_be_secret
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import open_variables
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import development_values
 
 from rabbitry.detect import database, stack_values
+from rabbitry.detect.deployment import dotenv
 from rabbitry.detect.deployment.dotenv import EXAMPLE
 from rabbitry.detect.deployment.process import Stated
-from rabbitry.detect.environment import Variable
+from rabbitry.detect.environment import COMPUTED, Variable
+from rabbitry.detect.parsing.source_files import SourceFiles
 
 DEBUG = re.compile(r"(\w+_)?DEBUG(_MODE)?")
 DOMAIN = re.compile(r"((APP|DJANGO|SITE)_)?(ALLOWED_HOSTS?|DOMAIN|DOMAIN_NAME)")
@@ -29,6 +33,8 @@ class Kind(enum.Enum):
     DOMAIN = "your domain,"
     NEEDED = open_variables.NEEDED
     OPEN = open_variables.OPEN
+    DEVELOPMENT = open_variables.DEVELOPMENT
+    SENT = "replaces the value of"
     ADDRESS = "if it is for this server,"
     DOTENV = "only in .env,"
     PERHAPS = "perhaps needed,"
@@ -102,7 +108,10 @@ def _entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[En
             continue
         variable, stated = read.get(name), witnesses.stated.get(name) or witnesses.before.get(name)
         address, is_certain = addresses.get(name, (None, False))
-        if variable and (entry := _live(variable, witnesses, address if is_certain else address and "")):
+        entry = _live(variable, witnesses, address if is_certain else address and "") if variable else None
+        if variable and (mode := _development_mode(variable, entry, witnesses)):
+            yield Entry(name, mode, Kind.DEVELOPMENT)
+        elif entry:
             yield entry
         elif variable and (variable.is_needed or variable.may_be_needed) and name not in witnesses.own:
             kind = Kind.NEEDED if variable.is_needed else Kind.PERHAPS
@@ -130,10 +139,39 @@ def _lost_value(name: str, variable: Variable | None, witnesses: Witnesses) -> S
     return None if is_default or had.text == witnesses.own.get(name) else had
 
 
+def _development_mode(variable: Variable, live: Entry | None, witnesses: Witnesses) -> Stated | None:
+    """The value for development that a server would get from the `live` entry, or else as the default."""
+    value = live.value if live else Stated(variable.default, variable.file, variable.line)
+    is_used = live or variable.name not in witnesses.own
+    return value if is_used and development_values.is_for_development(variable.name, value.text) else None
+
+
 def _has_public_secret(variable: Variable, witnesses: Witnesses) -> bool:
-    """Whether a secret would keep the default in the code, which the project's own deployment replaces."""
-    name = variable.name
-    return bool(variable.default) and is_secret(name) and name in witnesses.deployed.keys() - witnesses.own
+    """Whether a secret would keep the default that stands in the code."""
+    name, default = variable.name, variable.default
+    is_known = COMPUTED not in default and development_values.is_secret_value(name, default)
+    is_replaced = bool(default) and is_secret(name) and name in witnesses.deployed
+    return (is_known or is_replaced) and name not in witnesses.own
+
+
+def with_sent_values(
+    found: Sequence[Entry], files: SourceFiles, source: PurePosixPath, *, django: bool
+) -> list[Entry]:
+    """The entries `found`, and one for each known secret or mode for development in a `.env` of the folder
+    `source`. Such a file is sent with the code, which may load it in a way that no file shows.
+    """
+    by_name = {entry.name: entry for entry in found}
+    unasked = (Kind.DOTENV, Kind.PERHAPS, Kind.LEFT_OUT)
+    settled = {entry.name for entry in found if entry.kind not in unasked} | stack_values.GIVEN
+    settled |= stack_values.GIVEN_TO_DJANGO if django else set()
+    folders = {folder for name in files.python() for folder in name.parents if folder.is_relative_to(source)}
+    for path in sorted(folder / ".env" for folder in folders):
+        had = dotenv.read(files, path) if path in files.names else {}
+        texts = {name: one.text for name, one in had.items() if name not in settled}
+        for name, known_from in development_values.of_dotenv(files.root / path, texts).items():
+            value = replace(had[name], text="") if known_from else had[name]
+            by_name[name] = Entry(name, value, Kind.SENT, is_secret=bool(known_from))
+    return [by_name[name] for name in sorted(by_name)]
 
 
 def _sample(name: str, stated: Stated | None) -> str:

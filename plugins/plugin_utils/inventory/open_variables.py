@@ -11,8 +11,8 @@ from ...module_utils.errors import editing
 from ...module_utils.phrases import some
 
 # How `init` marks their comments.
-NEEDED, OPEN = "needed,", "had a value,"
-ASKED = re.compile(rf"""\s*#[\s#]*"?(\w+)"?: .*  # (?:{NEEDED}|{OPEN}) """)
+NEEDED, OPEN, DEVELOPMENT = "needed,", "had a value,", "for development,"
+ASKED = re.compile(rf"""\s*#[\s#]*"?(\w+)"?: .*  # (?:{NEEDED}|{OPEN}|{DEVELOPMENT}) """)
 # Variables are named up to this number.
 MOST = 20
 

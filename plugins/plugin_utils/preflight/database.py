@@ -47,12 +47,8 @@ def of_developer(app: App, entries: Iterable[Entry]) -> Iterator[str]:
     """Yield a warning with its hint for each `.env` among a server's files, `entries`, that alone names a
     database for the application.
     """
-    files = {entry.name: entry for entry in entries if entry.kind == "file"}
     given = {*(app["environment"] or {}), *(["DATABASE_URL"] if app["database_url"] else [])}
-    for name in (name for name in files if name.rpartition("/")[2] == ".env"):
-        if not any(other.endswith(".py") and other.startswith(name.removesuffix(".env")) for other in files):
-            continue
-        values = dotenv_databases.variables(files[name].content)
+    for name, values in dotenv_databases.sent(entries):
         # Beside a database that the server gets, a host alone is mostly that of a container.
         has_database = app["database_url"] or given & {*dotenv_databases.names(values, with_hosts=False)}
         found = dotenv_databases.names(values, with_hosts=not has_database)

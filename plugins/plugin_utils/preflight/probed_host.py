@@ -22,6 +22,7 @@ from ..fault import Fault
 from ..inventory.backups import warn_of_local_backups
 from ..schema.app_types import App
 from ..schema.stack_types import StackVariables
+from ..source import sent_values
 from ..source.application import Application
 from ..stack import brokers, celery_versions, cluster_nodes
 from ..stack.managed_addresses import managed_server
@@ -125,11 +126,12 @@ class ProbedHost:
         ]
 
     def of_dotenv(self) -> list[str]:
-        """Return the warnings for a server about databases that only the developer's `.env` names."""
+        """Return the warnings for a server about what it gets from the developer's `.env`."""
         found: list[str] = []
         with suppress(BundleError):
             for app in (app for app in self.apps if app["label"] not in self.kept):
                 found += database.of_developer(app, self.sources[app["label"]].entries)
+                found += sent_values.warnings(app, self.sources[app["label"]])
         return found
 
     def without_copies(self) -> list[str]:

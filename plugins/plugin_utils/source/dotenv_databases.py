@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Iterator, Mapping
+
+from ...module_utils.releases.archive import Entry
 
 SERVERS = "postg|pgsql|psql|mysql|maria|mssql|sqlserver|oracle|mongo|cockroach|clickhouse"
 # A URL, also with a driver or as Celery's result backend, or the keywords of libpq and ODBC.
@@ -19,6 +21,14 @@ LINE = re.compile(r"""(?m)^[ \t]*(?:export +)?(\w+)[ \t]*=[ \t]*["']?([^\r\n"'#]
 def variables(content: bytes) -> dict[str, str]:
     """The variables of a `.env`, each with the beginning of its value."""
     return dict(LINE.findall(content.replace(b"\0", b"").decode(errors="ignore").removeprefix("\ufeff")))
+
+
+def sent(entries: Iterable[Entry]) -> Iterator[tuple[str, dict[str, str]]]:
+    """(path, variables) for each `.env` among a release's `entries` that has Python beside or below it."""
+    files = {entry.name: entry for entry in entries if entry.kind == "file"}
+    for name in (name for name in files if name.rpartition("/")[2] == ".env"):
+        if any(other.endswith(".py") and other.startswith(name.removesuffix(".env")) for other in files):
+            yield name, variables(files[name].content)
 
 
 def names(values: Mapping[str, str], *, with_hosts: bool) -> list[str]:

@@ -153,6 +153,19 @@ def files_at(paths: Sequence[str], files: Collection[str]) -> list[str]:
     )
 
 
+def tracked_lines(folder: Path, words: Sequence[str]) -> list[tuple[str, str]]:
+    """(path from `folder`, line) for each line with one of the `words`, in any case, in all files that git
+    tracks in the repository around `folder`; [] without a repository.
+    """
+    patterns = [part for word in words for part in ("-e", word)]
+    options = ("-I", "-i", "-F", "-z", "--no-color", "--no-line-number", "--no-column")
+    # Without a match git fails too.
+    with suppress(CommandError):
+        lines = _git(folder, "grep", *options, *patterns, "--", ":/").split("\n")
+        return [(file, text) for file, _, text in (line.partition("\0") for line in lines) if text]
+    return []
+
+
 def _git(root: Path, *words: str) -> str:
     environment = {name: value for name, value in os.environ.items() if name not in ELSEWHERE}
     environment |= {"GIT_OPTIONAL_LOCKS": "0", "GIT_NO_LAZY_FETCH": "1", "LC_ALL": "C.UTF-8"}
