@@ -29,6 +29,8 @@ INTERNAL = ("celery.", "rabbitry.")
 ANSWER, ALONE = 2.0, 300
 # What a release has changed of a task.
 NOTHING, ITS_FILE, ITS_FUNCTION = range(3)
+# Celery's default size of a pool. A question holds one and waits for another; Flower asks eight at once.
+CONNECTIONS = 10
 
 
 class SmokeEnd(TypedDict, total=False):
@@ -44,6 +46,15 @@ class SmokeEnd(TypedDict, total=False):
     """Whether other messages wait in `queue`, or its workers run tasks."""
 
 
+def widen_pool(app: Any) -> None:
+    """Raise the limit of this process's pools of connections, if `broker_pool_limit` is below the default."""
+    from kombu import pools
+
+    # The first use of the pool applies the setting, which cannot be replaced under all of its names.
+    if 0 < (app.pool.limit or 0) < CONNECTIONS:
+        pools.set_limit(CONNECTIONS)
+
+
 class Workers:
     """Inspects and controls an application's running workers during a deployment. Its methods take a worker's
     name as `celery worker -n` does.
@@ -55,6 +66,7 @@ class Workers:
         self.app = find_app(module)
         self.app.loader.import_default_modules()
         self.app.finalize()
+        widen_pool(self.app)
         self.cancelled: list[str] = []
         self.temporary: dict[str, str] = {}
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from urllib.parse import quote, urlsplit
 
+from ...module_utils.in_application.worker import CONNECTIONS
 from ..schema.workers import BEAT
 
 # Flower passes Tornado's HTTP client the URL of `broker_api`, with a percent-encoded login in it, and the
@@ -42,6 +43,15 @@ class Metrics(monitor.Metrics):
 
 handlers.insert(0, (r"/metrics", Metrics))
 '''
+# What `widen_pool` does. Flower reads this file within the command `celery`, which has the application.
+POOL = f"""
+import click
+from kombu import pools
+
+context = click.get_current_context(silent=True)
+if context and 0 < (context.obj.app.pool.limit or 0) < {CONNECTIONS}:
+    pools.set_limit({CONNECTIONS})
+"""
 FETCH = '        request.url = re.sub("//[^/]*@", "//", request.url)\n'
 
 
@@ -96,7 +106,7 @@ def flower_config(
     # Flower itself would look for the CA among the settings of Redis.
     client = CLIENT.replace(FETCH, f"{FETCH}        request.ca_certs = {ca_file!r}\n") if ca_file else CLIENT
     lines = [f"{name} = {value!r}\n" for name, value in options.items() if value is not None]
-    code = client + (METRICS_LOGIN if metrics_login else "")
+    code = client + POOL + (METRICS_LOGIN if metrics_login else "")
     return '"""Written by Rabbitry; changes made here are overwritten."""\n\n' + "".join(lines) + code
 
 

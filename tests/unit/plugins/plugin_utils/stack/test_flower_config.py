@@ -11,7 +11,7 @@ from urllib.parse import unquote, urlsplit
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import environment_file
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.flower_config import flower_config
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.flower_config import POOL, flower_config
 
 NASTY = [
     "plain",
@@ -128,3 +128,22 @@ def test_flower_can_log_in_at_the_broker_s_api_with_any_password(password: str) 
     request = Request(address.geturl())
     found["Client"]().fetch_impl(request, print)
     assert (request.url, SENT) == ("http://127.0.0.1:1/api/", [request])
+
+
+ASKS_WORKERS = """
+import click, types
+from celery import Celery
+app = Celery(broker="memory://")
+app.config_from_object({{"CELERY_BROKER_POOL_LIMIT": {limit}}}, namespace="CELERY")
+with click.Context(click.Command("flower"), obj=types.SimpleNamespace(app=app)):
+    exec({code!r})
+app.control.ping(timeout=0.01)
+print(app.pool.limit)
+"""
+
+
+@pytest.mark.parametrize(("limit", "widened"), [(1, "10"), (50, "50"), (None, "0")])
+def test_flower_can_ask_the_workers_of_an_application_with_one_connection(limit, widened) -> None:
+    assert POOL in flower_config(1, "h", "u", "p")
+    program = ASKS_WORKERS.format(limit=limit, code=POOL)
+    assert subprocess.check_output([sys.executable, "-c", program], text=True, timeout=60).strip() == widened
