@@ -18,7 +18,7 @@ from pathlib import Path, PurePosixPath
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import ProjectError
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.text import decoded
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.text import decoded, parsed_toml
 
 from rabbitry.errors import StackError
 
@@ -144,7 +144,7 @@ class SourceFiles:
         """The parsed TOML file `name`; {} if it is missing or invalid, which `unreadable` records."""
         if name not in self._tables:
             try:
-                self._tables[name] = tomllib.loads(self.decoded(name))
+                self._tables[name] = parsed_toml(self.decoded(name))
             except (tomllib.TOMLDecodeError, RecursionError) as error:
                 self.unreadable[name] = f"it is not valid TOML: {error}"
                 self._tables[name] = {}

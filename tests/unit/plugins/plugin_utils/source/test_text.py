@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import codecs
+import tomllib
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import ProjectError
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.text import decoded
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.text import decoded, tables
 
 TEXT = "celery\r\nhumanize==4.12.1  # schön\r\n"
 
@@ -30,3 +31,24 @@ def test_a_text_is_read_by_its_mark_and_else_as_it_can_be(content: bytes) -> Non
 def test_what_is_no_text_is_named(content: bytes) -> None:
     with pytest.raises(ProjectError, match=r"`requirements\.txt`"):
         decoded(content, "requirements.txt")
+
+
+@pytest.mark.parametrize(
+    ("newer", "same"),
+    [
+        (
+            'a = {\r\n  b = "}#,",  # it\'s {\n  c = { d = [\n1,\n], },\n}\ne = 1',
+            'a = {b = "}#,", c.d = [1]}\ne = 1',
+        ),
+        ('a = [{\nb = """x,}\n"y""""}]', "a = [{b = '''x,}\n\"y\"'''}]"),
+        (r'a = "\e\x41\\x41"' + "\nb = '\\e'", r'a = "\u001bA\\x41"' + "\nb = '\\e'"),
+        ("a = 07:32\nb = 2025-01-02T03:04+01:00", "a = 07:32:00\nb = 2025-01-02T03:04:00+01:00"),
+    ],
+)
+def test_toml_is_read_as_uv_reads_it(newer: str, same: str) -> None:
+    assert tables(newer.encode(), "uv.lock") == tomllib.loads(same)
+
+
+def test_a_fault_in_newer_toml_keeps_its_line() -> None:
+    with pytest.raises(ProjectError, match="line 4"):
+        tables(b"a = {\nb = 1,\n}\nc = \n", "uv.lock")
