@@ -38,6 +38,7 @@ from ansible.plugins.inventory import BaseInventoryPlugin
 
 from ..module_utils import projects
 from ..plugin_utils.collection import default_variables, version_fault
+from ..plugin_utils.plan.projects import with_absolute_paths
 from ..plugin_utils.schema.stack import DEFAULTS_GROUP, GROUPS
 
 
@@ -93,7 +94,7 @@ def _of_project(own: Path, settings: Mapping[str, object]) -> dict[str, object]:
         variables |= {f"ansible_{program}_extra_args": option for program in ("ssh", "sftp", "scp")}
     return {
         **variables,
-        **settings,
+        **with_absolute_paths(settings, str(own.parent)),
         "rabbitry_settings": str(own / projects.SETTINGS),
         "rabbitry_settings_environment": settings.get("stack_app_environment"),
     }

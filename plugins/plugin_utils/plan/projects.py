@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import difflib
+import os
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
@@ -18,9 +19,11 @@ from ..inventory.resolve import Resolver
 from ..inventory.variables import PREFIX
 from ..schema.app_keys import DECISIONS
 from ..schema.app_types import App
-from ..schema.option import read, unknown
+from ..schema.option import Option, read, unknown
 from ..schema.stack import STACK
 from ..schema.stack_types import AppEntry, Program, StackVariables
+from ..source import location
+from ..source.error import ProjectError
 from .inputs import Inputs
 
 Vars = dict[str, Any]
@@ -95,7 +98,7 @@ def entry(
     # What another project's last `up` has accepted stops nobody.
     faults += _ignored_keys(one.text, str(one.path)) if one.path == project.settings_file else []
     found: Vars = {"name": project.name, "db": project.db, "project": True}
-    for name, value in values.items():
+    for name, value in with_absolute_paths(values, project.folder).items():
         if name not in STACK:
             faults.append(unknown(f"the variable `{name}`", name, KEYS))
         elif value is not None:
@@ -115,6 +118,27 @@ def entry(
     found["programs"] = [_at_its_port(program, project) for program in programs]
     placed = [replace(fault, message=f"`{one.path}`: {fault.message}") for fault in faults]
     return cast(AppEntry, found), [one.fault] if one.fault else placed
+
+
+def with_absolute_paths(settings: Mapping[str, object], folder: str) -> Vars:
+    """Return a project's `settings` with each relative path of this machine beginning at its `folder`."""
+
+    def placed(value: object, option: Option | None, is_source: bool = False) -> object:
+        if option and option.options and isinstance(value, Mapping):
+            return {key: placed(inner, option.options.get(key)) for key, inner in value.items()}
+        if not option or not isinstance(value, str) or re.match(r"[/~]|$|.*\{[{%]", value, re.S):
+            return value
+        is_path = _is_folder_or_file(value) if is_source else option.type == "path" and not option.form
+        return os.path.normpath(Path(folder, value)) if is_path else value
+
+    return {name: placed(one, STACK.get(name), name == "stack_app_source") for name, one in settings.items()}
+
+
+def _is_folder_or_file(source: str) -> bool:
+    try:
+        return location.parse(source).path == source
+    except ProjectError:
+        return False
 
 
 def merged_environment(given: Mapping[str, object]) -> Vars:

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.projects import Project
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.projects import with_absolute_paths
 
 from tests.unit.shared.playbooks.team_folder import run, shown, team
 
@@ -139,3 +140,25 @@ def test_servers_only_takes_nothing_from_a_project_that_is_set_up(team: Path) ->
     assert apps["shop"]["workers"] and apps["shop"]["programs"]
     assert not any(apps["blog"][key] for key in ("workers", "programs", "queues", "source"))
     assert (apps["blog"]["vhost"], apps["blog"]["db"]) == ("blog", 2)
+
+
+def test_a_relative_path_begins_at_the_project() -> None:
+    given = {
+        "stack_app_source": "web",
+        "stack_app_requirements": "../a.txt",
+        "stack_backup": {"key": "b.key"},
+    }
+    assert with_absolute_paths(given, "/srv/shop") == {
+        "stack_app_source": "/srv/shop/web",
+        "stack_app_requirements": "/srv/a.txt",
+        "stack_backup": {"key": "/srv/shop/b.key"},
+    }
+
+
+@pytest.mark.parametrize(
+    "source",
+    ["", "~/a", "/a", "{{ project_folder }}/a", "shop==1", "existing:/a", "git+https://a/b", "a@b:c", 1],
+)
+def test_what_is_no_relative_path_stays(source: object) -> None:
+    given = {"stack_app_source": source, "stack_app_module": "shop", "stack_app_venv": "venv", "own": "a"}
+    assert with_absolute_paths(given, "/srv/shop") == given
