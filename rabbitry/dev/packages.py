@@ -26,6 +26,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import (
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.requirements import Line
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.locked_folder import locked
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import own_commands
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versions import lock_text
 
 from rabbitry.ansible import inventory
@@ -69,7 +70,7 @@ def lines_to_install(
     A version that the user has put there against an unchanged line stays. So does a part of the project,
     which may be an editable install. `before` is None the first time.
     """
-    lines = [line for line in lines if not line.text.startswith("-")]
+    lines = [line for line in lines if not line.text.startswith("-") and line.name != own_commands.NAME]
     known = {line.text for line in (lines if before is None else before)}
     changed = [line for line in lines if line.text not in known and requirements.SENT not in line.text]
     return [line for line in lines if line in changed or (line.name and line.name not in installed)]

@@ -32,6 +32,7 @@ from . import (
     location,
     lock,
     origins,
+    own_commands,
     project,
     python_wish,
     wheel,
@@ -189,7 +190,7 @@ class _Resolved(Application):
             hint = f"leave `{names['venv']}` empty, or install it there yourself"
             self.faults.append(Fault(message, f"{hint} and name a directory as the source"))
         if not self.faults and not decisions.venv:
-            self._read_python()
+            self._read_python_and_commands()
         texts = (self.packages.lock, self.packages.wanted, self.python.text)
         self.checksums += [checksum(text) for text in texts if text]
         self.origin["packages"] = checksum(texts)
@@ -210,13 +211,16 @@ class _Resolved(Application):
             hint = re.sub(r"^cd \S+ && (.+)", r"\1   # in a clone of it; commit what changes", hint)
         self.faults.append(Fault(message, hint or "./inv up -v", tuple(getattr(reason, "log", ()))))
 
-    def _read_python(self) -> None:
+    def _read_python_and_commands(self) -> None:
         try:
             if self.tree:
                 self.python = python_wish.of_folder(self.tree, self.packages)
             else:
                 path = Path(self.package) if self.package.endswith(".whl") else None
                 self.python = python_wish.of_package(path, self.packages)
+            if self.root:
+                names = [entry.name for entry in self.entries]
+                self.packages = own_commands.added(self.packages, self.root, names, self.tools)
         except ProjectError as error:
             self._refuse("source", self.shown, error, error.hint)
 
