@@ -3,17 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import wraps
+from functools import partial, wraps
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
 from jinja2 import pass_context
+from jinja2.runtime import Context
 
 from ..module_utils.layout import stable_path
 from ..module_utils.packages import libraries
 from ..module_utils.rabbitmq import cluster, exported, objects
 from ..module_utils.releases import shell_environment
-from ..plugin_utils import backup_key, controller_files, host_reports, packed_modules
+from ..plugin_utils import (
+    backup_key,
+    controller_files,
+    host_reports,
+    packed_modules,
+    role_entries,
+    server_settings,
+)
 from ..plugin_utils.certificates import wiring
 from ..plugin_utils.inventory import environment, programs, variable_files
 from ..plugin_utils.inventory.unasked import unasked
@@ -95,6 +103,15 @@ FILTERS: dict[str, Callable[..., Any]] = {
         refit.plan_differences,
         role_alone.celery_app_defaults,
         role_alone.celery_fitted_workers,
+        role_entries.resolved,
+        server_settings.connect_address,
+        server_settings.erlang_address,
+        server_settings.is_host_name,
+        server_settings.redis_files,
+        server_settings.redis_quoted,
+        server_settings.server_ports,
+        server_settings.with_port,
+        server_settings.writable_in_unit,
         stable_path,
         unasked,
         wiring.certificate_files,
@@ -158,9 +175,21 @@ def with_spellings(function: Callable[..., Any]) -> Callable[..., Any]:
     return call
 
 
+def with_templates(function: Callable[..., object]) -> Callable[..., object]:
+    """Wrap a filter so that its second argument renders a template, as the task's own lookup would."""
+
+    @pass_context
+    @wraps(function)
+    def call(context: Context, value: object, **kwargs: object) -> object:
+        return function(value, partial(context["lookup"], "ansible.builtin.template"), **kwargs)
+
+    return call
+
+
 class FilterModule:
     """Registers the collection's Jinja filters with Ansible under their names."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         filters = {name: as_filter(name, function) for name, function in FILTERS.items()}
+        filters["resolved"] = with_templates(filters["resolved"])
         return filters | {name: with_spellings(filters[name]) for name in SPELLING}

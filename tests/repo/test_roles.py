@@ -80,6 +80,21 @@ def test_variables_carry_the_name_of_their_role(role: str) -> None:
 
 
 @pytest.mark.parametrize("role", roles())
+def test_each_template_of_an_entry_exists(role: str) -> None:
+    names = [
+        name for path in yaml_of(role, "tasks") for name in re.findall(r"\btemplate: ([\w./-]+)", text(path))
+    ]
+    assert [name for name in names if not (ROOT / f"roles/{role}/templates/{name}").is_file()] == []
+
+
+def test_the_readme_of_rabbitmq_names_each_task_file() -> None:
+    section = text("roles/rabbitmq/README.md").partition("## Task files")[2].partition("\n## ")[0]
+    assert {path.stem for path in yaml_of("rabbitmq", "tasks")} - set(
+        re.findall(r"`(\w+)`", section)
+    ) == set()
+
+
+@pytest.mark.parametrize("role", roles())
 def test_no_role_speaks_of_another(role: str) -> None:
     # The role `service` is the one that others call, so its arguments are theirs to give.
     others = "|".join(other for other in roles() if other not in (role, "service"))

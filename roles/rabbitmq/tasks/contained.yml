@@ -4,9 +4,15 @@
 - name: Load the platform's names and paths
   ansible.builtin.import_tasks: platform.yml
 
+- name: Describe the files of RabbitMQ
+  ansible.builtin.import_tasks: service.yml
+  vars:
+    __service_step: describe_files
+    __service_paths: ["{{ __rabbitmq_config }}", "{{ __rabbitmq_env_config }}", "{{ __rabbitmq_plugins_file }}", "{{ __rabbitmq_definitions_file }}"]
+
 - name: Describe RabbitMQ
   ansible.builtin.set_fact:
     rabbitmq_contained:
-      files: "{{ __rabbitmq_files + [__rabbitmq_document] }}"
-      watch: "{{ __rabbitmq_watched }}"
+      files: "{{ __service_described.files + __service_described.secret_files }}"
+      watch: ["{{ __rabbitmq_config }}", "{{ __rabbitmq_env_config }}", "{{ __rabbitmq_plugins_file }}"]
   no_log: true

@@ -9,10 +9,11 @@
     prune: "{{ rabbitmq_prune }}"
     remove_unlisted: "{{ rabbitmq_remove_unlisted }}"
     nodes: "{{ rabbitmq_cluster_nodes }}"
-    document: "{{ __rabbitmq_document.path }}"
+    document: "{{ __rabbitmq_definitions_file }}"
     rabbitmqctl: "{{ rabbitmq_ctl or __rabbitmq_ctl }}"
-    plugins: "{{ __rabbitmq_live_plugins }}"
-    enabled_plugins: "{{ __rabbitmq_enabled_plugins.path }}"
+    # A container reads them when it starts.
+    plugins: "{{ [] if ansible_facts.os_family == 'Container' else rabbitmq_plugins }}"
+    enabled_plugins: "{{ __rabbitmq_plugins_file }}"
     ledgers: "{{ rabbitmq_ledger_dir or omit }}"
     timeout: "{{ rabbitmq_start_timeout }}"
   register: __rabbitmq_declared

@@ -3,24 +3,21 @@
 - name: Install and configure RabbitMQ, without a restart
   ansible.builtin.import_tasks: service.yml
   vars:
-    __rabbitmq_files_only: true
+    __service_step: prepare
 
 - name: Find out whether RabbitMQ will be restarted
-  rabbitry.stack.services:
-    owner: rabbitmq
-    services: "{{ __rabbitmq_services }}"
-  check_mode: true
-  changed_when: false
-  register: __rabbitmq_due
+  ansible.builtin.import_tasks: service.yml
+  vars:
+    __service_step: predict_restarts
 
 - name: Refuse a restart while another broker is left out
   ansible.builtin.fail:
     msg: >-
       the change needs a restart of RabbitMQ, which must wait until the broker on {{ __rabbitmq_absent | join(', ') }} is back
       or has left the cluster
-  when: "'rabbitmq-server' in __rabbitmq_due.restarted and __rabbitmq_absent | default([]) | length > 0"
+  when: "'rabbitmq-server' in __service_predicted.restarted and __rabbitmq_absent | default([]) | length > 0"
 
 - name: Leave the cluster for a restart
   rabbitry.stack.member: "{{ __rabbitmq_member | combine({'state': 'leaving'}) }}"
-  register: __rabbitmq_left
-  when: "'rabbitmq-server' in __rabbitmq_due.restarted"
+  register: __rabbitmq_left_for_restart
+  when: "'rabbitmq-server' in __service_predicted.restarted"

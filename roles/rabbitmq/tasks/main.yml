@@ -13,18 +13,18 @@
 
     - name: Stop RabbitMQ if it gets another release
       ansible.builtin.include_tasks: stop_for_upgrade.yml
-      when: (__rabbitmq_vendor.names + rabbitmq_newer_packages) | length > 0
+      when: rabbitmq_package_source != 'distribution' or rabbitmq_newer_packages | length > 0
 
     - name: Leave the cluster if RabbitMQ will be restarted
       ansible.builtin.include_tasks: leave_for_restart.yml
-      when: __rabbitmq_in_turn
+      when: __rabbitmq_hands_over
 
     - name: Install, configure and run RabbitMQ
       ansible.builtin.import_tasks: service.yml
 
     - name: Come back into the cluster
       ansible.builtin.import_tasks: join_cluster.yml
-      when: __rabbitmq_was_away
+      when: __rabbitmq_has_left
 
 - name: Declare accounts and queues
   ansible.builtin.import_tasks: declare_objects.yml

@@ -5,8 +5,8 @@
 
 - name: Rename the data of RabbitMQ
   ansible.builtin.command:
-    argv: [mv, "{{ __rabbitmq_data }}", "{{ __rabbitmq_aside }}"]
-    creates: "{{ __rabbitmq_aside }}"
+    argv: [mv, "{{ __rabbitmq_data }}", "{{ __rabbitmq_renamed_data }}"]
+    creates: "{{ __rabbitmq_renamed_data }}"
     removes: "{{ __rabbitmq_data }}"
 
 # `rabbitmq_newer_packages` has the installed packages for which the package sources have another release.

@@ -6,9 +6,9 @@
 - name: Set Redis up
   tags: [install, configure, run]
   block:
-    - name: Stop Redis if it gets another release
+    - name: Stop a single Redis if it gets another release
       ansible.builtin.include_tasks: stop_for_upgrade.yml
-      when: redis_newer_packages | length > 0
+      when: not __redis_replicated and redis_newer_packages | length > 0
 
     - name: Install, configure and run a single Redis
       ansible.builtin.import_tasks: service.yml

@@ -1,34 +1,54 @@
 # Sets up one of several Redis. It must know its master before its first start, and must not be master during a restart.
 ---
+- name: Refuse a password that Sentinel cannot read from its own file
+  ansible.builtin.assert:
+    that: redis_password is not search(__redis_blank_or_quote)
+    fail_msg: redis_password has a blank or a quote, which Sentinel cannot write down (host `{{ inventory_hostname }}`)
+    quiet: true
+  vars:
+    __redis_blank_or_quote: "[\\s'\"]"
+
+- name: Refuse replication on macOS
+  ansible.builtin.assert:
+    that: not __redis_homebrew
+    fail_msg: several Redis replicate on Linux only (host `{{ inventory_hostname }}`)
+    quiet: true
+
+- name: Refuse a host that is not among the nodes
+  ansible.builtin.assert:
+    that: redis_address in redis_nodes
+    fail_msg: redis_address is `{{ redis_address }}`, which is not among redis_nodes (host `{{ inventory_hostname }}`)
+    quiet: true
+
+- name: Stop Redis if it gets another release
+  ansible.builtin.include_tasks: stop_for_upgrade.yml
+  when: redis_newer_packages | length > 0
+
 - name: Install and configure Redis, without a start
   ansible.builtin.import_tasks: service.yml
   vars:
-    __redis_files_only: true
+    __service_step: prepare
 
 - name: Replication has a first master
   rabbitry.stack.redis_member: "{{ __redis_member | combine({'state': 'joined', 'files': __redis_member_files}) }}"
   vars:
     __redis_member_files:
       data: "{{ __redis_data }}"
-      names: "{{ __redis_data_files }}"
-      redis: "{{ __redis_node }}"
+      names: "{{ __redis_data_files.all }}"
+      redis: "{{ __redis_node_state }}"
       sentinel: "{{ __redis_sentinel_state }}"
       user: "{{ __redis_user }}"
       group: "{{ __redis_group }}"
   register: __redis_joined
 
 - name: Find out whether Redis will be restarted
-  rabbitry.stack.services:
-    owner: redis
-    services: "{{ __redis_services }}"
-    sandbox: "{{ __redis_unit_sandbox }}"
-  check_mode: true
-  changed_when: false
-  register: __redis_due
+  ansible.builtin.import_tasks: service.yml
+  vars:
+    __service_step: predict_restarts
 
 - name: Another Redis becomes master before the restart
   rabbitry.stack.redis_member: "{{ __redis_member | combine({'state': 'replaced'}) }}"
-  when: "'redis-server' in __redis_due.restarted"
+  when: "'redis-server' in __service_predicted.restarted"
 
 - name: Run Redis and Sentinel
   ansible.builtin.import_tasks: service.yml

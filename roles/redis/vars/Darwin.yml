@@ -1,19 +1,13 @@
 ---
+__redis_homebrew: true
 __redis_packages: [redis]
 __redis_held_units: []
-__redis_layout: "{{ ansible_facts | rabbitry.stack.layout }}"
-__redis_prefix: "{{ __redis_layout.prefix }}"
 __redis_user: "{{ __redis_layout.user }}"
 __redis_group: "{{ __redis_layout.group }}"
-__redis_data_dir: "{{ __redis_prefix }}/var/db/redis"
+__redis_data_dir: "{{ __redis_layout.prefix }}/var/db/redis"
 # Homebrew's for all formulae: the directory is left as it is.
-__redis_config_dir: "{{ __redis_prefix }}/etc"
+__redis_config_dir: "{{ __redis_layout.prefix }}/etc"
 __redis_access: "{{ __redis_config_dir }}/redis-access.conf"
-__redis_directories:
-  - path: "{{ __redis_data }}"
-    mode: "0750"
-    user: "{{ __redis_user }}"
-    group: "{{ __redis_group }}"
 # On macOS a new file has the group of its directory, below Homebrew's prefix `admin`: any group is right.
 __redis_trees:
   # brew services gives Redis no umask of ours: the directory alone keeps others out.
@@ -26,16 +20,4 @@ __redis_trees:
 __redis_links:
   # `./inv logs` looks for every service's log in one place.
   - path: "{{ __redis_layout.logs }}/redis-server.log"
-    target: "{{ __redis_prefix }}/var/log/redis.log"
-__redis_sandbox: {}
-__redis_sandbox_relaxed: {}
-__redis_services:
-  - name: redis-server
-    description: Redis, the result backend
-    formula: redis
-    user: "{{ __redis_user }}"
-    stop_timeout: 300
-    ready:
-      tcp: "{{ '[' ~ __redis_host ~ ']' if ':' in __redis_host else __redis_host }}:{{ redis_port }}"
-      timeout: "{{ redis_start_timeout }}"
-    watch: "{{ __redis_watched }}"
+    target: "{{ __redis_layout.prefix }}/var/log/redis.log"

@@ -16,14 +16,3 @@ __redis_server: /usr/bin/valkey-server
 __redis_links:
   - path: /usr/bin/redis-cli
     target: valkey-cli
-# What the unit asks for and a container may be unable to give is not known yet.
-__redis_sandbox: {}
-__redis_sandbox_relaxed: {}
-# Types of SELinux's policy, which are those of Redis, and the ports that have them anyway.
-__redis_labelled_ports: [6379]
-__redis_ports:
-  - {port: "{{ redis_port | int }}", type: redis_port_t}
-  - {port: "{{ __redis_tls_port | int or 6379 }}", type: redis_port_t}
-  - {port: "{{ __redis_sentinel_tls_port | int or 6379 }}", type: redis_port_t}
-__redis_directory_types:
-  - {path: "{{ __redis_data }}", type: redis_var_lib_t}

@@ -5,7 +5,7 @@
 
 # Services to run, in the order in which they start. README.md explains the keys of an entry: name, description, command, user,
 # group, working_dir, environment, environment_file, restart, restart_delay, stop_signal, stop_timeout, open_files, memory_limit,
-# umask, after, runtime_dirs, wait_for, ready, fresh, watch, log_files, unit, formula, unit_options.
+# umask, after, runtime_dirs, wait_for, ready, fresh, watch, log_files, unit, formula, unit_options, when.
 service_definitions: []
 
 # Name for this set of services, by which a later run finds those that are no longer listed.
@@ -29,7 +29,8 @@ service_wait: true
 # Packages to install, with the keys `names`, `sources` and `mask` of the module `packages`.
 service_packages: {}
 
-# Accounts, directories and files to create, as the arguments of the module `place` without `owner`.
+# Accounts, directories and files to create, as the arguments of the module `place` without `owner`. An entry may have `when`, and a
+# file `template` instead of `content`.
 service_place: {}
 
 # Location of data that a service must not start without, as `data` of the module `services`.

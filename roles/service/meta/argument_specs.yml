@@ -117,6 +117,9 @@ argument_specs:
             description: >-
               Further lines of the systemd unit by section, as `{Service: [Nice=5]}`. Other supervisors ignore them.
             type: dict
+          when:
+            description: Whether the entry counts; by default true. With false it is as if the service were not listed.
+            type: bool
       service_owner:
         description: Name for this set of services, by which a later run finds those that are no longer listed.
         type: str
@@ -146,7 +149,9 @@ argument_specs:
         type: dict
         default: {}
       service_place:
-        description: Accounts, directories and files to create, as the arguments of the module `place` without `owner`.
+        description: >-
+          Accounts, directories and files to create, as the arguments of the module `place` without `owner`. An entry may have
+          `when`, and a file `template` instead of `content`.
         type: dict
         default: {}
       service_data:

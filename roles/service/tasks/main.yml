@@ -2,15 +2,15 @@
 - name: Set up packages, files and services of {{ service_owner }}
   rabbitry.stack.services:
     owner: "{{ service_owner }}"
-    services: "{{ service_definitions }}"
+    services: "{{ __service_services }}"
     state: "{{ service_state }}"
     supervisor: "{{ service_supervisor }}"
     prune: "{{ service_prune }}"
     wait: "{{ service_wait }}"
     programs: "{{ __service_programs }}"
-    packages: "{{ service_packages or omit }}"
+    packages: "{{ service_packages | rabbitry.stack.resolved or omit }}"
     data: "{{ service_data or omit }}"
-    place: "{{ service_place or omit }}"
-    selinux: "{{ service_selinux or omit }}"
+    place: "{{ service_place | rabbitry.stack.resolved or omit }}"
+    selinux: "{{ service_selinux | rabbitry.stack.resolved or omit }}"
     sandbox: "{{ service_sandbox or omit }}"
   register: __service_result

@@ -1,3 +1,5 @@
+__service_services: "{{ service_definitions | rabbitry.stack.resolved }}"
+
 # Programs that every service may need, by their path on the host.
 __service_libexec: "{{ (ansible_facts | default({}) | rabbitry.stack.layout).libexec }}"
 

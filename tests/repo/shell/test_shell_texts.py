@@ -21,8 +21,8 @@ EXCEPTIONS = {
     ("troubleshooting/redis/overcommit/README.md", "overcommit_memory"): "only Linux has that setting",
     ("plugins/module_utils/shell_path/directories.py", "set -gx"): "it is for fish",
     ("rabbitry/env/formats.py", "$(printf"): "it is the first half of a word",
-    ("roles/rabbitmq/vars/main.yml", "$nrconf"): "needrestart's configuration is Perl",
-    ("roles/redis/vars/main.yml", "$nrconf"): "needrestart's configuration is Perl",
+    ("roles/rabbitmq/templates/etc/needrestart/rabbitry-rabbitmq.conf.j2", "$nrconf"): "it is Perl",
+    ("roles/redis/templates/etc/needrestart/rabbitry-redis.conf.j2", "$nrconf"): "it is Perl",
     ("plugins/plugin_utils/stack/prometheus.py", "X"): "these are queries of Prometheus",
 }
 

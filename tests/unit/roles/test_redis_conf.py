@@ -5,8 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 import yaml
-from ansible.parsing.dataloader import DataLoader
-from ansible.template import Templar, trust_as_template
+from ansible.plugins.filter.core import to_bool
+from ansible.plugins.test.core import search
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.server_settings import (
+    redis_quoted,
+    server_ports,
+)
+from jinja2 import Environment
 
 from tests.support.repository import text
 
@@ -15,9 +20,9 @@ VALUES = {
     "__redis_data": "/var/lib/redis",
     "__redis_replicated": False,
     "redis_bind": "127.0.0.1",
-    "redis_port": 6379,
     "redis_tls": False,
-    "__redis_tls_port": 0,
+    "__redis_ports": server_ports(6379, 0, False),
+    "__redis_secret_names": "pass$",
     "__redis_certificate_path": "/etc/rabbitry/certificates/redis",
     "redis_max_memory": "512mb",
     "redis_databases": 16,
@@ -30,9 +35,16 @@ def written(
     platform: Mapping[str, object] = VALUES, words: tuple[str, ...] = ("save",), **settings: object
 ) -> list[str]:
     """The lines that begin with one of these words; by default those that say when Redis saves."""
-    template = trust_as_template(text("roles/redis/templates/etc/redis/redis.conf.j2"))
-    templar = Templar(DataLoader(), variables={**VALUES, **platform, "__redis_plain_settings": settings})
-    return [line for line in str(templar.template(template)).splitlines() if line.startswith(words)]
+    environment = Environment(trim_blocks=True)
+    environment.filters |= {"bool": to_bool, "rabbitry.stack.redis_quoted": redis_quoted}
+    environment.tests["search"] = search
+    template = environment.from_string(text("roles/redis/templates/etc/redis/redis.conf.j2"))
+    lines = template.render({**VALUES, **platform, "redis_settings": settings}).splitlines()
+    return [line for line in lines if line.startswith(words)]
+
+
+def test_a_secret_setting_is_not_in_the_file_whose_differences_are_shown() -> None:
+    assert written(words=("requirepass", "hz"), requirepass="secret", hz=20) == ["hz 20"]
 
 
 def test_redis_7_gets_all_pairs_in_one_line_and_redis_6_each_in_its_own() -> None:
@@ -45,9 +57,9 @@ def test_redis_7_gets_all_pairs_in_one_line_and_redis_6_each_in_its_own() -> Non
 def test_a_plain_port_is_closed_with_tls_only_and_clients_need_no_certificate() -> None:
     ports = ("port", "tls-port", "tls-auth")
     assert written(words=ports) == ["port 6379"]
-    both = written({"__redis_tls_port": 6380}, ports)
+    both = written({"__redis_ports": server_ports(6379, 6380, False)}, ports)
     assert both == ["port 6379", "tls-port 6380", "tls-auth-clients no"]
-    only = written({"redis_tls": True, "redis_port": 6380, "__redis_tls_port": 6380}, ports)
+    only = written({"redis_tls": True, "__redis_ports": server_ports(6380, 0, True)}, ports)
     assert only == ["port 0", "tls-port 6380", "tls-auth-clients no"]
 
 

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permission_rules import Owners, Tree
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permission_walk import Walk
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.server_settings import redis_files
 from jinja2.nativetypes import NativeEnvironment
 
 from tests.support.repository import load
@@ -21,9 +22,7 @@ def rendered(value: Any, variables: dict[str, Any]) -> Any:
         return {key: rendered(one, variables) for key, one in value.items()}
     if isinstance(value, list):
         return [rendered(one, variables) for one in value]
-    environment = NativeEnvironment()
-    environment.filters["combine"] = lambda first, second: first | second
-    return environment.from_string(value).render(variables) if "{{" in str(value) else value
+    return NativeEnvironment().from_string(value).render(variables) if "{{" in str(value) else value
 
 
 def make(folder: Path, *names: str) -> None:
@@ -38,9 +37,7 @@ def test_the_stacks_files_get_owner_and_mode_and_others_keep_theirs(tmp_path: Pa
     make(tmp_path, *OURS, *THEIRS)
     role = load("roles/redis/vars/main.yml")
     variables = {"__redis_data": str(tmp_path), "__redis_user": "daemon", "__redis_group": "daemon"}
-    variables |= {"__redis_own_file": rendered(role["__redis_own_file"], variables), "redis_settings": {}}
-    variables["__redis_data_files"] = rendered(role["__redis_data_files"], variables)
-    (options,) = rendered(role["__redis_trees"], variables)
+    (options,) = rendered(role["__redis_trees"], {**variables, "__redis_data_files": redis_files({}, True)})
     wanted = {one.path: one.after for one in Walk(Tree.from_options(options), Owners())}
     assert wanted == {
         **{str(tmp_path / name): "daemon:daemon 0640" for name in OURS},
@@ -49,23 +46,21 @@ def test_the_stacks_files_get_owner_and_mode_and_others_keep_theirs(tmp_path: Pa
 
 
 @pytest.mark.parametrize(
-    ("trees", "ours"),
+    ("directory", "ours"),
     [
         (
-            "__rabbitmq_home_trees",
+            "__rabbitmq_home",
             {".erlang.cookie": "0600", "mnesia/rabbit@web1.pid": "0640", "mnesia": "0750"},
         ),
-        ("__rabbitmq_trees", {"rabbit@web1.log.1": "0640", "log/crash.log": "0640", "log": "0750"}),
+        ("__rabbitmq_log", {"rabbit@web1.log.1": "0640", "log/crash.log": "0640", "log": "0750"}),
     ],
 )
-def test_the_same_holds_for_the_home_and_the_logs_of_rabbitmq(tmp_path, trees, ours) -> None:
+def test_the_same_holds_for_the_home_and_the_logs_of_rabbitmq(tmp_path, directory, ours) -> None:
     make(tmp_path, *(name for name in ours if "." in name), "notes.txt", "export/users.json")
     role = load("roles/rabbitmq/vars/main.yml")
     variables = {"__rabbitmq_user": "daemon", "__rabbitmq_group": "daemon"}
-    variables |= dict.fromkeys(("__rabbitmq_home", "__rabbitmq_log"), str(tmp_path))
-    for name in ("__rabbitmq_own_file", "__rabbitmq_own_log", "__rabbitmq_by_root"):
-        variables[name] = rendered(role[name], variables)
-    (options,) = (one for one in rendered(role[trees], variables) if one["path"] == str(tmp_path))
+    (tree,) = (one for one in role["__rabbitmq_trees"] if one["path"] == f"{{{{ {directory} }}}}")
+    options = rendered(tree, {**variables, directory: str(tmp_path)})
     wanted = {one.path: one.after for one in Walk(Tree.from_options(options), Owners())}
     assert wanted == {
         str(tmp_path / name): f"daemon:daemon {mode}" for name, mode in {".": "0755", **ours}.items()

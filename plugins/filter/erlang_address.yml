@@ -1,0 +1,11 @@
+# Written by `./inv render` from the function.
+DOCUMENTATION:
+  name: erlang_address
+  author: The Rabbitry contributors
+  short_description: (Internal) Return an IPv4 address as Erlang writes it, such as `{127,0,0,1}`
+  description: |-
+    Return an IPv4 address as Erlang writes it, such as `{127,0,0,1}`.
+
+    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
+EXAMPLES: |
+  {{ address | rabbitry.stack.erlang_address }}

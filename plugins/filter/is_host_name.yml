@@ -1,0 +1,12 @@
+# Written by `./inv render` from the function.
+DOCUMENTATION:
+  name: is_host_name
+  author: The Rabbitry contributors
+  short_description: (Internal) Return whether an address is a name that must be looked up, and neither an IP address
+    nor empty
+  description: |-
+    Return whether an address is a name that must be looked up, and neither an IP address nor empty.
+
+    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
+EXAMPLES: |
+  {{ address | rabbitry.stack.is_host_name }}
