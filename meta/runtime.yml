@@ -55,6 +55,7 @@ plugin_routing:
     broker_users: *unused
     celery_timeouts: *unused
     celery_topology: *unused
+    certificate_files: *unused
     host_certificate: *unused
     managed_ca: *unused
     node_name: *unused

@@ -8,7 +8,11 @@ DOCUMENTATION:
 
     An entry whose `when` is false is left out, and a whole mapping with such a `when` becomes empty. An
     entry's `template` becomes its `content`. With `paths`, only the entries for these paths are returned.
+    The filter supplies `render`, which gives the text of a template.
+
+    Ansible evaluates a value when it is read. So nothing else is read of an entry that is left out, and
+    it may use variables that do not exist.
 
     Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
 EXAMPLES: |
-  {{ context | rabbitry.stack.resolved(description, paths=None) }}
+  {{ description | rabbitry.stack.resolved(render, paths=None) }}

@@ -5,15 +5,15 @@
     - name: Install age
       rabbitry.stack.packages:
         owner: backup
-        names: "{{ __backup_packages }}"
+        names: [age]
 
     - name: Create the directory for the inventory
       rabbitry.stack.place:
         owner: backup
-        directories: "{{ __backup_files.directories }}"
+        directories: ["{{ __backup_state_directory }}"]
 
     - name: Encrypt the inventory and the passwords for the backups
       rabbitry.stack.backup_inventory:
-        directory: "{{ __backup_state }}"
+        directory: "{{ __backup_state_directory.path }}"
         content: "{{ backup_controller_files }}"
         recipient: "{{ __backup_recipient }}"

@@ -5,6 +5,41 @@
     rolespec_validate: false
   vars:
     service_owner: backup
-    service_packages: "{{ {'names': __backup_packages} if __backup_packages else {} }}"
-    service_definitions: "{{ [__backup_service] if backup_enabled | bool else [] }}"
-    service_place: "{{ __backup_files if backup_enabled | bool else {} }}"
+
+    service_packages:
+      when: "{{ backup_enabled | bool and backup_key is truthy }}"
+      names: [age]
+
+    service_place:
+      when: "{{ backup_enabled | bool }}"
+      directories: ["{{ __backup_state_directory }}"]
+      files:
+        - path: "{{ __backup_program }}"
+          content: "{{ 'backup.service' | rabbitry.stack.packed_program }}"
+      secret_files:
+        - path: "{{ __backup_settings_file }}"
+          content: "{{ __backup_settings | to_nice_json }}\n"
+          mode: "0600"
+          user: "{{ __backup_owner.user }}"
+          group: "{{ __backup_owner.group }}"
+        # It has the public key, so the host cannot open its own backups.
+        - path: "{{ __backup_key_file }}"
+          content: "{{ __backup_recipient }}\n"
+          mode: "0600"
+          user: "{{ __backup_owner.user }}"
+          group: "{{ __backup_owner.group }}"
+
+    service_definitions:
+      - name: stack-backup
+        description: A backup of the servers each day
+        command: ["{{ backup_python }}", -S, "{{ __backup_program }}", "{{ __backup_settings_file }}"]
+        user: "{{ __backup_owner.user }}"
+        group: "{{ __backup_owner.group }}"
+        # A failed backup ends the program, which tries again after that.
+        restart_delay: 600
+        umask: "0077"
+        # Files of an application are read as its account; systemd 257 takes this right from root in a sandbox.
+        unit_options: {Service: [AmbientCapabilities=CAP_SETUID]}
+        wait_for: "{{ backup_wait_for }}"
+        watch: ["{{ __backup_program }}", "{{ __backup_settings_file }}"]
+        when: "{{ backup_enabled | bool }}"

@@ -5,6 +5,40 @@
     rolespec_validate: false
   vars:
     service_owner: watch
-    service_packages: "{{ {'names': ['apprise']} if __watch_installs_apprise else {} }}"
-    service_definitions: ["{{ __watch_service }}"]
-    service_place: "{{ __watch_files }}"
+
+    # Any host may have to send an alert. Other systems than Debian's have no package that is sure to be there.
+    service_packages:
+      when: "{{ watch_notify | select('match', 'apprise:') | list | length > 0 and ansible_facts.os_family | default('') == 'Debian' }}"
+      names: [apprise]
+
+    service_place:
+      directories:
+        - path: "{{ __watch_state }}"
+          mode: "0700"
+          user: "{{ __watch_user }}"
+          group: "{{ __watch_group }}"
+          data: true
+      files:
+        - path: "{{ __watch_program }}"
+          content: "{{ 'watch.service' | rabbitry.stack.packed_program }}"
+      secret_files:
+        - path: "{{ __watch_settings_file }}"
+          content: "{{ __watch_settings | to_json(sort_keys=true) }}"
+          mode: "0600"
+          user: "{{ __watch_user }}"
+          group: "{{ __watch_group }}"
+
+    service_definitions:
+      - name: stack-watch
+        description: Watcher of this host's services
+        command: ["{{ watch_python }}", -S, "{{ __watch_program }}"]
+        user: "{{ __watch_user }}"
+        group: "{{ __watch_group }}"
+        umask: "0077"
+        runtime_dirs: [stack-watch]
+        stop_timeout: 5
+        ready:
+          file: "{{ __watch_layout.run }}/stack-watch/ready"
+          timeout: 60
+        fresh: 90
+        watch: ["{{ __watch_settings_file }}", "{{ __watch_program }}"]
