@@ -4,7 +4,7 @@
   gather_facts: true
   gather_subset: [min]
   vars:
-    prepare_topology: "{{ ['default'] | rabbitry.stack.celery_topology(vhost='app', exchange='tasks', queue_type='quorum') }}"
+    prepare_topology: "{{ ['default'] | prepared_topology(vhost='app', exchange='tasks', queue_type='quorum') }}"
     prepare_permission: {vhost: app, configure: .*, write: .*, read: .*}
     # An awkward password, so that every URL made of it is one that was quoted well.
     prepare_password: "p@ss/w:rd %41"
@@ -19,7 +19,7 @@
     rabbitmq_policies: "{{ prepare_topology.policies }}"
     redis_password: "{{ prepare_password }}"
     celery_app_broker_url: "{{ 'app' | rabbitry.stack.amqp_url(prepare_password, '127.0.0.1', 5672, 'app') }}"
-    celery_app_result_backend: "{{ prepare_password | rabbitry.stack.redis_url('127.0.0.1', 6379) }}"
+    celery_app_result_backend: "{{ prepare_password | prepared_redis_url('127.0.0.1', 6379) }}"
     celery_app_settings: >-
       {{ ['default'] | rabbitry.stack.celery_settings(exchange='tasks', queue_type='quorum', longest_task=60, prefetch=4,
         celery_set='5.7', events=true) }}
