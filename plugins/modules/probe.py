@@ -67,6 +67,7 @@ options:
         is going to share its schedule with the beats of other hosts. C(wish) are the Pythons that the project
         allows, and C(home) is the directory of all applications, below which this one has C(folder).
         The groups of the account C(run_as) are returned, and the owners of C(directories).
+        Of the programs and absolute paths in C(needs), those are returned that the host lacks.
     type: list
     elements: dict
     default: []

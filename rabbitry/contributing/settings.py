@@ -115,6 +115,7 @@ def types() -> str:
         ("Worker", "WorkerExtras", "stack_workers"),
         ("Program", "TypedDict", "stack_programs"),
         ("SmokeTaskEntry", "TypedDict", "stack_app_smoke_tasks"),
+        ("Need", "TypedDict", "stack_app_needs"),
     ):
         setting = STACK[variable]
         about = f"{'An entry' if setting.elements else 'The keys'} of `{variable}`."

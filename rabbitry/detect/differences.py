@@ -138,25 +138,30 @@ def _matters(files: SourceFiles, kind: Kind, stated: Stated, commands: Sequence[
     return runs_file or any(FETCHES.search(" ".join([program, *one.words[1:], ""])) for one in own)
 
 
-def of_versions(
-    files: SourceFiles,
-    listing: PurePosixPath,
-    installed: installation.Installation,
-    image: Process | None,
-    own: Stated | None,
-    chosen: Stated | None,
+def of_python(
+    image: Process | None, own: Stated | None, chosen: Stated | None, works: Stated | None
 ) -> Iterator[str]:
-    """How Python and the packages may differ. `own` is the project's Python, and `chosen` that of `init`."""
+    """How Python may differ. `own` is that of the project's files, `chosen` that of `init`, and `works` the
+    one in which the application was imported.
+    """
     base = image.image if image else None
     found = installation.IMAGE.search(base.text) if base else None
     exact = own if own and own.file.name != "pyproject.toml" else None
-    had = exact or (Stated(f"3.{found[1]}", base.file, base.line) if base and found else None)
+    had = works or exact or (Stated(f"3.{found[1]}", base.file, base.line) if base and found else None)
     gets = f"3.{max(int(exact.text[2:]), installation.OLDEST)}" if exact else chosen and chosen.text
     python = f"Python {gets}" if gets else f"a Python of {own.text}" if own else "the server's Python"
     if had and had.text != gets:
-        yield f"{python}, where {had.where} has {had.text}"
+        is_possible = works and int(works.text[2:]) >= installation.OLDEST
+        remedy = f'; for that one, write `stack_app_python: "{had.text}"`' if is_possible else ""
+        yield f"{python}, where {had.where} has {had.text}{remedy}"
     elif not had and not own:
         yield f"{python}, since no file names a version"
+
+
+def of_versions(
+    files: SourceFiles, listing: PurePosixPath, installed: installation.Installation
+) -> Iterator[str]:
+    """How the packages may differ."""
     if not files.has(listing) and not packages.has_build_system(files, listing.parent):
         yield "no packages but Celery's, since no file lists any"
     elif not installed.constraints and (names := packages.unpinned(files, listing)):

@@ -106,6 +106,15 @@ def image_python(process: Process | None, own: Stated | None) -> Stated | None:
     return Stated(version, image.file, image.line) if is_allowed else None
 
 
+def working_python(works: Stated | None, own: Stated | None) -> Stated | None:
+    """The Python version in which the application `works`, raised to the oldest supported one. None if it is
+    unknown, or if `own`, the version that the project's files ask for, overrules it.
+    """
+    if not works or (own and own.file.name != "pyproject.toml"):
+        return None
+    return Stated(f"3.{max(int(works.text[2:]), OLDEST)}", works.file)
+
+
 def pinned_python(files: SourceFiles, listing: PurePosixPath) -> Stated | None:
     """The Python version as old as the Celery pinned in the requirements file `listing`; else None.
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import textwrap
 from collections.abc import Container, Iterator, Mapping, Sequence
+from contextlib import suppress
 from itertools import takewhile
 from pathlib import Path, PurePosixPath
 
@@ -14,6 +15,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.errors import editi
 
 from rabbitry.detect.decisions import decisions
 from rabbitry.detect.deployment.process import Stated
+from rabbitry.detect.observed import Observation
+from rabbitry.detect.parsing.source_files import table
 from rabbitry.detect.project import Project, read_project
 from rabbitry.detect.yaml_text import JINJA, Template
 from rabbitry.errors import StackError
@@ -48,11 +51,20 @@ def describes_release(settings: Path) -> bool:
     return "stack_app_source" in stated(settings)
 
 
-def project_in(folder: Path) -> Project:
-    """Read the project in `folder`, with the help of the module that its settings name."""
+def plain_environment(settings: Path) -> dict[str, str]:
+    """The variables that a settings file gives to `dev`, except those with a template."""
+    with suppress(yaml.YAMLError, RecursionError):
+        document = yaml.load(projects.without_release_part(user_files.text_of(settings)), yaml.BaseLoader)
+        given = table(document, "stack_app_environment")
+        return {name: one for name, one in given.items() if isinstance(one, str) and not JINJA.search(one)}
+    return {}
+
+
+def project_in(folder: Path, seen: Observation | None = None) -> Project:
+    """Read the project in `folder`, helped by the module that its settings name and by what was `seen`."""
     value = stack_variables(user_files.text_of(folder / SETTINGS)).get("stack_app_module", "")
     named = re.match(r"""["']?([\w.:]+)""", value)
-    project = read_project(folder, named[1] if named else "")
+    project = read_project(folder, named[1] if named else "", seen)
     if named and not project.modules:
         # An installed package has it.
         project.modules = [Stated(named[1], PurePosixPath(SETTINGS))]

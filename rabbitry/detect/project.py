@@ -1,6 +1,7 @@
 """Collects everything that `new --source` needs to know about a project.
 
-What its deployment files state goes first; its Python source is the second witness.
+What its deployment files state goes first; its Python source is the second witness, and an
+import of the application the third.
 """
 
 from __future__ import annotations
@@ -8,8 +9,10 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path, PurePosixPath
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.observing.uses import Uses
 
 from rabbitry.detect import (
     broker,
@@ -28,11 +31,13 @@ from rabbitry.detect import (
     workers,
 )
 from rabbitry.detect.celery_app import Module
-from rabbitry.detect.deployment import dotenv
+from rabbitry.detect.deployment import dockerfile, dotenv
 from rabbitry.detect.deployment.deployments import Deployments, Start
 from rabbitry.detect.deployment.process import Command, Process, Stage, Stated, stage_of
 from rabbitry.detect.installation import Installation
 from rabbitry.detect.left_out import LeftOut, Taken
+from rabbitry.detect.needs import Evidence
+from rabbitry.detect.observed import Observation
 from rabbitry.detect.parsing.source_files import TOP, SourceFiles
 from rabbitry.detect.steps import Steps
 from rabbitry.detect.values import Entry, Witnesses
@@ -83,6 +88,9 @@ class Project:
     stores_no_results: bool = False
     broker: Stated | None = None
     """Its broker so far, unless that is RabbitMQ."""
+    seen: Observation | None = None
+    web_modules: Sequence[str] = ()
+    evidence: Evidence | None = None
 
 
 @dataclass(frozen=True)
@@ -101,10 +109,11 @@ class Layout:
     guessed: Sequence[Module]
 
 
-def read_project(root: Path, named: str = "") -> Project:
+def read_project(root: Path, named: str = "", seen: Observation | None = None) -> Project:
     """Detect how to deploy the project in the folder `root`, by reading its files without running them.
 
     `named` is the user's argument for `celery -A`, for a project whose files show no application.
+    `seen` is what an import has shown.
     """
     files = SourceFiles.below(root)
     layout, taken = layout_of(files, celery_app.stated(files, named, TOP)), Taken()
@@ -114,6 +123,7 @@ def read_project(root: Path, named: str = "") -> Project:
         os.path.relpath(file, layout.source): where for file, where in installed.constraints.items()
     }
     project, listing = Project(root / layout.source, installed, files.unreadable), _listing(layout, installed)
+    project.seen, works = seen, seen.python if seen else None
     # `up` finds a lock beside the source, and in a repository also above it.
     is_found = listing == packages.lock(files, home) and (
         home == layout.source or _is_in_repository(root / home)
@@ -121,7 +131,8 @@ def read_project(root: Path, named: str = "") -> Project:
     project.requirements = root / listing if listing.suffix == ".txt" and not is_found else None
     own_python = installation.own_python(files, home)
     pinned = None if own_python else installation.pinned_python(files, listing)
-    project.others["stack_app_python"] = installation.image_python(image, own_python) or pinned
+    chosen = installation.image_python(image, own_python) or installation.working_python(works, own_python)
+    chosen = project.others["stack_app_python"] = chosen or pinned
     if layout.module:
         _add_module(project, layout, layout.module)
         _add_processes(project, layout, layout.module, taken)
@@ -142,10 +153,10 @@ def read_project(root: Path, named: str = "") -> Project:
         *((kind, stated) for kind, stated in omitted if stated.text.rpartition("manage.py ")[2] not in runs),
         *left_out.of_variables(taken, dotenv.examples(files, layout.source), project.environment, settings),
     ]
-    chosen = project.others["stack_app_python"]
     project.differences += [
         *differences.of_start(files, layout.worker, image, project.left_out),
-        *differences.of_versions(files, listing, installed, image, own_python, chosen),
+        *differences.of_python(image, own_python, chosen, works),
+        *differences.of_versions(files, listing, installed),
     ]
     project.obstacle = packages.age_fault(files, listing)
     return project
@@ -246,6 +257,7 @@ def _add_processes(project: Project, layout: Layout, module: Module, taken: Take
         its = django.settings(files, module.path, served.get(django.VARIABLE), [server.application])
         project.web_settings = its if settings and its and its.text != settings.text else None
         own.append(server.application)
+        project.web_modules = [*filter(None, [site.module_of(server.application)])]
         taken |= {server.start.command: server.words} if server.start else {}
     together = deployments.together(*[start.process for start in starts] or deployments.processes[:1])
     # The script that starts supervisord prepares for its programs.
@@ -262,7 +274,9 @@ def _add_processes(project: Project, layout: Layout, module: Module, taken: Take
     if file := settings and site.file_of(settings.text):
         is_understood = django.is_understood(files, files.loaded([file], layout.paths))
         project.unclear_settings = None if is_understood else file
-    _add_environment(project, layout, site, files.loaded(own, layout.paths), starts)
+    loaded = files.loaded(own, layout.paths)
+    loaded += project.seen.further_modules(files, loaded, settings) if project.seen else []
+    _add_environment(project, layout, site, loaded, starts)
 
 
 def _add_environment(
@@ -277,7 +291,9 @@ def _add_environment(
     for start in starts:
         deployed |= start.command.environment if start.process.stage < Stage.DEVELOPMENT else {}
         stated |= start.command.environment
-    variables = environment.variables(files, loaded)
+    variables, seen = environment.variables(files, loaded), project.seen
+    variables += seen.further_variables(variables, loaded) if seen else ()
+    _add_evidence(project, layout, loaded, {variable.name: variable.default for variable in variables})
     listing = Stated(" ".join(sorted(site.packages)), _listing(layout, project.installation))
     project.database = database.kind(
         deployments, stated, variables, database.in_source(files, loaded), listing
@@ -285,9 +301,9 @@ def _add_environment(
     hosts = frozenset(process.name.text for process in deployments.processes if process.image) - {""}
     scheme = project.database.text if project.database else ""
     driver = database.driver(scheme, site.packages, files.decoded(listing.file))
-    in_dotenv = environment.in_dotenv(files, loaded)
+    in_dotenv = environment.in_dotenv(files, loaded) | (seen.in_dotenv(files) if seen else {})
     own = {name: stated.text for name, stated in in_dotenv.items()}
-    before = _values_before(layout, starts, has_loaded_dotenv=bool(own))
+    before = (seen.of_shell() if seen else {}) | _values_before(layout, starts, has_loaded_dotenv=bool(own))
     quoted = environment.quoted(files, before.keys() - {variable.name for variable in variables})
     witnesses = Witnesses(deployed, stated, own, hosts, site.django, scheme, driver, before, quoted)
     project.environment = [*values.entries(variables, witnesses)]
@@ -309,6 +325,21 @@ def _add_environment(
     project.directories = django.directories(files, loaded)
     if with_redis := [name for name in loaded if REDIS_AT_BROKER.search(files.text(name))]:
         project.others["stack_broker"] = Stated("redis", with_redis[0])
+
+
+def _add_evidence(
+    project: Project, layout: Layout, loaded: Sequence[PurePosixPath], defaults: Mapping[str, str]
+) -> None:
+    """Record in `project` what shows its needs, and choose the groups and extras that the import has used."""
+    files, installed, image = layout.files, project.installation, _image(layout)
+    copied = dockerfile.copied_programs(files, image.image.file) if image and image.image else {}
+    uses = project.seen.uses if project.seen else Uses()
+    found = Evidence(
+        files, layout.source, loaded, uses, installed.required_names(files, layout.home), copied, defaults
+    )
+    for need in found.packages():
+        installed.add(files, layout.home, need["name"])
+    project.evidence = replace(found, required=installed.required_names(files, layout.home))
 
 
 def _replace_dotenv_databases(

@@ -201,6 +201,9 @@ stack_app_writable: []
 stack_app_public: []
 # Patterns of files that are not deployed. They are like those of .gitignore: `[fixtures/, "*.mp4"]`.
 stack_app_exclude: []
+# What the application uses on the developer's machine, and `up` looks for on each server. `init --env` writes it. A new stack is
+# refused until each is met; an existing one is warned.
+stack_app_needs: []
 # How many releases each host keeps. The one in use counts. `./inv rollback` can return to them.
 stack_app_keep_releases: 3
 # How many seconds `deploy` gives a new worker to start. If the worker does not consume its queues by then, `deploy` rolls back.

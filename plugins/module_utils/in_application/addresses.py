@@ -55,7 +55,7 @@ def addresses_of(app: Any) -> list[Address]:
     are preferred as the source, then client objects, then settings and environment variables.
     """
     found: dict[tuple[object, ...], Address] = {}
-    tables = list(_tables(app))
+    tables = list(setting_tables(app))
     for source in (_of_django(), _of_backend(app), _of_clients(tables), _of_texts(tables)):
         # An object of a kind that cannot be read hides only those of its source.
         with suppress(Exception):
@@ -76,7 +76,7 @@ def _django_settings() -> Any:
     return django.settings if django and django.settings.configured else None
 
 
-def _tables(app: Any) -> Iterator[tuple[str, dict[str, object]]]:
+def setting_tables(app: Any) -> Iterator[tuple[str, dict[str, object]]]:
     """Yield the places that may hold addresses, each as (prefix for its names, {name: value}): Django's and
     Celery's settings, the project's modules, and the environment variables.
     """

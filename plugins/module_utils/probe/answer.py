@@ -142,6 +142,8 @@ class AppOnHost(TypedDict, total=False):
     account: AppAccount
     # {directory that Rabbitry did not make: its owner}
     owners: dict[str, str]
+    # Those of the programs and paths in `needs` that the host does not have.
+    lacks: list[str]
 
 
 class ManagedFault(TypedDict, total=False):

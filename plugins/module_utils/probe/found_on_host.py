@@ -9,7 +9,7 @@ import subprocess
 from contextlib import suppress
 from pathlib import Path
 
-from .. import ledger
+from .. import ledger, programs
 from ..accounts import name_of_id
 from ..in_application import scheduler
 from ..layout import HERE
@@ -75,7 +75,14 @@ def inspect_application(application: AppRequest, mirror: str = "") -> AppOnHost:
         result["beat"] = {"table": own_beat_scheduler(str(application["beat"]))}
     if application.get("run_as") or application.get("directories"):
         result.update(ownership(application))
+    if names := application.get("needs"):
+        result["lacks"] = [name for name in names if not _has(name)]
     return result
+
+
+def _has(name: str) -> bool:
+    """Whether this host has an absolute path, or else a program of that name."""
+    return os.path.lexists(name) if name.startswith("/") else bool(programs.find(name))
 
 
 def ownership(application: AppRequest) -> AppOnHost:

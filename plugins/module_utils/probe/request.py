@@ -34,6 +34,7 @@ class AppRequest(TypedDict, total=False):
     beat: str
     run_as: str
     directories: list[str]
+    needs: list[str]
 
 
 class AppUrl(TypedDict):

@@ -17,7 +17,7 @@ from ...module_utils.virtualenv.pythons import Wish
 from ..fault import Fault
 from ..schema.app_types import App
 from ..schema.stack_types import StackVariables
-from ..source import location
+from ..source import location, needs
 from ..source.application import Application
 from ..source.error import ProjectError
 from ..stack import application_facts
@@ -62,6 +62,8 @@ def probe_request(
             arguments["run_as"] = app["run_as"]
         if paths := [one if isinstance(one, str) else one["path"] for one in app["directories"] or () if one]:
             arguments["directories"] = paths
+        if names := needs.to_look_for(app):
+            arguments["needs"] = names
         if beats > 1 and "scheduler" in groups and app["beat"]:
             arguments["beat"] = app_service(app, "beat")
         if (wish := wishes.get(app["label"])) and wish.versions:

@@ -22,7 +22,7 @@ from ..fault import Fault
 from ..inventory.backups import warn_of_local_backups
 from ..schema.app_types import App
 from ..schema.stack_types import StackVariables
-from ..source import sent_values
+from ..source import needs, sent_values
 from ..source.application import Application
 from ..stack import brokers, celery_versions, cluster_nodes
 from ..stack.managed_addresses import managed_server
@@ -110,7 +110,7 @@ class ProbedHost:
                 faults += application.judge_account(
                     facts["applications"].get(app["label"], {}), app, user, host
                 )
-        return faults
+        return faults + self._of_needs[0]
 
     def warnings(self) -> list[str]:
         """Return warnings about unwise setups: an even number of brokers, traffic between hosts without TLS,
@@ -122,6 +122,7 @@ class ProbedHost:
             *encryption.plain_text_notes(self.stack, groups, host),
             *self._of_handshake[1],
             *self.of_variable_files,
+            *self._of_needs[1],
             *self.without_copies(),
         ]
 
@@ -184,6 +185,24 @@ class ProbedHost:
     def _of_handshake(self) -> tuple[list[Fault], list[str]]:
         target, python = self.target, self.facts["python"]["version"]
         return encryption.judge_handshake(self.stack, target.groups, target.host, python, exists=self._exists)
+
+    @cached_property
+    def _of_needs(self) -> tuple[list[Fault], list[str]]:
+        """The faults and the warnings about what the applications need, and this host will lack."""
+        faults, warnings = list[Fault](), list[str]()
+        ports = {listener["port"] for listener in self.facts["listeners"]}
+        is_here = not self.engine and set(self.target.own_groups) & set(APPLICATION_GROUPS)
+        for app in (one for one in self.apps if is_here and one["label"] not in self.kept):
+            source, lacks = (
+                self.sources[app["label"]],
+                self.facts["applications"].get(app["label"], {}).get("lacks", ()),
+            )
+            for need, fault in needs.still_open(app, source, lacks, ports, self.target.host):
+                if need.get("optional") or self._exists:
+                    warnings.append(f"{fault.message}\nhint: {fault.hint}")
+                else:
+                    faults.append(fault)
+        return faults, warnings
 
     def _of_managed_servers(self) -> tuple[list[Fault], list[Fault]]:
         if not self.facts["managed"] or not self.managed:

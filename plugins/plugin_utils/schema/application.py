@@ -198,6 +198,30 @@ APPLICATION = {
         in_role="public",
         more='They are like those of .gitignore: `[fixtures/, "*.mp4"]`.',
     ),
+    "stack_app_needs": Setting(
+        "what the application uses on the developer's machine, and `up` looks for on each server",
+        [],
+        elements=Option(
+            "a need",
+            type="dict",
+            shape="Need",
+            example="{kind: program, name: ffmpeg}",
+            options={
+                "kind": Option(
+                    "what it is", choices=("program", "package", "file", "path", "address"), required=True
+                ),
+                "name": Option("its name; that of a file is a path from the project's top", required=True),
+                "at": Option("the file and line, or the setting, that uses it"),
+                "package": Option("the entry of `stack_app_packages` that has the program"),
+                "ignored": Option("the folder of the file that git ignores"),
+                "variable": Option("the environment variable that replaces the path or the address"),
+                "optional": Option("whether a warning is enough", type="bool"),
+            },
+        ),
+        scope="app",
+        change="deploy",
+        more="`init --env` writes it. A new stack is refused until each is met; an existing one is warned.",
+    ),
     "stack_app_keep_releases": Setting(
         "how many releases each host keeps",
         3,

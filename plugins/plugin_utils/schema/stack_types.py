@@ -65,6 +65,18 @@ class SmokeTaskEntry(TypedDict, total=False):
     timeout: int
 
 
+class Need(TypedDict, total=False):
+    """An entry of `stack_app_needs`."""
+
+    kind: Required[str]
+    name: Required[str]
+    at: str
+    package: str
+    ignored: str
+    variable: str
+    optional: bool
+
+
 class AppSettings(AppExtras, total=False):
     """The settings that the inventory can give an application, by their keys in `stack_apps`."""
 
@@ -91,6 +103,7 @@ class AppSettings(AppExtras, total=False):
     writable: list[str]
     public: list[str]
     exclude: list[str]
+    needs: list[Need]
     keep_releases: int
     deploy_deadline: int
     smoke_tasks: list[SmokeTaskEntry]
@@ -202,6 +215,7 @@ class StackVariables(TypedDict):
     stack_app_writable: list[str] | None
     stack_app_public: list[str] | None
     stack_app_exclude: list[str] | None
+    stack_app_needs: list[Need] | None
     stack_app_keep_releases: int | None
     stack_app_deploy_deadline: int | None
     stack_app_smoke_tasks: list[SmokeTaskEntry] | None

@@ -14,7 +14,7 @@ from rabbitry import report
 from rabbitry.ansible.inventory_files import faults_in_text
 from rabbitry.commands.setup.init_servers import add_environment
 from rabbitry.commands.setup.new import files, unwritable
-from rabbitry.detect import own_settings
+from rabbitry.detect import comparison, own_settings
 from rabbitry.detect.parsing.source_files import text_of_file
 from rabbitry.detect.project import Project
 from rabbitry.detect.summary import LEFT_OUT, summary, write_left_out
@@ -183,7 +183,10 @@ def _summary(environment: Environment, project: Project, folder: Path) -> Iterat
     settings, stack = folder / SETTINGS, Stack.saved(environment.stack)
     has_rabbitmq = not stack or stack.has_amqp or redis_only.is_on(environment)
     omissions = settings.with_name(".state") / LEFT_OUT
-    for label, text in summary(project, os.path.relpath(settings), omissions, has_rabbitmq=has_rabbitmq):
+    told = summary(project, os.path.relpath(settings), omissions, has_rabbitmq=has_rabbitmq)
+    # This machine has the project's programs, paths and addresses, but a release lacks files here too.
+    unsent = [*project.evidence.unsent_files()] if project.evidence else []
+    for label, text in (*told, *comparison.rows(project, unsent)):
         yield label, with_paths(text, environment.name, environment.inventory, settings)
 
 

@@ -9,12 +9,14 @@ from dataclasses import replace
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils import projects
+from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
 
 from rabbitry.ansible.inventory_files import secrets_remark
 from rabbitry.commands.setup.new import close_name, name_faults
-from rabbitry.detect import own_settings
+from rabbitry.detect import comparison, own_settings
 from rabbitry.detect.project import Project
 from rabbitry.detect.summary import LEFT_OUT, summary, write_left_out
+from rabbitry.dev.observing import NotObservedError, observe
 from rabbitry.errors import Fault, StackError, editing
 from rabbitry.installation import for_this_installation, read_link
 from rabbitry.projects import membership, secrets_file, servers, sharing
@@ -22,7 +24,7 @@ from rabbitry.projects.secrets_file import DATABASE
 from rabbitry.projects.servers import Server
 from rabbitry.stack import project_folder, user_files
 from rabbitry.stack.environment import SHARED_FILES, Environment, of_servers, plain
-from rabbitry.stack.variable_files import from_here, with_paths
+from rabbitry.stack.variable_files import from_here, stack_variables, with_paths
 
 Row = tuple[str, str]
 
@@ -46,7 +48,12 @@ def add_environment(folder: Path, name: str, hosts: Sequence[str], versions: str
     """
     environment = of_servers(folder, name)
     named = _checked(environment, hosts)
-    project, settings = own_settings.project_in(folder), environment.root / projects.SETTINGS
+    (project, how), settings = _as_it_works(folder), environment.root / projects.SETTINGS
+    needs, is_described = comparison.needs_of(project), own_settings.describes_release(settings)
+    if not is_described and "stack_app_packages" not in own_settings.stated(settings):
+        needs = comparison.install_programs(project, needs)
+    installed = stack_variables(user_files.text_of(settings)).get("stack_app_packages", "")
+    needs = [need for need in needs if need.get("package") not in re.findall(r"[\w.+-]+", installed)]
     written = user_files.text_of(settings)
     secrets = [entry for entry in project.environment if entry.is_secret and not _is_set(entry.name, written)]
     project = replace(project, environment=[entry for entry in project.environment if not entry.is_secret])
@@ -65,14 +72,41 @@ def add_environment(folder: Path, name: str, hosts: Sequence[str], versions: str
         asked = (
             [*secrets_file.prepare(environment, secrets, database and scheme)] if secrets or database else []
         )
-        own = filter(None, [secrets_remark(environment) if asked else "", database])
+        # Settings that describe a release already may be in use, so only the new servers get this Python.
+        is_open = is_described and project.seen and "stack_app_python" not in own_settings.stated(settings)
+        python = decided.get("stack_app_python", "") if is_open else ""
+        lines = [secrets_remark(environment) if asked else "", database, python]
+        own = filter(None, [*lines, *comparison.inventory_lines(needs)])
         text = servers.inventory(folder, name, named, [*own])
         user_files.write(environment.inventory, text.encode())
         rows += [("wrote", shown), *asked, *servers.summary(named)]
+        rows = _with_basis(rows, how)
+        rows += comparison.rows(project, needs)
     # What the user has to do comes last.
     rows.sort(key=lambda row: {"wrote": 0, "exists": 0, "note": 2, "edit": 3}.get(row[0], 1))
     rows = [(label, with_paths(text, name, environment.inventory, settings)) for label, text in rows]
     return [*rows, *sharing.open_to_git(environment), ("next", f"./inv up --env {name}")]
+
+
+def _as_it_works(folder: Path) -> tuple[Project, str]:
+    """The project by its files and by an import of its application, and words for what was possible."""
+    project = own_settings.project_in(folder)
+    try:
+        seen = observe(folder, project)
+    except NotObservedError as error:
+        return project, f"could only read the files, since {error}"
+    uses = seen.uses
+    how = f"imported {counted(len(uses.modules), 'module')} with Python {uses.python} of {seen.venv}"
+    if uses.error:
+        ended = f"the import has ended early, since `init` does not allow {some(uses.refused)}"
+        how = f"{ended}; of the rest it could only read the files"
+    return own_settings.project_in(folder, seen), how
+
+
+def _with_basis(rows: Sequence[Row], how: str) -> list[Row]:
+    """The rows with `how` the project was examined: after what was found, or else as a note."""
+    told = [(label, f"{text}; {how}" if label == "found" else text) for label, text in rows]
+    return told if told != rows else [*rows, ("note", how)]
 
 
 def _is_set(name: str, settings: str) -> bool:

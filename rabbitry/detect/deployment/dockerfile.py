@@ -89,6 +89,18 @@ def read(
     return stages.get(target.lower()) or stages.get(best, image)
 
 
+def copied_programs(files: SourceFiles, file: PurePosixPath) -> dict[str, str]:
+    """{program: place} of those that a Dockerfile copies from another stage into a folder of programs."""
+    found: dict[str, str] = {}
+    for instruction, text in _instructions(files, file):
+        if instruction.text == "COPY" and "--from=" in text:
+            *sources, target = FLAGS.sub("", text, 1).split() or [""]
+            if into := re.fullmatch(r"(?:/usr(?:/local)?)?/bin(?:/([\w-]*))?", target):
+                names = {into[1] or source.rpartition("/")[2] for source in sources}
+                found |= dict.fromkeys(sorted(names - {"", "bin"}), instruction.where)
+    return found
+
+
 def _instructions(files: SourceFiles, file: PurePosixPath) -> Iterator[tuple[Stated, str]]:
     """(instruction with its file and line, its arguments) for each instruction of a Dockerfile. To count
     lines, a carriage return stands for each one that is joined or dropped.

@@ -1,0 +1,294 @@
+"""Finds what a project uses on the developer's machine, and a server will lack."""
+
+from __future__ import annotations
+
+import ast
+import os
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path, PurePosixPath
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.observing.uses import Uses
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive import IGNORED_DIRECTORIES
+from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.requirements import normalised
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import folder, git_origin
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import ProjectError
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.needs import Need
+from packaging.requirements import InvalidRequirement, Requirement
+
+from rabbitry.detect.parsing.source_files import SourceFiles, dotted, text_of
+
+# {Debian's package: its programs}
+PROGRAMS = {
+    "ffmpeg": "ffmpeg ffprobe",
+    "gdal-bin": "ogr2ogr gdalinfo gdal_translate",
+    "gettext": "msgfmt",
+    "ghostscript": "gs",
+    "git": "git",
+    "graphviz": "dot",
+    "imagemagick": "convert magick identify mogrify",
+    "pandoc": "pandoc",
+    "poppler-utils": "pdftotext pdftoppm pdfinfo",
+    "tesseract-ocr": "tesseract",
+}
+PACKAGE_OF = {program: package for package, names in PROGRAMS.items() for program in names.split()}
+# Programs that each server has, and those of desktops, which code starts only there.
+NOT_ASKED = re.compile(
+    r"python[\d.]*|(ba)?sh|env|echo|cat|cp|mv|rm|ls|ln|mkdir|ch(mod|own)|grep|sed|find|tar|gzip|d[uf]|date"
+    r"|uname|hostname|sleep|kill|true|cd|which|clear|cls|cmd|start|(xdg-)?open|celery|uvx?|poetry|tini|gosu"
+)
+STARTS = re.compile(
+    r"(subprocess|sp)\.(run|call|getoutput)|(\w+\.)?(Popen|check_(call|output)|create_subprocess_\w+)"
+    r"|os\.(system|popen)"
+)
+NAMES_PROGRAM = re.compile(r"(?i)\w+_(command|cmd|bin|binary|executable)")
+# Files that a browser loads, and templates.
+ASSETS = (".css", ".js", ".mjs", ".html", ".wasm")
+# Folders whose assets a web framework serves.
+SERVED = {"static", "templates"}
+# What a running application leaves behind.
+OUTPUT = re.compile(r".*\.(log|pid|lock|db|sqlite3?|py[co]?)|.*celerybeat.*")
+# The stack has these servers; the trial import of `up` logs in to them.
+STACK_PORTS = ("5672", "6379")
+# The beginning of an address of this machine, up to its port.
+LOCAL = r"(?i)(localhost|127\.0\.0\.1)\W{1,24}(port\W{1,5})?"
+# Files that are looked at in each folder that no release has.
+MOST_FILES = 2000
+
+
+@dataclass(frozen=True)
+class Evidence:
+    """A project's `files`, the folder `source` that is deployed, and the Python files `loaded` at its start.
+
+    `uses` are those of its import, and are empty where only its files could be read. `required` are the
+    packages that it lists, `of_image` the programs that its image gets, each with its place, and `defaults`
+    those of the variables that its code reads.
+    """
+
+    files: SourceFiles
+    source: PurePosixPath
+    loaded: Sequence[PurePosixPath]
+    uses: Uses
+    required: Set[str]
+    of_image: Mapping[str, str]
+    defaults: Mapping[str, str]
+
+    def programs(self) -> Iterator[Need]:
+        """The programs that the import has started, that the code starts, or that the image gets."""
+        found = {name: (at, False) for name, at in self.of_image.items()}
+        for name, at, is_started in self._in_code():
+            found[name] = (at, True) if is_started else found.get(name, (at, False))
+        found |= {name: (at, True) for name, at in self.uses.programs.items()}
+        for name, (at, is_started) in sorted(found.items()):
+            short = os.path.basename(name)  # noqa: PTH119
+            is_name = re.fullmatch(r"(/[\w./+-]+/)?\w[\w+-]*", name)
+            if is_name and not NOT_ASKED.fullmatch(short) and short not in self.uses.commands:
+                need: Need = {"kind": "program", "name": name, "at": at}
+                if short in PACKAGE_OF:
+                    need["package"] = PACKAGE_OF[short]
+                yield need if is_started else {**need, "optional": True}
+
+    def _in_code(self) -> Iterator[tuple[str, str, bool]]:
+        """(program, place, whether the code starts it and does not only name it)"""
+        for file in self.loaded:
+            if not re.search(
+                rb"subprocess|os\.system|popen|_(?i:command|cmd|bin|exec)", self.files.text(file)
+            ):
+                continue
+            nodes = [*ast.walk(self.files.tree(file))]
+            values = {dotted(one.targets[0]): one.value for one in nodes if isinstance(one, ast.Assign)}
+            for node in nodes:
+                if isinstance(node, ast.Call) and node.args and STARTS.fullmatch(dotted(node.func)):
+                    yield _first_word(node.args[0], values), f"{file}:{node.lineno}", True
+            for name, value in values.items():
+                if NAMES_PROGRAM.fullmatch(name) and (word := _first_word(value, {})) in PACKAGE_OF:
+                    yield word, f"{file}:{value.lineno}", False
+
+    def packages(self) -> Iterator[Need]:
+        """The installed packages that the code always imports, and that the `required` ones do not bring."""
+        requires = {normalised(name): texts for name, texts in self.uses.packages.items()}
+        brought, seen = _with_requirements({*self.required, "redis"}, requires), set[str]()
+        # Without Celery the list was not understood.
+        for file in self.loaded if "celery" in brought else ():
+            for node in self.files.tree(file).body:
+                names = [alias.name for alias in node.names] if isinstance(node, ast.Import) else []
+                names += [node.module or ""] if isinstance(node, ast.ImportFrom) and not node.level else []
+                for name in names:
+                    having = {*map(normalised, self.uses.provided.get(name.partition(".")[0], ()))}
+                    if having and having.isdisjoint(brought | seen):
+                        seen |= having
+                        yield {"kind": "package", "name": min(having), "at": f"{file}:{node.lineno}"}
+
+    @cached_property
+    def _top(self) -> Path:
+        return self.files.root.resolve()
+
+    @cached_property
+    def _sent(self) -> set[str]:
+        """The paths of a release, from the project's top; none if `up` will refuse the source."""
+        with suppress(HintedError, ProjectError):
+            return {str(self.source / entry.name) for entry in folder.read(self._top / self.source)}
+        return set()
+
+    @cached_property
+    def _texts(self) -> dict[str, str]:
+        """The code and the templates that a server gets, and the other files of it that the import read."""
+        read = (os.path.relpath(path, self._top) for path in self.uses.read)
+        pages = sorted(str(name) for name in self.files.names if name.suffix in (".html", ".jinja", ".j2"))
+        names = (str(self.source / ".env"), *read, *map(str, self.loaded), *pages)
+        sent = (name for name in names if name in self._sent)
+        return {name: self.files.text(PurePosixPath(name)).decode(errors="replace") for name in sent}
+
+    def _place(self, pattern: str) -> tuple[str, str]:
+        """`file:line` and the text of the first line that matches and is no comment; ("", "") if none."""
+        for name, text in self._texts.items():
+            for found in re.finditer(pattern, text):
+                line = text[text.rfind("\n", 0, found.start()) + 1 :].partition("\n")[0]
+                if not line.lstrip().startswith("#"):
+                    return f"{name}:{text.count(chr(10), 0, found.start()) + 1}", line
+        return "", ""
+
+    def unsent_files(self) -> Iterator[Need]:
+        """The used files that git ignores or that lie outside of the source, one for each folder."""
+        ignored: list[str] = []
+        with suppress(ProjectError):
+            ignored = git_origin.status(self._top).ignored if self._sent else []
+        groups = set[str]()
+        for name, at in self._used_files(ignored) if self._sent else ():
+            above = next((one for one in ignored if f"{name}/".startswith(f"{one}/")), "")
+            is_inside = PurePosixPath(name).is_relative_to(self.source)
+            group = above if above not in ("", name) else os.path.dirname(name) or name  # noqa: PTH120
+            if (above or not is_inside) and group not in groups:
+                groups.add(group)
+                need: Need = {"kind": "file", "name": name, "at": at}
+                is_alone = above == name and not name.endswith(ASSETS)
+                yield {**need, "ignored": group} if is_inside and not is_alone else need
+
+    def _used_files(self, ignored: Sequence[str]) -> Iterator[tuple[str, str]]:
+        """(path from the top, what uses it) for files that no release has."""
+        for path, at in (*self.uses.read.items(), *self.uses.named.items()):
+            name, is_named = os.path.relpath(path, self._top), path not in self.uses.read
+            if not name.startswith("..") and name != ".":
+                is_served = is_named and re.search(r"(?i)static|template|asset", at)
+                inner = (one for one in self._unsent_below(name) if one == name or is_served)
+                # The variables of a `.env` are asked for one by one.
+                yield from (
+                    (one, at) for one in inner if ".env" not in one and one.endswith(ASSETS) | (one == name)
+                )
+        tails = {"/".join(name.split("/")[-2:]) for name in self._sent}
+        for top in ignored:
+            names = [*self._unsent_below(top)]
+            # A folder with copies of sent files, or with Django's own, is that of `collectstatic`.
+            ends = {name: "/".join(name.split("/")[-2:]) for name in names}
+            if any(
+                "/admin/css/" in name or end in tails for name, end in ends.items() if name.endswith(ASSETS)
+            ):
+                continue
+            words = "\n".join(self._texts.values()) if names else ""
+            for name, end in ends.items():
+                is_asset = name.endswith(ASSETS)
+                pattern = re.escape(end) if is_asset else rf"(open|load\w*|read\w*)\(.*{re.escape(end)}[\"']"
+                at, line = self._place(pattern) if end in words else ("", "")
+                if at and not re.search(r"""["'][wax]b?\+?["']|\.write""", line):
+                    yield name, at
+                elif (
+                    is_asset
+                    and SERVED.intersection(name.split("/")[:-1])
+                    and "build" not in top.lower().split("_")
+                ):
+                    yield name, "the web server"
+
+    def _unsent_below(self, name: str) -> Iterator[str]:
+        """The files at or below a path that no release has, and that the application has not made."""
+        count, top = 0, self._top / name
+        for place, folders, files in os.walk(top) if top.is_dir() else [(str(top.parent), [], [top.name])]:
+            relative = Path(place).relative_to(self._top)
+            if (
+                "pyvenv.cfg" in files
+                or count > MOST_FILES
+                or IGNORED_DIRECTORIES.intersection(relative.parts)
+            ):
+                folders.clear()
+                continue
+            folders.sort()
+            count += len(files)
+            for path in (Path(place, file) for file in sorted(files)):
+                is_made = OUTPUT.fullmatch(path.name) or "site-packages" in path.parts
+                is_made = is_made or any(path.is_relative_to(one) for one in self._written)
+                if not is_made and str(relative / path.name) not in self._sent and path.is_file():
+                    yield str(relative / path.name)
+
+    @cached_property
+    def _written(self) -> list[str]:
+        return [path for path in self.uses.written if not self._top.is_relative_to(path)]
+
+    def paths(self) -> Iterator[Need]:
+        """The paths in the user's home or in the project that a sent file spells out, and others that the
+        import has read by such a name.
+        """
+        homes = [str(path) for path in (self._top, Path.home()) if len(path.parts) > 1]
+        pattern = rf"(?<![\w.-])(?:{'|'.join(map(re.escape, homes))})/[\w./+@-]*"
+        spelt = (path for text in self._texts.values() for path in re.findall(pattern, text))
+        read = (path for path in self.uses.read if not path.startswith(("/dev/", "/proc/", "/sys/", "/tmp/")))
+        for path in dict.fromkeys((*spelt, *read)):
+            if os.path.lexists(path):
+                yield from self._spelt("path", path, rf"(?<![\w.-]){re.escape(path)}", path)
+
+    def addresses(self) -> Iterator[Need]:
+        """The servers on this machine that the application uses, except those that a stack has."""
+        for port in sorted({*self.uses.ports, *self.uses.named_ports} - {*STACK_PORTS}):
+            for need in self._spelt("address", f"localhost:{port}", LOCAL + rf"{port}\b", f":{port}"):
+                yield need if port in self.uses.ports else {**need, "optional": True}
+
+    def fixed_redis(self) -> str:
+        """What holds a client for this machine's Redis, if no variable has that address; else ""."""
+        values = (*self.defaults.values(), *(text for name, text in self._texts.items() if ".env" in name))
+        is_variable = any(STACK_PORTS[1] in text or "redis://" in text for text in values)
+        is_variable |= any("REDIS" in name for name in self.defaults)
+        client = self.uses.ports.get(STACK_PORTS[1], "")
+        # The stack replaces Celery's own addresses.
+        return "" if is_variable or client == "result_backend" else client
+
+    def _spelt(self, kind: str, name: str, pattern: str, part: str) -> Iterator[Need]:
+        """The need for what a sent file spells like `pattern`, with the variable that can replace it."""
+        at, line = self._place(pattern)
+        names = [one for one, text in self.defaults.items() if part in text and one in line]
+        names += re.findall(r"^(?:export +)?(\w+) *=", line) if ".env" in at else []
+        need: Need = {"kind": kind, "name": name, "at": at}
+        yield from [{**need, "variable": names[0]} if names else need] if at else []
+
+
+def _first_word(node: ast.expr, values: Mapping[str, ast.expr], depth: int = 4) -> str:
+    """The program of a command in the source; "" if it is computed. `values` are the file's assignments."""
+    match node:
+        case ast.List([first, *_]) | ast.Tuple([first, *_]) | ast.BinOp(first) | ast.JoinedStr([first, *_]):
+            return _first_word(first, values, depth)
+        case ast.Call(ast.Attribute(ast.Name("shlex"), "split"), [first]):
+            return _first_word(first, values, depth)
+        case ast.Call(ast.Attribute(first, "format" | "split")):
+            return _first_word(first, values, depth)
+        case ast.Name(name) if name in values and depth:
+            return _first_word(values[name], values, depth - 1)
+    return "".join(text_of(node).split()[:1])
+
+
+def _with_requirements(names: Iterable[str], requires: Mapping[str, Sequence[str]]) -> set[str]:
+    """These packages, as `name` or `name[extra]`, and all that they require."""
+    pending, found = [*names], set[str]()
+    while pending:
+        if (text := pending.pop()) in found:
+            continue
+        found.add(text)
+        name, _, extra = text.removesuffix("]").partition("[")
+        for line in requires.get(name, ()):
+            with suppress(InvalidRequirement):
+                wanted = Requirement(line)
+                extras = {*map(normalised, re.findall(r'extra == "(.+?)"', str(wanted.marker)))}
+                if not extras or normalised(extra) in extras:
+                    other = normalised(wanted.name)
+                    pending += [other, *(f"{other}[{one}]" for one in wanted.extras)]
+    return found

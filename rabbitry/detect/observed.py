@@ -1,0 +1,82 @@
+"""What an import of a project has shown in the environment where it works, in the terms of its files."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import PurePosixPath
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.observing.uses import Uses
+
+from rabbitry.detect.deployment import dotenv
+from rabbitry.detect.deployment.process import Stage, Stated, stage_of
+from rabbitry.detect.environment import Variable
+from rabbitry.detect.parsing.source_files import SourceFiles
+
+# Variables that each shell has, and that a server has in its own way.
+OF_SHELL = re.compile(
+    r"(\w*_)?PATH|HOME|USER(NAME)?|LOGNAME|HOSTNAME|SHELL|PWD|TERM\w*|COLORTERM|COLUMNS|LINES|LANG\w*|LC_\w+"
+    r"|TZ|TE?MP(DIR)?|(NO|FORCE)_COLOR|XDG_\w+|PYTHON\w+|VIRTUAL_ENV\w*|SSL_\w+|\w+_CA_BUNDLE|(?i:\w+_proxy)|_"
+)
+SHELL = PurePosixPath("your shell")
+
+
+@dataclass(frozen=True)
+class Observation:
+    """The `uses` of an import in the virtual environment `venv`, as that is shown to the user.
+
+    `shell` has the variables that the import got from the user's shell.
+    """
+
+    uses: Uses
+    venv: str
+    shell: Mapping[str, str]
+
+    @property
+    def python(self) -> Stated:
+        """The version of the Python that works."""
+        return Stated(self.uses.python, PurePosixPath(self.venv))
+
+    def further_modules(
+        self, files: SourceFiles, known: Sequence[PurePosixPath], django_settings: Stated | None
+    ) -> list[PurePosixPath]:
+        """The imported files that no `import` line leads to, except settings that a server will not have."""
+        own = self.uses.django_settings
+        module = own.replace(".", "/") if django_settings and own != django_settings.text else ""
+        others = (f"/{module}.py", f"/{module}/__init__.py") if module else ()
+        names = {*map(PurePosixPath, self.uses.modules)} & files.names - {*known}
+        return sorted(
+            name for name in names if stage_of(name) != Stage.DEVELOPMENT and not f"/{name}".endswith(others)
+        )
+
+    def in_dotenv(self, files: SourceFiles) -> dict[str, Stated]:
+        """{variable: value} from the project's `.env` files that the import has opened."""
+        top = files.root.resolve()
+        paths = (path for path in map(PurePosixPath, self.uses.read) if path.name == ".env")
+        read = (dotenv.read(files, path.relative_to(top)) for path in paths if path.is_relative_to(top))
+        return {name: stated for found in read for name, stated in found.items() if stated.text}
+
+    def _read(self) -> dict[str, Stated]:
+        return {
+            name: _at(place) for name, place in self.uses.variables.items() if not OF_SHELL.fullmatch(name)
+        }
+
+    def further_variables(
+        self, known: Sequence[Variable], loaded: Sequence[PurePosixPath]
+    ) -> Iterator[Variable]:
+        """The variables that the files `loaded` have read, in a way that their source does not show."""
+        names = {variable.name for variable in known}
+        for name, place in self._read().items():
+            if name not in names and place.file in loaded:
+                yield Variable(name, place.file, is_needed=False, line=place.line)
+
+    def of_shell(self) -> dict[str, Stated]:
+        """The variables that the import has read from the user's shell."""
+        names = self._read().keys() & self.shell.keys()
+        return {name: Stated(self.shell[name], SHELL, is_private=True) for name in names}
+
+
+def _at(place: str) -> Stated:
+    file, _, line = place.rpartition(":")
+    return Stated("", PurePosixPath(file), int(line))

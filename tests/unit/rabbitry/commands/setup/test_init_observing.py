@@ -1,0 +1,182 @@
+"""`init --env` imports the application where it works, harmlessly, and lists what a server will lack."""
+
+from __future__ import annotations
+
+import socket
+import sqlite3
+import subprocess
+import sys
+import sysconfig
+from pathlib import Path
+
+import pytest
+import yaml
+
+from rabbitry.dev import first_worker
+from rabbitry.stack.project_folder import SETTINGS
+from tests.unit.shared.projects.user_machine import Machine, here, servers
+
+__all__ = ["here"]
+
+APP = 'import os, pathlib, subprocess\nfrom celery import Celery\napp = Celery("tasks")\n'
+PYTHON = "{}.{}".format(*sys.version_info)
+
+
+def project(here: Machine, code: str = "", files: dict[str, str] | None = None, *, venv: bool = True) -> Path:
+    """A project in git, whose virtual environment has the packages of the tests."""
+    shop = here.project("shop")
+    (shop / "web.py").unlink()
+    for name, text in {"tasks.py": APP + code, **(files or {})}.items():
+        (shop / name).parent.mkdir(parents=True, exist_ok=True)
+        (shop / name).write_text(text)
+    if venv:
+        subprocess.run([sys.executable, "-m", "venv", "--without-pip", shop / ".venv"], check=True)
+        (shop / f".venv/lib/python{PYTHON}/site-packages/tests.pth").write_text(sysconfig.get_path("purelib"))
+    subprocess.run(["git", "init", "-q", shop], check=True)
+    return shop
+
+
+def needs(here: Machine, shop: Path) -> list[dict]:
+    prod = servers(here, shop, "web1")
+    return yaml.safe_load(prod.inventory.read_text())["prod"]["vars"].get("stack_app_needs", [])
+
+
+def screen(capsys) -> str:
+    return " ".join("".join(capsys.readouterr()).split())
+
+
+def test_a_plain_project_lacks_nothing_and_gets_the_python_that_works(here: Machine, capsys) -> None:
+    shop = project(here)
+    assert needs(here, shop) == []
+    assert yaml.safe_load((shop / SETTINGS).read_text())["stack_app_python"] == PYTHON
+    said = screen(capsys)
+    assert "importing `tasks" in said and f"1 module with Python {PYTHON}" in said and "edit" not in said
+
+
+def test_a_declared_python_stays_and_the_other_is_named(here: Machine, capsys) -> None:
+    shop = project(here, files={".python-version": "3.19\n"})
+    needs(here, shop)
+    assert "stack_app_python" not in yaml.safe_load((shop / SETTINGS).read_text())
+    assert f'write `stack_app_python: "{PYTHON}"`' in screen(capsys)
+
+
+@pytest.mark.parametrize(
+    ("code", "venv", "why"),
+    [
+        ("", False, "no virtual environment"),
+        ("raise KeyError(os.environ['API_TOKEN'])", True, "has failed with KeyError"),
+        ("import threading; threading.Event().wait()", True, "taken more than"),
+    ],
+)
+def test_without_an_import_it_says_that_it_only_read(here: Machine, capsys, code, venv, why) -> None:
+    here.monkeypatch.setenv("API_TOKEN", "hunter2hunter2")
+    if "wait" in code:
+        here.monkeypatch.setattr(first_worker, "DEADLINE", 0.5)
+    needs(here, project(here, code, venv=venv))
+    said = screen(capsys)
+    assert "could only read the files" in said and why in said and "hunter2" not in said
+
+
+def test_the_import_changes_no_file(here: Machine, capsys) -> None:
+    code = """
+import logging, sqlite3
+os.makedirs("logs/deep", exist_ok=True)
+pathlib.Path("logs/deep").mkdir(exist_ok=True)
+logging.FileHandler("logs/deep/shop.log")
+pathlib.Path("kept.txt").write_text("new")
+assert open("kept.txt").read() == "new"
+os.replace("kept.txt", "moved.txt")
+os.remove("Procfile")
+sqlite3.connect("shop.db").executescript("drop table orders")
+"""
+    shop = project(here, code, {"kept.txt": "old"})
+    sqlite3.connect(shop / "shop.db").executescript("create table orders (id)").connection.close()
+
+    def contents() -> dict:
+        paths = (path for path in shop.rglob("*") if ".rabbitry" not in path.parts)
+        return {path: path.is_file() and path.read_bytes() for path in paths}
+
+    before = contents()
+    assert needs(here, shop) == [] and contents() == before
+    assert "1 module with Python" in screen(capsys)
+
+
+def test_the_import_reaches_no_server_and_starts_no_program(here: Machine, capsys) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        server.setblocking(False)
+        port = server.getsockname()[1]
+        code = f"""
+import contextlib, socket
+with contextlib.suppress(OSError):
+    subprocess.run([str("touch"), "made"])
+socket.create_connection(("localhost", {port}))
+"""
+        shop = project(here, code)
+        found = needs(here, shop)
+        with pytest.raises(BlockingIOError):
+            server.accept()
+    assert {"kind": "address", "name": f"localhost:{port}", "at": "tasks.py:8"} in found
+    assert not (shop / "made").exists() and "has ended early" in screen(capsys)
+
+
+def test_modules_and_variables_that_no_line_shows_are_found(here: Machine) -> None:
+    here.monkeypatch.setenv("SHOP_REGION", "north")
+    here.monkeypatch.setenv("SHOP_UNUSED", "x")
+    code = '__import__("con" + "fig")\nos.environ.copy()\nos.getenv("_".join(["SHOP", "REGION"]))\n'
+    shop = project(here, code, {"config.py": 'import os\ndef pay():\n    return os.environ["PAY_MODE"]\n'})
+    needs(here, shop)
+    written = "".join(path.read_text() for path in (shop / ".rabbitry").rglob("*.yml"))
+    assert "SHOP_REGION" in written and "PAY_MODE" in written
+    assert "SHOP_UNUSED" not in written and "north" not in written
+
+
+def test_one_list_has_programs_packages_files_and_paths(here: Machine, capsys) -> None:
+    code = f"""
+import yaml, kombu
+open("data/rates.csv").close()
+DATABASE = "sqlite:///{here.home}/shop/local.db"
+PAGE = '<link href="/assets/built/site.css">'
+def encode():
+    command = ["ffmpeg", "-i"]
+    subprocess.run(command)
+    subprocess.check_call("exiftool x", shell=True)
+    subprocess.run(["cp", "a", "b"])
+    open("out/report.csv", "w")
+"""
+    ignored = ("data/rates.csv", "assets/built/site.css", "local.db", "out/report.csv", "htmlcov/style.css")
+    files = dict.fromkeys(ignored, "") | {".gitignore": "data/\nbuilt/\n*.db\nout/\nhtmlcov/\n"}
+    files["Dockerfile"] = "FROM python:3.12\nCOPY --from=tools /x/mp4hls /x/uv /usr/local/bin/\n"
+    shop = project(here, code, files)
+    assert [(need["kind"], need["name"], "optional" in need) for need in needs(here, shop)] == [
+        ("program", "exiftool", False),
+        ("program", "mp4hls", True),
+        ("package", "pyyaml", False),
+        ("file", "data/rates.csv", False),
+        ("file", "assets/built/site.css", False),
+        ("path", f"{shop}/local.db", False),
+    ]
+    assert yaml.safe_load((shop / SETTINGS).read_text())["stack_app_packages"] == ["ffmpeg"]
+    assert '["!/assets/built"]' in screen(capsys)
+
+
+def test_a_group_that_the_import_uses_is_chosen(here: Machine) -> None:
+    listed = '[project]\nname = "shop"\ndependencies = ["celery"]\n[dependency-groups]\nfiles = ["pyyaml"]\n'
+    shop = project(here, "import yaml\n", {"pyproject.toml": listed})
+    (shop / "requirements.txt").unlink()
+    assert needs(here, shop) == []
+    assert yaml.safe_load((shop / SETTINGS).read_text())["stack_app_groups"] == ["files"]
+
+
+def test_a_file_outside_of_the_source_is_named(here: Machine, capsys) -> None:
+    code = APP + 'STATS = str(pathlib.Path(__file__).parents[1] / "stats.json")\n'
+    shop = project(here, files={"backend/tasks.py": code, "stats.json": "{}"})
+    (shop / "tasks.py").unlink()
+    assert needs(here, shop) == [{"kind": "file", "name": "stats.json", "at": "tasks.STATS"}]
+    assert "outside of the source `backend`" in screen(capsys)
+
+
+def test_plain_init_imports_nothing_and_names_built_files(here: Machine, capsys) -> None:
+    files = {".gitignore": "static/built/\n", "static/built/site.css": ""}
+    here.init(project(here, "raise SystemExit", files))
+    said = screen(capsys)
+    assert "static/built/site.css" in said and "import" not in said.replace(str(here.home), "")
