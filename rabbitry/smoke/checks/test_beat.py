@@ -7,6 +7,7 @@ import time
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.redis.keys import TICKS
 
 from rabbitry.connections import connect
 from rabbitry.connections.connection import Connection
@@ -17,8 +18,6 @@ from rabbitry.servers.wait import Deadline, until
 from rabbitry.smoke.sent_tasks import SmokeTasks
 from rabbitry.stack.model import Stack
 
-# The list in Redis with the last ticks, Rabbitry's own scheduled task.
-TICKS = "rabbitry:ticks"
 # Seconds that a tick may be late, and that are added to the wait for another one.
 LATE = 3.0
 MARGIN = 0.8

@@ -31,7 +31,9 @@ def up(state: Path, host: Path, groups: tuple[str, ...] = ALL) -> None:
 
 
 def judged(state: Path, host: Path, env: str = "local") -> list[Fault]:
-    return passwords.judge({"passwords": on_host.stored_digest(host), "env": env}, state, "local", "web1")
+    return passwords.judge(
+        {"passwords": on_host.stored_digest(host), "env": env, "unrecorded": []}, state, "local", "web1"
+    )
 
 
 def fetched(state: Path, *hosts: Path) -> bool:

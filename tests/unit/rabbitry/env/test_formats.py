@@ -19,7 +19,7 @@ VALUES = {
     "URL": "amqp://shop:p%40ss@a:5672/shop;amqp://shop:p%40ss@b:5672/shop?x=1&y=2",
     "EMPTY": "",
     "QUOTES": "it's \"so\" \\ \\\\' $HOME `id` $(id) (id) !! * #",
-    "LINES": "one\ntwo\r\n\tthree\n",
+    "ROWS": "one\ntwo\r\n\tthree\n",
     "TERMINAL": "\x1b[31mü\x85",
 }
 SHOW = f"{sys.executable} -c 'import json, os; print(json.dumps(dict(os.environ)))'"

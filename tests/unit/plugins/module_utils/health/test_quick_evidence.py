@@ -93,9 +93,9 @@ def test_a_server_that_is_nearly_full_hides_no_worker(full: dict[str, Any]) -> N
     assert "celery/no_answer" in slugs(services={WORKER: HUNG}, **full)
 
 
-def test_a_redis_that_is_nearly_full_is_explained_and_not_restarted() -> None:
+def test_a_redis_that_is_nearly_full_names_its_variable_and_is_not_restarted() -> None:
     (one,) = found(quick(backend={"memory": MEMORY}))
-    assert one.by_hand and one.command == './inv explain "command not allowed when used memory"'
+    assert one.by_hand and "`redis_max_memory`" in one.command and one.command.endswith("./inv up")
     assert rank(one.command.split('"')[1], entries())[0].entry.slug == one.slug
 
 
