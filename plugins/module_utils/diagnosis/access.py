@@ -5,13 +5,14 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from ..ledger import Ledger
 from ..obstacles import WRITE, Obstacle, of_filesystem, of_path
 from ..packages.contents import Contents
 from . import needs, network, trial
-from .trial import CONNECT, RESOLVE, Need
+from .trial import CONNECT, EITHER, KEEP, RESOLVE, Need
 
 
 def obstacles(user: str, wanted: Sequence[Need], ledgers: Sequence[Ledger]) -> list[Obstacle]:
@@ -19,6 +20,9 @@ def obstacles(user: str, wanted: Sequence[Need], ledgers: Sequence[Ledger]) -> l
 
     Raises KeyError for an unknown account, and OSError if it cannot be tried.
     """
+    wanted = [
+        one for one in wanted if one.action not in (WRITE, KEEP, EITHER) or not _is_sandboxed(one.target)
+    ]
     failures = trial.failures(user, wanted)
     if any(one.target in needs.RESOLVER for one in failures):
         failures = [one for one in failures if one.action != RESOLVE]
@@ -36,6 +40,15 @@ def obstacles(user: str, wanted: Sequence[Need], ledgers: Sequence[Ledger]) -> l
     for one in found:
         by_cause.setdefault(one["command"] or re.sub(r"^.*? write `.*?`: ", "", one["message"]), one)
     return list(by_cause.values())
+
+
+def _is_sandboxed(path: str) -> bool:
+    """Whether a path is read-only for this process and not for the host, as /etc is for the watcher."""
+    existing = next(filter(os.path.exists, (path, *map(str, Path(path).parents))), "/")
+    with suppress(OSError):
+        own, of_host = (os.statvfs(root + os.path.realpath(existing)).f_flag for root in ("", "/proc/1/root"))
+        return bool(own & ~of_host & os.ST_RDONLY)
+    return False
 
 
 def _unless_declared(obstacle: Obstacle, ledgers: Sequence[Ledger]) -> Obstacle:

@@ -73,7 +73,7 @@ def implied(log: Sequence[str]) -> list[Need]:
 
 def _action(line: str, path: str) -> str:
     """What a program has tried with a path, as far as the line of its error and the path's name tell."""
-    if re.search(r"(?i)execut|spawn", line):
+    if re.search(r"(?i)\bexec|spawn", line):
         return RUN
     if READS.search(line.replace(path, "")):
         return READ

@@ -41,4 +41,6 @@
           file: "{{ __watch_layout.run }}/stack-watch/ready"
           timeout: 60
         fresh: 90
+        # With `User=root` and its sandbox, systemd takes away the right to act as a service's account.
+        unit_options: {Service: [User=]}
         watch: ["{{ __watch_settings_file }}", "{{ __watch_program }}"]

@@ -89,6 +89,15 @@ def test_a_mode_that_rabbitry_declares_gets_no_command(folder):
     assert [one["command"] for one in found["obstacles"]] == [""]
 
 
+@pytest.mark.parametrize("of_host", [0, os.ST_RDONLY])
+def test_the_sandbox_of_the_watcher_is_no_obstacle_of_a_service(folder, monkeypatch, of_host):
+    def statvfs(path):
+        return SimpleNamespace(f_flag=of_host if path.startswith("/proc/1/") else os.ST_RDONLY)
+
+    monkeypatch.setattr(os, "statvfs", statvfs)
+    assert bool(tried(folder, entries=[("directory", folder, {})])["obstacles"]) == bool(of_host)
+
+
 def test_an_account_that_is_gone_is_not_tried(folder):
     service = Service(name="web", user="gone", command=("/bin/sh",))
     assert "no such account" in failure.tried(service, "systemd", [], [], is_running=False)["untried"]
@@ -99,6 +108,7 @@ def test_an_account_that_is_gone_is_not_tried(folder):
     [
         ('Error: {cannot_read_enabled_plugins_file,"/etc/x",eacces}', [("read", "/etc/x")]),
         ("x.service: Failed at step EXEC spawning /opt/launch: Permission denied", [("run", "/opt/launch")]),
+        ("supervisor: couldn't exec /opt/launch: EACCES", [("run", "/opt/launch")]),
         ("PermissionError: [Errno 13] Permission denied: 'logs/a.log'", [("write", "/app/logs/a.log")]),
         ("10:00:07 Cannot connect to amqp://app:***@mq:5672/app: timed out", [("connect", "mq:5672")]),
         ('connection to server at "db" (10.0.0.2), port 5432 failed', [("connect", "db:5432")]),
