@@ -91,6 +91,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
         layout.own_directories,
         libraries.system_packages,
         library.celery_library,
+        loader_variables.celery_app_variables,
         loader_variables.celery_loader_variables,
         managed_addresses.managed_ca,
         managed_addresses.managed_server,

@@ -87,6 +87,12 @@ def test_each_template_of_an_entry_exists(role: str) -> None:
     assert [name for name in names if not (ROOT / f"roles/{role}/templates/{name}").is_file()] == []
 
 
+@pytest.mark.parametrize("role", roles())
+def test_vars_merge_no_mappings(role: str) -> None:
+    """An entry is written out as plain YAML, and a filter computes the rest."""
+    assert [str(path) for path in yaml_of(role, "vars") if re.search(r"\bcombine\b", text(path))] == []
+
+
 def test_the_readme_of_rabbitmq_names_each_task_file() -> None:
     section = text("roles/rabbitmq/README.md").partition("## Task files")[2].partition("\n## ")[0]
     assert {path.stem for path in yaml_of("rabbitmq", "tasks")} - set(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from .celery_settings import BROKER_FAILOVER, SettingsDocument
@@ -77,3 +77,21 @@ def given_settings(
         names += [*LATE, CONFIRMS, "worker_deduplicate_successful_tasks"]
     early = dict.fromkeys(LATE, False) if acknowledge == "early" and not follows_celery else {}
     return {name: flat[name] for name in names if name in flat} | early
+
+
+def celery_app_variables(
+    own: Mapping[str, object],
+    home: str,
+    always: Sequence[Mapping[str, object]],
+    optional: Mapping[str, object],
+) -> dict[str, object]:
+    """Return an application's environment variables: its `own` win over those of the role.
+
+    Of `optional`, the empty ones are not set. In PYTHONPATH the application's own paths come before the
+    release in `home`, whose packages may be in `src/`.
+    """
+    variables = {name: value for part in always for name, value in part.items()}
+    variables |= {name: value for name, value in optional.items() if value}
+    own_paths = str(own.get("PYTHONPATH") or "").split(":")
+    paths = [f"{home}/lib", *own_paths, f"{home}/current", f"{home}/current/src"]
+    return {**variables, **own, "PYTHONPATH": ":".join(dict.fromkeys(filter(None, paths)))}

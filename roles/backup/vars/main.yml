@@ -21,6 +21,8 @@ __backup_salt: "rabbitry/{{ backup_environment }}"
 
 __backup_recipient: "{{ backup_key | rabbitry.stack.backup_recipient(__backup_salt) }}"
 
+__backup_broker_url: "{{ 'https' if backup_tls | bool else 'http' }}://{{ backup_broker_host }}:{{ backup_broker_port }}"
+
 __backup_settings:
   at: "{{ backup_at }}"
   directory: "{{ backup_directory }}"
@@ -37,9 +39,7 @@ __backup_settings:
   env: "{{ backup_environment }}"
   inventory: "{{ backup_inventory }}"
   broker:
-    url: >-
-      {{ backup_tls | bool | ternary('https', 'http') ~ '://' ~ backup_broker_host ~ ':' ~ backup_broker_port
-        if backup_broker_host else '' }}
+    url: "{{ __backup_broker_url if backup_broker_host else '' }}"
     username: "{{ backup_broker_user }}"
     password: "{{ backup_broker_password }}"
   redis:

@@ -3,7 +3,9 @@
   ansible.builtin.set_fact:
     celery_app_client:
       variables: "{{ __celery_app_variables | rabbitry.stack.environment_texts }}"
-      stated: "{{ __celery_app_django | combine(__celery_app_secret_key, __celery_app_database, celery_app_environment) | list }}"
+      stated: >-
+        {{ __celery_app_optional_environment | dict2items | selectattr('key', 'in', ['DJANGO_SETTINGS_MODULE', 'SECRET_KEY', 'DATABASE_URL'])
+          | selectattr('value') | items2dict | combine(celery_app_environment) | list }}
       module: "{{ celery_app_module }}"
       scheduler: "{{ celery_app_defaults.scheduler | default('') }}"
       files: "{{ __celery_app_files }}"

@@ -15,19 +15,6 @@ __celery_app_own_python: "{{ __celery_app_python_packages[__celery_app_platform]
 __celery_app_packages: "{{ ([] if celery_app_uv else __celery_app_own_python)
   + celery_app_packages | rabbitry.stack.system_packages(__celery_app_family, ansible_facts.distribution_major_version | default('')) }}"
 
-# On macOS the application runs as the user who set it up.
-__celery_app_groups: "{{ [] if __celery_app_layout.user else [{'name': celery_app_group}] }}"
-
-__celery_app_account:
-  name: "{{ celery_app_user }}"
-  group: "{{ celery_app_group }}"
-  groups: "{{ celery_app_user_groups }}"
-  home: "{{ celery_app_home }}"
-  shell: /usr/sbin/nologin
-  comment: "Celery application{{ ' ' ~ celery_app_name if celery_app_name else '' }}"
-
-__celery_app_users: "{{ [] if __celery_app_layout.user else [__celery_app_account] }}"
-
 # A deployment puts a release in use worker by worker, in tasks/replace_programs.yml, and tries once more what was taken back.
 # Programs that site.yml replaces in their turn run on until then with the code that they have.
 __celery_app_switch: "{{ __celery_app_at_once }}"
@@ -47,15 +34,6 @@ __celery_app_lock: "{{ lookup('ansible.builtin.file', 'locks/' ~ __celery_app_fe
 __celery_app_uv_lock: "{{ lookup('ansible.builtin.file', 'locks/uv.txt') }}"
 
 __celery_app_environment_file: "{{ __celery_app_layout.configuration }}/celery{{ __celery_app_suffix }}.env"
-
-# Apple's frameworks end a forked child that uses them. billiard before 4.3 forks on macOS; later ones spawn.
-# Elsewhere the account's home is read-only, and libraries keep their caches below HOME.
-__celery_app_mac_environment: "{{ {'OBJC_DISABLE_INITIALIZE_FORK_SAFETY': 'YES'} if __celery_app_layout.prefix
-  else {'HOME': __celery_app_data} }}"
-
-# A path of the application's own comes before the release; many projects have their packages in `src/`.
-__celery_app_path: "{{ ([celery_app_home ~ '/lib'] + (celery_app_environment.PYTHONPATH | default('', true) | string).split(':')
-  + [celery_app_home ~ '/current', celery_app_home ~ '/current/src']) | select | unique | join(':') }}"
 
 __celery_app_settings: "{{ celery_app_settings or ['default'] | rabbitry.stack.celery_settings(celery_set=celery_app_set) }}"
 
@@ -81,19 +59,23 @@ __celery_app_environment:
 # Celery heeds CELERY_RESULT_BACKEND more than any setting; the other is for the probes alone.
 __celery_app_results: "{{ {'CELERY_RESULT_BACKEND' if celery_app_results == 'redis' else 'RABBITRY_RESULT_BACKEND': celery_app_result_backend} }}"
 
-__celery_app_django: "{{ {'DJANGO_SETTINGS_MODULE': celery_app_django_settings} if celery_app_django_settings else {} }}"
-__celery_app_secret_key: "{{ {'SECRET_KEY': celery_app_secret_key} if celery_app_django_settings and celery_app_secret_key else {} }}"
-__celery_app_database: "{{ {'DATABASE_URL': celery_app_database_url} if celery_app_database_url else {} }}"
+# Those that are empty are not set.
+__celery_app_optional_environment:
+  # For clients that read neither Celery's settings nor the query of a URL.
+  RABBITRY_CA_FILE: "{{ celery_app_trusted_ca_file }}"
+  DJANGO_SETTINGS_MODULE: "{{ celery_app_django_settings }}"
+  SECRET_KEY: "{{ celery_app_secret_key if celery_app_django_settings else '' }}"
+  # A process gets its groups at its start, and a change of its environment restarts it.
+  RABBITRY_GROUPS: "{{ celery_app_user_groups | sort | join(',') }}"
+  DATABASE_URL: "{{ celery_app_database_url }}"
+  # Apple's frameworks end a forked child that uses them. billiard before 4.3 forks on macOS; later ones spawn.
+  OBJC_DISABLE_INITIALIZE_FORK_SAFETY: "{{ 'YES' if __celery_app_layout.prefix else '' }}"
+  # Elsewhere the account's home is read-only, and libraries keep their caches below HOME.
+  HOME: "{{ '' if __celery_app_layout.prefix else __celery_app_data }}"
 
-# For clients that read neither Celery's settings nor the query of a URL.
-__celery_app_tls: "{{ {'RABBITRY_CA_FILE': celery_app_trusted_ca_file} if celery_app_trusted_ca_file else {} }}"
-
-# A process gets its groups at its start, and a change of its environment restarts it.
-__celery_app_joined: "{{ {'RABBITRY_GROUPS': celery_app_user_groups | sort | join(',')} if celery_app_user_groups else {} }}"
-
-__celery_app_variables: "{{ __celery_app_loader | combine(__celery_app_environment, __celery_app_results, __celery_app_tls,
-  __celery_app_django, __celery_app_secret_key, __celery_app_joined,
-  __celery_app_database, __celery_app_mac_environment, celery_app_environment, {'PYTHONPATH': __celery_app_path}) }}"
+__celery_app_variables: >-
+  {{ celery_app_environment | rabbitry.stack.celery_app_variables(celery_app_home,
+    always=[__celery_app_loader, __celery_app_environment, __celery_app_results], optional=__celery_app_optional_environment) }}
 
 __celery_app_environment_text: "{{ __celery_app_variables
   | rabbitry.stack.process_environment(celery_app_home ~ '/venv', __celery_app_layout.prefix) | rabbitry.stack.environment_file }}"
@@ -109,43 +91,6 @@ __celery_app_nothing: {source: {root: "", package: "", existing: "", origin: {},
 
 # The application's own, for what it writes.
 __celery_app_data: "{{ __celery_app_layout.state }}/data{{ __celery_app_suffix }}"
-
-__celery_app_directories: "{{ __celery_app_fixed_directories
-  + (celery_app_directories | rabbitry.stack.own_directories(celery_app_user, celery_app_group)) }}"
-__celery_app_fixed_directories:
-  - {path: "{{ __celery_app_data }}", mode: "0750", user: "{{ celery_app_user }}", group: "{{ celery_app_group }}"}
-  - {path: "{{ celery_app_home }}", mode: "0755", user: root, group: root}
-  - {path: "{{ celery_app_home }}/lib", mode: "0755", user: root, group: root}
-  - {path: "{{ celery_app_home }}/venvs", mode: "0755", user: root, group: root}
-  - {path: "{{ celery_app_home }}/releases", mode: "0755", user: root, group: root}
-  - {path: "{{ __celery_app_layout.configuration }}", mode: "0755", user: root, group: root}
-
-# Programs: root's, for everybody to read. No service can write there.
-__celery_app_tree:
-  user: root
-  group: root
-  directory_mode: "0755"
-  file_mode: "0755"
-  directory_least: "0755"
-  file_least: "0644"
-  guarded: false
-# What is closed in a release is for root and the application alone. On a Mac all users have one group.
-__celery_app_closed:
-  also: ["root:{{ celery_app_group }}"]
-  directory_least: "{{ '0700' if __celery_app_layout.user else '0750' }}"
-  file_least: "{{ '0600' if __celery_app_layout.user else '0640' }}"
-__celery_app_trees:
-  # Whoever ran a command by hand, the files are the application's; what else they are is its own business.
-  - path: "{{ __celery_app_data }}"
-    user: "{{ celery_app_user }}"
-    group: "{{ celery_app_group }}"
-    directory_mode: "0755"
-    file_mode: "0755"
-    guarded: false
-    user_data: true
-  - "{{ {'path': celery_app_home ~ '/lib'} | combine(__celery_app_tree) }}"
-  - "{{ {'path': celery_app_home ~ '/venvs'} | combine(__celery_app_tree) }}"
-  - "{{ {'path': celery_app_home ~ '/releases'} | combine(__celery_app_tree, __celery_app_closed) }}"
 
 __celery_app_files: "{{ __celery_app_own_files + ([__celery_app_ca_entry] if celery_app_trusted_ca_file else []) }}"
 # Programs read it again for each connection.

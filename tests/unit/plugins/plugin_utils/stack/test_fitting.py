@@ -24,6 +24,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_worker
     celery_worker_services,
 )
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.loader_variables import (
+    celery_app_variables,
     celery_loader_variables,
 )
 
@@ -374,7 +375,8 @@ def test_results_that_nobody_asked_for_are_a_change(tmp_path, settings, options,
 
 def test_each_variable_that_the_role_sets_is_among_the_changes(tmp_path):
     source = (REPOSITORY / "roles/celery_app/vars/main.yml").read_text()
-    given = {*re.findall(r"(?:^  |\{')([A-Z_]{4,})\b", source, re.M), *process_environment({}, "/venv")}
+    computed = process_environment(celery_app_variables({}, "/app", [], {}), "/venv")
+    given = {*re.findall(r"(?:^  |\{')([A-Z_]{4,})\b", source, re.M), *computed}
     django = {"stack_app_django_settings": "shop.settings", "stack_app_database_url": "sqlite://"}
     listed = Fit(tmp_path, **django).changes["environment variables"]["ours"]
     with_own_row = {"CELERY_BROKER_URL", "CELERY_RESULT_BACKEND"}
