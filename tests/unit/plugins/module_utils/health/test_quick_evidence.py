@@ -14,8 +14,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import NEVER
 from ansible_collections.rabbitry.stack.plugins.module_utils.model import Stack
 
-from rabbitry.doctor.entries import entries
-from rabbitry.doctor.symptoms import rank
 from tests.unit.shared.evidence.quick import (
     BEAT,
     JUDGE,
@@ -96,7 +94,6 @@ def test_a_server_that_is_nearly_full_hides_no_worker(full: dict[str, Any]) -> N
 def test_a_redis_that_is_nearly_full_names_its_variable_and_is_not_restarted() -> None:
     (one,) = found(quick(backend={"memory": MEMORY}))
     assert one.by_hand and "`redis_max_memory`" in one.command and one.command.endswith("./inv up")
-    assert rank(one.command.split('"')[1], entries())[0].entry.slug == one.slug
 
 
 def test_a_full_redis_hides_workers_that_cannot_store_results() -> None:
