@@ -142,4 +142,6 @@ class TestRelease150(Steps):
 @pytest.mark.long
 class TestRelease160(Steps):
     commit = RELEASES[6]
-    restarted: ClassVar[dict[str, str]] = {}
+    restarted = dict.fromkeys(
+        CLIENTS, "its unit lifts the journal's limit, and a patch of Celery has changed"
+    )
