@@ -8,7 +8,6 @@ from pathlib import PurePosixPath
 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.needs import Need, fault
 
-from rabbitry.detect.needs import STACK_PORTS
 from rabbitry.detect.project import Project
 from rabbitry.detect.values import Kind
 from rabbitry.detect.yaml_text import scalar
@@ -39,14 +38,8 @@ def rows(project: Project, needs: Sequence[Need]) -> Iterator[Row]:
     source = "/".join((project.evidence.source if project.evidence else PurePosixPath()).parts)
     for need in needs:
         said = fault(need, source)
-        unless = "unless the server has it, " if need["kind"] in ("program", "address") else ""
+        unless = "unless the server has it, " if need["kind"] == "program" else ""
         yield "differs" if need.get("optional") else "edit", f"{said.message}: {unless}{said.hint}"
-    if project.evidence and (client := project.evidence.fixed_redis()):
-        remedy = 'let the code take it from a variable, and set that to "{{ stack_app_redis_url }}"'
-        what = (
-            f"{client} has the fixed address localhost:{STACK_PORTS[1]}, and a server's Redis has a password"
-        )
-        yield "edit", f"{what}: {remedy}"
 
 
 def inventory_lines(needs: Sequence[Need]) -> Iterator[str]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import filecmp
 import os
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
@@ -17,7 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive im
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.requirements import normalised
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import folder, git_origin
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import ProjectError
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.needs import Need
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.needs import REDIS_PORT, Need
 from packaging.requirements import InvalidRequirement, Requirement
 
 from rabbitry.detect.parsing.source_files import SourceFiles, dotted, text_of
@@ -52,8 +53,8 @@ ASSETS = (".css", ".js", ".mjs", ".html", ".wasm")
 SERVED = {"static", "templates"}
 # What a running application leaves behind.
 OUTPUT = re.compile(r".*\.(log|pid|lock|db|sqlite3?|py[co]?)|.*celerybeat.*")
-# The stack has these servers; the trial import of `up` logs in to them.
-STACK_PORTS = ("5672", "6379")
+# The stack has these servers, and replaces Celery's own addresses of them.
+STACK_PORTS = ("5672", REDIS_PORT)
 # The beginning of an address of this machine, up to its port.
 LOCAL = r"(?i)(localhost|127\.0\.0\.1)\W{1,24}(port\W{1,5})?"
 # Files that are looked at in each folder that no release has.
@@ -170,37 +171,38 @@ class Evidence:
 
     def _used_files(self, ignored: Sequence[str]) -> Iterator[tuple[str, str]]:
         """(path from the top, what uses it) for files that no release has."""
-        for path, at in (*self.uses.read.items(), *self.uses.named.items()):
-            name, is_named = os.path.relpath(path, self._top), path not in self.uses.read
+        yield from ((name, "the import") for name in self.uses.modules if name not in self._sent)
+        for path, at in {**self.uses.named, **self.uses.read}.items():
+            name = os.path.relpath(path, self._top)
             if not name.startswith("..") and name != ".":
-                is_served = is_named and re.search(r"(?i)static|template|asset", at)
-                inner = (one for one in self._unsent_below(name) if one == name or is_served)
+                is_served = path not in self.uses.read and re.search(r"(?i)static|template|asset", at)
+                below = self._unsent_below(name) if is_served or Path(path).is_file() else ()
+                used = (one for one in below if one == name or one.endswith(ASSETS))
                 # The variables of a `.env` are asked for one by one.
-                yield from (
-                    (one, at) for one in inner if ".env" not in one and one.endswith(ASSETS) | (one == name)
-                )
-        tails = {"/".join(name.split("/")[-2:]) for name in self._sent}
+                yield from ((one, at) for one in used if ".env" not in one)
+        words = "\n".join(self._texts.values()) if ignored else ""
         for top in ignored:
             names = [*self._unsent_below(top)]
-            # A folder with copies of sent files, or with Django's own, is that of `collectstatic`.
-            ends = {name: "/".join(name.split("/")[-2:]) for name in names}
-            if any(
-                "/admin/css/" in name or end in tails for name, end in ends.items() if name.endswith(ASSETS)
-            ):
-                continue
-            words = "\n".join(self._texts.values()) if names else ""
-            for name, end in ends.items():
-                is_asset = name.endswith(ASSETS)
+            for name in () if any(map(self._is_collected, names)) else names:
+                is_asset, end = name.endswith(ASSETS), _end(name)
                 pattern = re.escape(end) if is_asset else rf"(open|load\w*|read\w*)\(.*{re.escape(end)}[\"']"
                 at, line = self._place(pattern) if end in words else ("", "")
                 if at and not re.search(r"""["'][wax]b?\+?["']|\.write""", line):
                     yield name, at
-                elif (
-                    is_asset
-                    and SERVED.intersection(name.split("/")[:-1])
-                    and "build" not in top.lower().split("_")
-                ):
+                elif is_asset and SERVED.intersection(name.split("/")[:-1]):
                     yield name, "the web server"
+
+    def _is_collected(self, name: str) -> bool:
+        """Whether a file is Django's own or a copy of a sent asset, as in the folder of `collectstatic`."""
+        original = self._assets.get(_end(name))
+        is_copy = original and filecmp.cmp(self._top / name, self._top / original)
+        return "/admin/css/" in name or bool(is_copy)
+
+    @cached_property
+    def _assets(self) -> dict[str, str]:
+        return {
+            _end(name): name for name in self._sent if name.endswith(ASSETS) and (self._top / name).is_file()
+        }
 
     def _unsent_below(self, name: str) -> Iterator[str]:
         """The files at or below a path that no release has, and that the application has not made."""
@@ -239,19 +241,15 @@ class Evidence:
                 yield from self._spelt("path", path, rf"(?<![\w.-]){re.escape(path)}", path)
 
     def addresses(self) -> Iterator[Need]:
-        """The servers on this machine that the application uses, except those that a stack has."""
+        """The servers on this machine that the application uses, except where the stack replaces them."""
         for port in sorted({*self.uses.ports, *self.uses.named_ports} - {*STACK_PORTS}):
             for need in self._spelt("address", f"localhost:{port}", LOCAL + rf"{port}\b", f":{port}"):
                 yield need if port in self.uses.ports else {**need, "optional": True}
-
-    def fixed_redis(self) -> str:
-        """What holds a client for this machine's Redis, if no variable has that address; else ""."""
         values = (*self.defaults.values(), *(text for name, text in self._texts.items() if ".env" in name))
-        is_variable = any(STACK_PORTS[1] in text or "redis://" in text for text in values)
+        is_variable = any(REDIS_PORT in text or "redis://" in text for text in values)
         is_variable |= any("REDIS" in name for name in self.defaults)
-        client = self.uses.ports.get(STACK_PORTS[1], "")
-        # The stack replaces Celery's own addresses.
-        return "" if is_variable or client == "result_backend" else client
+        if (client := self.uses.ports.get(REDIS_PORT, "")) not in ("", "result_backend") and not is_variable:
+            yield {"kind": "address", "name": f"localhost:{REDIS_PORT}", "at": client}
 
     def _spelt(self, kind: str, name: str, pattern: str, part: str) -> Iterator[Need]:
         """The need for what a sent file spells like `pattern`, with the variable that can replace it."""
@@ -260,6 +258,11 @@ class Evidence:
         names += re.findall(r"^(?:export +)?(\w+) *=", line) if ".env" in at else []
         need: Need = {"kind": kind, "name": name, "at": at}
         yield from [{**need, "variable": names[0]} if names else need] if at else []
+
+
+def _end(name: str) -> str:
+    """A file with its folder, as code and templates name it."""
+    return "/".join(name.split("/")[-2:])
 
 
 def _first_word(node: ast.expr, values: Mapping[str, ast.expr], depth: int = 4) -> str:

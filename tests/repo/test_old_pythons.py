@@ -27,6 +27,8 @@ FILES = sorted({*FILES, *loads_in_all([Path(f"plugins/module_utils/{name}.py") f
 PROGRAMS = [path.relative_to(ROOT) for path in (ROOT / "roles/service/files").iterdir()]
 # A user's own Invoke runs these, on a Mac with the system's Python.
 PROGRAMS += [Path("rabbitry/cli/plain_invoke.py"), Path("rabbitry/spelling.py")]
+# `init` runs this in the user's virtual environment.
+PROGRAMS += loads_in_all([Path("plugins/module_utils/in_application/observing/uses.py")])
 ADVICE = "a host with Python 3.9 loads this file to say that its Python is too old: write it as 3.9 knows it"
 MAC = layout.darwin("/opt/homebrew", "ann", "staff", "/Users/ann")
 

@@ -7,10 +7,13 @@ import re
 import weakref
 from collections.abc import Iterator
 from contextlib import suppress
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from .fact_types import BadEntry
 from .variables import watch_variables
+
+# That file needs Python 3.10, and `init` imports this one in older environments too.
+if TYPE_CHECKING:
+    from .fact_types import BadEntry
 
 SIGNALS = ("on_after_configure", "on_after_finalize")
 ABOUT_SCHEDULE = re.compile(r"add_periodic_task|beat_schedule")

@@ -190,14 +190,14 @@ class ProbedHost:
     def _of_needs(self) -> tuple[list[Fault], list[str]]:
         """The faults and the warnings about what the applications need, and this host will lack."""
         faults, warnings = list[Fault](), list[str]()
+        target, redis = self.target, {int(needs.REDIS_PORT)}
         ports = {listener["port"] for listener in self.facts["listeners"]}
-        is_here = not self.engine and set(self.target.own_groups) & set(APPLICATION_GROUPS)
+        ports |= redis if self.stack["stack_default_logins"] else set()
+        is_here = not self.engine and set(target.own_groups) & set(APPLICATION_GROUPS)
         for app in (one for one in self.apps if is_here and one["label"] not in self.kept):
-            source, lacks = (
-                self.sources[app["label"]],
-                self.facts["applications"].get(app["label"], {}).get("lacks", ()),
-            )
-            for need, fault in needs.still_open(app, source, lacks, ports, self.target.host):
+            source, seen = self.sources[app["label"]], self.facts["applications"].get(app["label"], {})
+            lacks = seen.get("lacks", ())
+            for need, fault in needs.still_open(app, source, lacks, ports, target.host, target.inventory):
                 if need.get("optional") or self._exists:
                     warnings.append(f"{fault.message}\nhint: {fault.hint}")
                 else:

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator
 from contextlib import suppress
-from pathlib import PurePosixPath
+from pathlib import Path, PurePosixPath
 
-from ...module_utils.projects import OWN
+from ...module_utils.errors import editing
+from ...module_utils.projects import OWN, SETTINGS
 from ...module_utils.releases.archive import BundleError
 from ...module_utils.virtualenv import requirements
 from ..fault import Fault
@@ -18,6 +19,7 @@ from .application import Application
 
 # Build commands of Django's own, which make no front end.
 OF_DJANGO = re.compile(r"collectstatic|compilemessages")
+REDIS_PORT = "6379"
 
 
 def fault(need: Need, source: str) -> Fault:
@@ -28,9 +30,11 @@ def fault(need: Need, source: str) -> Fault:
         what, package = f"{uses} the program `{name}`", need.get("package")
         if package:
             return Fault(what, f"add `{package}` to `stack_app_packages`")
-        return Fault(what, "add its package to `stack_app_packages`, and name that as `package` of its need")
+        return Fault(what, "add its package to `stack_app_packages`")
     if kind == "package":
-        return Fault(f"{uses} the package `{name}`, which the project does not list", "add it to that list")
+        return Fault(
+            f"{uses} the package `{name}`, which the project does not list", "add it to the requirements"
+        )
     if kind == "file" and not PurePosixPath(name).is_relative_to(source):
         return Fault(
             f"{uses} `{name}`, which lies outside of the source `{source}`",
@@ -43,6 +47,9 @@ def fault(need: Need, source: str) -> Fault:
             f"{uses} `{name}`, which git ignores, so that no release has it",
             f'send it by `stack_app_exclude: ["!/{pattern}"]`, or make it by `stack_app_build_commands`',
         )
+    if name.endswith(f":{REDIS_PORT}"):
+        remedy = 'let the code take it from a variable, and set that to "{{ stack_app_redis_url }}"'
+        return Fault(f"{uses} the fixed address `{name}`, and a server's Redis has a password", remedy)
     what = f"{uses} the {kind} `{name}` of the developer's machine"
     if variable := need.get("variable"):
         return Fault(what, f"give {variable} the server's value in `stack_app_environment`")
@@ -55,9 +62,11 @@ def to_look_for(app: App) -> list[str]:
 
 
 def still_open(
-    app: App, source: Application, lacks: Collection[str], ports: Collection[int], host: str
+    app: App, source: Application, lacks: Collection[str], ports: Collection[int], host: str, inventory: str
 ) -> Iterator[tuple[Need, Fault]]:
-    """Yield each need that a host will not meet. It `lacks` some of `to_look_for`, and listens on `ports`."""
+    """Yield each need that a host will not meet. It `lacks` some of `to_look_for`, and lets any client in on
+    `ports`. `inventory` is the file with the needs.
+    """
     tree = source.tree.resolve() if source.tree and app.get("needs") else None
     top = next((path for path in (tree, *tree.parents) if (path / OWN).is_dir()), tree) if tree else None
     folder = "/".join(tree.relative_to(top).parts) if tree and top else ""
@@ -65,8 +74,21 @@ def still_open(
         if not _is_met(need, app, source, folder, lacks, ports):
             said = fault(need, folder)
             lacking = f", which host {host} lacks" if need["kind"] == "program" else ""
-            otherwise = "if a server can do without, delete its line in `stack_app_needs`"
-            yield need, Fault(said.message + lacking, f"{said.hint} in your group_vars; {otherwise}")
+            is_unknown = need["kind"] == "program" and "package" not in need
+            also = "unless that has the program's name, also" if is_unknown else "or"
+            hint = f"{said.hint}; {also} delete its line in {Path(inventory).name}"
+            file = _to_edit(need, source, top) if top else inventory
+            yield need, Fault(said.message + lacking, f"{editing(file)}   # {hint}")
+
+
+def _to_edit(need: Need, source: Application, top: Path) -> Path:
+    """The file in which a need's remedy begins; `top` is the project's folder."""
+    code = top / need.get("at", "").partition(":")[0]
+    if need["kind"] == "package" and source.tree:
+        listed = source.packages.origin
+        return source.tree / (listed if listed.endswith(".txt") else "pyproject.toml")
+    is_in_code = need["kind"] in ("path", "address") and "variable" not in need and code.is_file()
+    return code if is_in_code else top / OWN / SETTINGS
 
 
 def _is_met(
@@ -74,7 +96,7 @@ def _is_met(
 ) -> bool:
     kind, name = need["kind"], need["name"]
     if kind == "program":
-        return name not in lacks or need.get("package") in (app["packages"] or ())
+        return name not in lacks or need.get("package", name) in (app["packages"] or ())
     if not source.tree:
         # Nothing shows what such a source has.
         return True
@@ -87,14 +109,14 @@ def _is_met(
         return (is_built and not path.startswith("..")) or any(one.name == path for one in source.entries)
     port = name.rpartition(":")[2]
     is_there = name not in lacks if kind == "path" else port.isdecimal() and int(port) in ports
+    if port == REDIS_PORT:
+        return is_there or any(
+            "redis" in f"{key}{one}".lower() for key, one in (app["environment"] or {}).items()
+        )
     if is_there or need.get("variable") in (app["environment"] or {}):
         return True
     file = os.path.relpath(need.get("at", "").partition(":")[0] or ".", folder or ".")
-    return not _is_in(source, file, [name] if kind == "path" else [port])
-
-
-def _is_in(source: Application, file: str, texts: Sequence[str]) -> bool:
     with suppress(BundleError):
-        contents = (entry.content for entry in source.entries if entry.name == file)
-        return any(text.encode() in content for content in contents for text in texts)
-    return False
+        text = (name if kind == "path" else port).encode()
+        return not any(text in entry.content for entry in source.entries if entry.name == file)
+    return True

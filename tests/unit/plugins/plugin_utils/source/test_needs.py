@@ -27,7 +27,9 @@ def still_open(top: Path, need: dict, **given) -> list:
         packages=Packages(wanted=given.get("wanted", "")),
     )
     lacks = given.get("lacks", needs.to_look_for(app))
-    return [fault for _, fault in needs.still_open(app, source, lacks, given.get("ports", ()), "web1")]
+    return [
+        fault for _, fault in needs.still_open(app, source, lacks, given.get("ports", ()), "web1", "prod.yml")
+    ]
 
 
 @pytest.mark.parametrize(
@@ -35,6 +37,8 @@ def still_open(top: Path, need: dict, **given) -> list:
     [
         (PROGRAM, {"packages": ["ffmpeg"]}),
         (PROGRAM, {"lacks": []}),
+        ({"kind": "program", "name": "jq"}, {"packages": ["jq"]}),
+        ({"kind": "address", "name": "localhost:6379"}, {"environment": {"CACHE": "redis://:x@web1/1"}}),
         ({"kind": "package", "name": "pyyaml"}, {"wanted": "PyYAML>=6"}),
         (FILE, {"entries": [Entry("static/site.css", "file")]}),
         (FILE, {"build_commands": ["npm run build"]}),
@@ -52,7 +56,9 @@ def test_each_remedy_closes_its_need(tmp_path: Path, need: dict, remedy: dict) -
 
 def test_djangos_own_build_makes_no_front_end(tmp_path: Path) -> None:
     (fault,) = still_open(tmp_path, FILE, build_commands=["python manage.py compilemessages"])
-    assert '["!/static"]' in fault.hint
+    assert '["!/static"]' in fault.hint and fault.hint.startswith(
+        f"$EDITOR {tmp_path}/.rabbitry/settings.yml   # "
+    )
 
 
 def test_the_host_tells_what_it_lacks(tmp_path: Path) -> None:

@@ -175,6 +175,22 @@ def test_a_file_outside_of_the_source_is_named(here: Machine, capsys) -> None:
     assert "outside of the source `backend`" in screen(capsys)
 
 
+def test_a_client_for_this_machines_redis_is_a_need(here: Machine) -> None:
+    shop = project(here, "import redis\ncache = redis.Redis()\n")
+    assert needs(here, shop) == [{"kind": "address", "name": "localhost:6379", "at": "tasks.cache"}]
+
+
+def test_an_imported_module_that_git_ignores_is_a_need(here: Machine) -> None:
+    shop = project(here, "import made.client\n", {"made/client.py": "", ".gitignore": "made/\n"})
+    assert [(need["name"], need["ignored"]) for need in needs(here, shop)] == [("made/client.py", "made")]
+
+
+@pytest.mark.parametrize(("built", "count"), [("p {}", 0), ("p{color:navy}", 1)])
+def test_a_collected_copy_is_no_build(here: Machine, built: str, count: int) -> None:
+    files = {".gitignore": "/static/\n", "front/css/site.css": "p {}", "static/css/site.css": built}
+    assert len(needs(here, project(here, files=files, venv=False))) == count
+
+
 def test_plain_init_imports_nothing_and_names_built_files(here: Machine, capsys) -> None:
     files = {".gitignore": "static/built/\n", "static/built/site.css": ""}
     here.init(project(here, "raise SystemExit", files))
