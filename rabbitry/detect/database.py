@@ -88,7 +88,9 @@ def driver(scheme: str, packages: Set[str], listing: str) -> str:
         return "pymysql" if "pymysql" in packages and "mysqlclient" not in packages else ""
     is_old = re.search(r'(?im)(^|")sqlalchemy(\[.*\])?("\nversion = "| *[=~]= *)(1\.|2\.0)', listing)
     has_old_driver = not packages.isdisjoint(("psycopg2", "psycopg2-binary"))
-    return "psycopg2" if has_old_driver and "psycopg" not in packages and not is_old else ""
+    if is_old:
+        return "psycopg" if "psycopg" in packages and not has_old_driver else ""
+    return "psycopg2" if has_old_driver and "psycopg" not in packages else ""
 
 
 def value(variable: Variable, scheme: str, example: str, driver: str = "") -> str | None:

@@ -292,6 +292,10 @@ def _add_environment(
         deployed |= start.command.environment if start.process.stage < Stage.DEVELOPMENT else {}
         stated |= start.command.environment
     variables, seen = environment.variables(files, loaded), project.seen
+    commands = (*project.steps.build, *project.steps.release, *project.steps.programs)
+    if (app := deployed.get("FLASK_APP")) and any(step.words[0] == "flask" for step in commands):
+        # The program `flask` reads it to find the application.
+        variables.insert(0, environment.Variable("FLASK_APP", app.file, is_needed=False))
     variables += seen.further_variables(variables, loaded) if seen else ()
     _add_evidence(project, layout, loaded, {variable.name: variable.default for variable in variables})
     listing = Stated(" ".join(sorted(site.packages)), _listing(layout, project.installation))

@@ -8,6 +8,8 @@ import yaml
 from tests.unit.shared.projects.inventories import (
     DATABASE,
     IMAGE,
+    JOBS,
+    WORKER,
     evaluated,
     said,
     text_of,
@@ -223,3 +225,20 @@ def test_the_kind_of_database_is_recognised(tmp_path, default, more, address):
 )
 def test_a_project_that_uses_its_broker_as_a_redis_gets_one(tmp_path, line, broker):
     assert written(tmp_path, with_settings(line)).get("stack_broker") == broker
+
+
+@pytest.mark.parametrize(
+    ("step", "environment"), [("RUN flask digest compile", {"FLASK_APP": "jobs"}), ("", None)]
+)
+def test_a_command_of_flask_gets_the_name_of_its_application(tmp_path, step, environment):
+    image = f"{IMAGE}ENV FLASK_APP=jobs\n{step}\nCMD {WORKER}\n"
+    given = {**JOBS, "requirements.txt": "celery\nflask\n", "Dockerfile": image}
+    assert written(tmp_path, given).get("stack_app_environment") == environment
+
+
+@pytest.mark.parametrize(("version", "is_named"), [("==2.0.36", True), (">=2", False)])
+def test_psycopg_3_is_named_where_it_is_not_the_default(tmp_path, version, is_named):
+    code = f'import os\nURL = os.environ["DATABASE_URL"]\n{JOBS["jobs/base.py"]}'
+    given = {**JOBS, "jobs/base.py": code, "requirements.txt": f"celery\nSQLAlchemy{version}\npsycopg\n"}
+    url = written(tmp_path, given)["stack_app_environment"]["DATABASE_URL"]
+    assert ("'postgresql+psycopg'" in url) == is_named
