@@ -60,7 +60,7 @@
       ansible.builtin.set_stats:
         data:
           rabbitry_answers: "{{ {inventory_hostname: {'judged': __celery_app_rollout.judged,
-            'failed_before': __celery_app_rollout.failed_before} } }}"
+            'failed_before': __celery_app_rollout.failed_before}} }}"
       when: __celery_app_rollout.judged | default({}) | length > 0 or __celery_app_rollout.failed_before | default([]) | length > 0
 
 - name: Beat and Flower
