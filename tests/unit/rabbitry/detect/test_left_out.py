@@ -157,3 +157,9 @@ def test_what_each_release_runs_is_not_called_left_out(tmp_path):
 def test_a_web_server_in_whose_place_another_runs_is_named(tmp_path, command):
     notes = said(tmp_path, {**SITE, "Procfile": f"web: {command}"}, "note")
     assert f"`{command}` (Procfile:1)" in notes[-1]
+
+
+@pytest.mark.parametrize(("step", "is_asked"), [("npm ci && npm run build", True), ("make", False)])
+def test_a_front_end_that_no_release_builds_is_asked_for(tmp_path, step, is_asked):
+    given = {**SITE, "Dockerfile": f"{IMAGE}RUN {step}\nCMD gunicorn mill.wsgi\n"}
+    assert any("front end (Dockerfile:5)" in row for row in said(tmp_path, given, "edit")) == is_asked
