@@ -15,10 +15,9 @@ from urllib.parse import quote, unquote
 
 MASK = "***"
 # The one list: a name with one of these words is that of a secret, unless it is among the exceptions.
-WORDS = (
-    "secret|pass(?:word|wd|phrase)?|pwd|token|credentials?|private|salt|pepper|webhook|key|auth|dsn"
-    "|(?<![a-z])(?:pin|sid)(?![a-z_])"
-)
+# The first ones name a password or key itself.
+KEY_WORDS = "secret|pass(?:word|wd|phrase)?|pwd|token|salt|pepper|key"
+WORDS = f"{KEY_WORDS}|credentials?|private|webhook|auth|dsn|(?<![a-z])(?:pin|sid)(?![a-z_])"
 # The shell's working directory, and the keys by which Celery routes messages and names its data in Redis.
 NO_SECRET = re.compile(r"^(?-i:(?:OLD)?PWD)$|(?:routing|binding|unacked\w*)[-_]key$|key_?prefix$", re.I)
 # Shorter ones are parts of ordinary words; RabbitMQ's `guest` is no secret, and its name is evidence.

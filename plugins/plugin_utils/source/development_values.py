@@ -7,13 +7,13 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from ...module_utils.masking import may_be_secret
+from ...module_utils.masking import KEY_WORDS, may_be_secret
 from . import dotenv_databases, git_origin
 
 # The name of a secret itself, and not of a setting about one, such as TOKEN_URL, or of a key that is public.
 SECRET = re.compile(
     r"(?!.*(?:PUBLI|SITE_?KEY|CACHE|SORT|PARTITION))"
-    r".*(?:secret|pass(?:word|wd|phrase)?|pwd|token|salt|pepper|key)s?(?:_base|_?\d+)?",
+    rf".*(?:{KEY_WORDS})s?(?:_base|_?\d+)?",
     re.I,
 )
 SWITCH = re.compile(r"(?:\w+_)?(?:DEBUG|DEV|DEVELOPMENT|TESTING|ALWAYS_EAGER)(?:_MODE|_ENABLED)?", re.I)

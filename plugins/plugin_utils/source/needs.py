@@ -45,7 +45,7 @@ def fault(need: Need, source: str) -> Fault:
         pattern = os.path.relpath(need.get("ignored") or name, source or ".")
         return Fault(
             f"{uses} `{name}`, which git ignores, so that no release has it",
-            f'send it by `stack_app_exclude: ["!/{pattern}"]`, or make it by `stack_app_build_commands`',
+            f'add `"!/{pattern}"` to `stack_app_exclude`, or make it by `stack_app_build_commands`',
         )
     if name.endswith(f":{REDIS_PORT}"):
         remedy = 'let the code take it from a variable, and set that to "{{ stack_app_redis_url }}"'

@@ -56,7 +56,7 @@ def test_each_remedy_closes_its_need(tmp_path: Path, need: dict, remedy: dict) -
 
 def test_djangos_own_build_makes_no_front_end(tmp_path: Path) -> None:
     (fault,) = still_open(tmp_path, FILE, build_commands=["python manage.py compilemessages"])
-    assert '["!/static"]' in fault.hint and fault.hint.startswith(
+    assert '"!/static"' in fault.hint and fault.hint.startswith(
         f"$EDITOR {tmp_path}/.rabbitry/settings.yml   # "
     )
 
