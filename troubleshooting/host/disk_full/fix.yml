@@ -11,6 +11,14 @@
     - name: Take the full disk away
       ansible.builtin.command: systemd-umount /var/lib/redis
       changed_when: true
+    # Redis requires the mount of its data, so systemd would keep this unit and mount the disk again.
+    - name: Remove the disk's unit
+      ansible.builtin.file:
+        path: /run/systemd/transient/var-lib-redis.mount
+        state: absent
+    - name: Let systemd forget it
+      ansible.builtin.systemd_service:
+        daemon_reload: true
     - name: Start redis-server
       rabbitry.stack.services:
         names: [redis-server]
