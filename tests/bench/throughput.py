@@ -14,6 +14,7 @@ from pathlib import Path
 
 import yaml
 
+from tests.bench import records
 from tests.support import application
 from tests.support.checkout import CLONE, Checkout
 from tests.support.docker import CommandFailed
@@ -75,10 +76,14 @@ class Contest:
 
 SOURCE = "/srv/bench"
 TASKS = """\
+import time
 from celery import Celery
 app = Celery("tasks")  # the addresses are in Celery's own variables
 @app.task(name="add")
 def add(x, y):
+    end = time.thread_time() + {seconds} if {seconds} else 0
+    while end and time.thread_time() < end:
+        pass
     return x + y
 """
 # What makes tasks as safe as the stack's: a quorum queue, late acknowledgements, confirms. With Redis only
@@ -113,11 +118,11 @@ def command(contender: str, program: str, *words: str) -> list[str]:
     return ["sh", "-c", start, "sh", "env", *own, f"/opt/rabbitry/apps/{app}/venv/bin/{program}", *words]
 
 
-def set_up(checkout: Checkout, broker: str, contest: Contest) -> None:
+def set_up(checkout: Checkout, broker: str, contest: Contest, task_ms: float) -> None:
     """Give each contender a worker of each pool, as a service that logs to the journal."""
     host = checkout.host
     host.run(["mkdir", "-p", SOURCE])
-    host.write(f"{SOURCE}/tasks.py", TASKS)
+    host.write(f"{SOURCE}/tasks.py", TASKS.format(seconds=task_ms / 1000))
     host.write(f"{SOURCE}/plain.py", contest.plain_settings)
     workers = [{"name": pool, "queues": [pool], "pool": pool, "concurrency": n} for pool, n in POOLS.items()]
     alike = {"source": SOURCE, "module": "tasks", "queues": list(POOLS), "workers": workers, "beat": False}
@@ -184,6 +189,7 @@ def main(arguments: Sequence[str]) -> int:
     parser.add_argument("--broker", choices=("rabbitmq", "redis"), default="rabbitmq")
     parser.add_argument("--repeat", type=int, default=3)
     parser.add_argument("--tasks", type=int, default=2500)
+    parser.add_argument("--task-ms", type=float, default=0, help="processor time of each task")
     other = parser.add_mutually_exclusive_group()
     other.add_argument("--outcomes", action="store_true", help="only what the record of outcomes costs")
     other.add_argument("--defaults", action="store_true", help="both sides with their defaults")
@@ -195,10 +201,19 @@ def main(arguments: Sequence[str]) -> int:
         return 1
     try:
         with Checkout.fresh("bench", options.suite) as checkout:
-            set_up(checkout, options.broker, contest)
+            set_up(checkout, options.broker, contest, options.task_ms)
             rates = measure(checkout.host, contest, options.repeat, options.tasks)
+            # Each round has waited for all results. Flower and the outcomes may be some seconds behind.
+            apps = {name: keys for name, (_, keys) in contest.apps.items()}
+            sent = options.repeat * options.tasks * len(POOLS)
+            wait_until(
+                partial(records.assert_all_arrived, checkout, apps, "add", sent), 60, "all is recorded"
+            )
     except CommandFailed as failure:
         print(f"error: a measured command failed\n\n{failure}", file=sys.stderr)
+        return 1
+    except AssertionError as failure:
+        print(f"error: {failure}", file=sys.stderr)
         return 1
     print(table(rates, contest))
     print(f"by {options.broker} on {options.suite}, {os.cpu_count()} cores, load {os.getloadavg()[0]:.1f}")
