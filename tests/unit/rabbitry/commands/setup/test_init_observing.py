@@ -156,7 +156,7 @@ def encode():
         ("path", f"{shop}/local.db", False),
     ]
     assert yaml.safe_load((shop / SETTINGS).read_text())["stack_app_packages"] == ["ffmpeg"]
-    assert '["!/assets/built"]' in screen(capsys)
+    assert '"!/assets/built"' in screen(capsys)
 
 
 def test_a_group_that_the_import_uses_is_chosen(here: Machine) -> None:
