@@ -4,9 +4,9 @@
     home: "{{ celery_beat_home }}"
     directory: "{{ celery_beat_schedule_dir }}"
     user: "{{ celery_beat_user }}"
-    through: "{{ __celery_beat_in_container }}"
-  register: __celery_beat_told
+    through: "{{ __celery_beat_exec_prefix }}"
+  register: __celery_beat_last_sent
 
 - name: Store the times
   ansible.builtin.set_fact:
-    celery_beat_history: "{{ __celery_beat_told.history }}"
+    celery_beat_history: "{{ __celery_beat_last_sent.history }}"

@@ -4,7 +4,7 @@
     home: "{{ celery_beat_home }}"
     directory: "{{ celery_beat_schedule_dir }}"
     user: "{{ celery_beat_user }}"
-    through: "{{ __celery_beat_in_container }}"
+    through: "{{ __celery_beat_exec_prefix }}"
     history: "{{ celery_beat_history }}"
 
 - name: Start beat again

@@ -6,7 +6,7 @@
 - name: Refuse while RabbitMQ must not be stopped
   rabbitry.stack.broker:
     state: safe_to_stop
-    url: "{{ __rabbitmq_api }}"
+    url: "{{ __rabbitmq_api_url }}"
     username: "{{ rabbitmq_admin_user }}"
     definitions: "{{ __rabbitmq_definitions }}"
     rabbitmqctl: "{{ __rabbitmq_ctl }}"

@@ -8,11 +8,11 @@
   ansible.builtin.import_tasks: service.yml
   vars:
     __service_step: describe_files
-    __service_paths: ["{{ __rabbitmq_config }}", "{{ __rabbitmq_env_config }}", "{{ __rabbitmq_plugins_file }}", "{{ __rabbitmq_definitions_file }}"]
+    __service_paths: "{{ [__rabbitmq_config_file, __rabbitmq_env_file, __rabbitmq_plugins_file, __rabbitmq_definitions_file] }}"
 
 - name: Describe RabbitMQ
   ansible.builtin.set_fact:
     rabbitmq_contained:
       files: "{{ __service_described.files + __service_described.secret_files }}"
-      watch: ["{{ __rabbitmq_config }}", "{{ __rabbitmq_env_config }}", "{{ __rabbitmq_plugins_file }}"]
+      watch: ["{{ __rabbitmq_config_file }}", "{{ __rabbitmq_env_file }}", "{{ __rabbitmq_plugins_file }}"]
   no_log: true

@@ -1,8 +1,9 @@
+# Entry point after `main` or `contained`, also used by main: declares the accounts, queues and policies in the running node.
 ---
 - name: Declare accounts and queues of RabbitMQ
   rabbitry.stack.definitions:
     owner: rabbitmq
-    url: "{{ __rabbitmq_api }}"
+    url: "{{ __rabbitmq_api_url }}"
     amqp_port: "{{ rabbitmq_port }}"
     username: "{{ rabbitmq_admin_user }}"
     definitions: "{{ __rabbitmq_definitions }}"

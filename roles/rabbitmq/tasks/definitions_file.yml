@@ -1,3 +1,4 @@
+# Writes only two files of service.yml, and restarts nothing.
 ---
 - name: Describe the definitions and the plugins of RabbitMQ
   ansible.builtin.import_tasks: service.yml

@@ -5,7 +5,7 @@
 
 - name: Look for renamed data of RabbitMQ
   ansible.builtin.stat:
-    path: "{{ __rabbitmq_renamed_data }}"
+    path: "{{ __rabbitmq_renamed_data_dir }}"
     get_checksum: false
     get_mime: false
   register: __rabbitmq_moved

@@ -4,4 +4,4 @@
   ansible.builtin.import_tasks: platform.yml
 
 - name: Remove the node from the cluster
-  rabbitry.stack.member: "{{ __rabbitmq_member | combine({'state': 'forgotten', 'node': rabbitmq_former_node}) }}"
+  rabbitry.stack.member: "{{ __rabbitmq_member_arguments | combine({'state': 'forgotten', 'node': rabbitmq_former_node}) }}"

@@ -4,4 +4,4 @@
   ansible.builtin.import_tasks: platform.yml
 
 - name: Move the queue leaders and stop the node
-  rabbitry.stack.member: "{{ __rabbitmq_member | combine({'state': 'stopped', 'node': rabbitmq_former_node}) }}"
+  rabbitry.stack.member: "{{ __rabbitmq_member_arguments | combine({'state': 'stopped', 'node': rabbitmq_former_node}) }}"

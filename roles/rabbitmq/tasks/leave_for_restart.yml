@@ -18,6 +18,6 @@
   when: "'rabbitmq-server' in __service_predicted.restarted and __rabbitmq_absent | default([]) | length > 0"
 
 - name: Leave the cluster for a restart
-  rabbitry.stack.member: "{{ __rabbitmq_member | combine({'state': 'leaving'}) }}"
+  rabbitry.stack.member: "{{ __rabbitmq_member_arguments | combine({'state': 'leaving'}) }}"
   register: __rabbitmq_left_for_restart
   when: "'rabbitmq-server' in __service_predicted.restarted"

@@ -1,3 +1,5 @@
+# service.yml has the packages, files and command lines, and declare_objects.yml the accounts and queues. They are all that you need to
+# read for a single broker: the other tasks are for clusters and upgrades.
 ---
 - name: Load the platform's names and paths
   ansible.builtin.import_tasks: platform.yml
@@ -17,14 +19,14 @@
 
     - name: Leave the cluster if RabbitMQ will be restarted
       ansible.builtin.include_tasks: leave_for_restart.yml
-      when: __rabbitmq_hands_over
+      when: __rabbitmq_leaves_before_stop
 
     - name: Install, configure and run RabbitMQ
       ansible.builtin.import_tasks: service.yml
 
     - name: Come back into the cluster
       ansible.builtin.import_tasks: join_cluster.yml
-      when: __rabbitmq_has_left
+      when: __rabbitmq_has_left_cluster
 
 - name: Declare accounts and queues
   ansible.builtin.import_tasks: declare_objects.yml

@@ -5,14 +5,14 @@
 
 - name: Rename the data of RabbitMQ
   ansible.builtin.command:
-    argv: [mv, "{{ __rabbitmq_data }}", "{{ __rabbitmq_renamed_data }}"]
-    creates: "{{ __rabbitmq_renamed_data }}"
-    removes: "{{ __rabbitmq_data }}"
+    argv: [mv, "{{ __rabbitmq_data_dir }}", "{{ __rabbitmq_renamed_data_dir }}"]
+    creates: "{{ __rabbitmq_renamed_data_dir }}"
+    removes: "{{ __rabbitmq_data_dir }}"
 
 # `rabbitmq_newer_packages` has the installed packages for which the package sources have another release.
 - name: Upgrade the packages of RabbitMQ
   rabbitry.stack.packages:
     owner: rabbitmq
     names: "{{ rabbitmq_newer_packages }}"
-    mask: "{{ __rabbitmq_held_units }}"
+    mask: "{{ __rabbitmq_masked_units }}"
   when: rabbitmq_newer_packages | length > 0

@@ -6,7 +6,7 @@
 - name: Compare the objects in RabbitMQ with the declared ones
   rabbitry.stack.broker:
     state: compared
-    url: "{{ __rabbitmq_api }}"
+    url: "{{ __rabbitmq_api_url }}"
     username: "{{ rabbitmq_admin_user }}"
     definitions: "{{ __rabbitmq_definitions }}"
     prune: "{{ rabbitmq_prune }}"

@@ -7,4 +7,4 @@
 
 - name: Load the platform's names and paths
   ansible.builtin.include_vars:
-    file: "{{ lookup('ansible.builtin.first_found', __rabbitmq_platform_files, paths=role_path ~ '/vars') }}"
+    file: "{{ role_path }}/vars/{{ ansible_facts.os_family }}.yml"

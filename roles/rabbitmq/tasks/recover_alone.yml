@@ -14,7 +14,7 @@
 # The store is Khepri (for new nodes since RabbitMQ 4.2, for all since 4.3) or Mnesia, which need different commands.
 - name: Find out which store the node has
   ansible.builtin.command:
-    argv: [grep, --count, khepri_db, "{{ __rabbitmq_data }}/{{ rabbitmq_node_name }}-feature_flags"]
+    argv: [grep, --count, khepri_db, "{{ __rabbitmq_data_dir }}/{{ rabbitmq_node_name }}-feature_flags"]
   register: __rabbitmq_khepri
   changed_when: false
   failed_when: __rabbitmq_khepri.rc > 1
@@ -62,4 +62,4 @@
     state: started
 
 - name: Remove lost members from the queues
-  rabbitry.stack.member: "{{ __rabbitmq_member | combine({'state': 'alone', 'node': rabbitmq_node_name}) }}"
+  rabbitry.stack.member: "{{ __rabbitmq_member_arguments | combine({'state': 'alone', 'node': rabbitmq_node_name}) }}"

@@ -11,5 +11,5 @@
 # `rabbitmqctl reset` would need a running node. The directory itself stays, because it may be the mount point of a disk.
 - name: Delete the data of the node
   ansible.builtin.command:
-    argv: [find, "{{ __rabbitmq_data }}", -mindepth, "1", -delete]
-    removes: "{{ __rabbitmq_data }}"
+    argv: [find, "{{ __rabbitmq_data_dir }}", -mindepth, "1", -delete]
+    removes: "{{ __rabbitmq_data_dir }}"

@@ -1,3 +1,4 @@
+# Entry point: restores the objects in `rabbitmq_restored_export` that are not declared.
 ---
 - name: Load the platform's names and paths
   ansible.builtin.import_tasks: platform.yml
@@ -5,7 +6,7 @@
 - name: Restore exported objects that are not declared
   rabbitry.stack.broker:
     state: restored
-    url: "{{ __rabbitmq_api }}"
+    url: "{{ __rabbitmq_api_url }}"
     username: "{{ rabbitmq_admin_user }}"
     definitions: "{{ __rabbitmq_definitions }}"
     prune: "{{ rabbitmq_prune }}"

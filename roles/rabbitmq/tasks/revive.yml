@@ -4,4 +4,4 @@
   ansible.builtin.import_tasks: platform.yml
 
 - name: Revive the node if it is drained
-  rabbitry.stack.member: "{{ __rabbitmq_member | combine({'state': 'revived'}) }}"
+  rabbitry.stack.member: "{{ __rabbitmq_member_arguments | combine({'state': 'revived'}) }}"

@@ -1,5 +1,5 @@
 # All that a host gets for RabbitMQ, applied in one call. An entry without `when` is always there.
-# The names and paths are in vars/main.yml and in the platform's file, such as vars/Debian.yml.
+# Packages, programs, accounts and directories are named in the platform's file, such as vars/Debian.yml, and all else in vars/main.yml.
 ---
 - name: RabbitMQ is installed, configured and running
   ansible.builtin.import_role:
@@ -13,30 +13,30 @@
     service_wait: "{{ rabbitmq_wait }}"
 
     service_packages:
-      names: "{{ __rabbitmq_all_packages }}"
+      names: "{{ __rabbitmq_packages + __rabbitmq_vendor.names + rabbitmq_newer_packages }}"
       sources: "{{ __rabbitmq_vendor.sources }}"
-      mask: "{{ __rabbitmq_held_units }}"
+      mask: "{{ __rabbitmq_masked_units }}"
 
     service_place:
       # The package makes the usual ones.
       directories:
-        - path: "{{ __rabbitmq_data }}"
+        - path: "{{ __rabbitmq_data_dir }}"
           mode: "0750"
           user: "{{ __rabbitmq_user }}"
           group: "{{ __rabbitmq_group }}"
-          when: "{{ __rabbitmq_data not in [__rabbitmq_data_dir, __rabbitmq_log_dir] }}"
-        - path: "{{ __rabbitmq_log }}"
+          when: "{{ __rabbitmq_data_dir not in [__rabbitmq_default_data_dir, __rabbitmq_default_log_dir] }}"
+        - path: "{{ __rabbitmq_log_dir }}"
           mode: "0755"
           user: "{{ __rabbitmq_user }}"
           group: "{{ __rabbitmq_group }}"
-          when: "{{ __rabbitmq_log not in [__rabbitmq_data_dir, __rabbitmq_log_dir] }}"
+          when: "{{ __rabbitmq_log_dir not in [__rabbitmq_default_data_dir, __rabbitmq_default_log_dir] }}"
       files:
-        - path: "{{ __rabbitmq_config }}"
+        - path: "{{ __rabbitmq_config_file }}"
           template: etc/rabbitmq/rabbitmq.conf.j2
           mode: "0644"
           user: root
           group: root
-        - path: "{{ __rabbitmq_env_config }}"
+        - path: "{{ __rabbitmq_env_file }}"
           template: etc/rabbitmq/rabbitmq-env.conf.j2
           mode: "0644"
           user: root
@@ -56,7 +56,7 @@
           group: root
           when: "{{ __rabbitmq_tls_between_nodes }}"
         # After automatic updates needrestart would restart a node, whatever the other nodes are doing.
-        - path: "{{ __rabbitmq_needrestart }}"
+        - path: "{{ __rabbitmq_needrestart_file }}"
           template: etc/needrestart/rabbitry-rabbitmq.conf.j2
           mode: "0644"
           user: root
@@ -97,14 +97,14 @@
           content: "{{ rabbitmq_certificate.ca }}"
           mode: "0644"
           when: "{{ rabbitmq_certificate is truthy }}"
-      absent: "{{ [__rabbitmq_needrestart] if ansible_facts.os_family == 'Debian' and rabbitmq_cluster_nodes | length < 2 else [] }}"
+      absent: "{{ [__rabbitmq_needrestart_file] if ansible_facts.os_family == 'Debian' and rabbitmq_cluster_nodes | length < 2 else [] }}"
       links:
         # The package's epmd.socket listens on every address; the service rabbitry-epmd takes its place.
         - {path: /etc/systemd/system/epmd.service, target: /dev/null, when: "{{ not __rabbitmq_homebrew }}"}
         - {path: /etc/systemd/system/epmd.socket, target: /dev/null, when: "{{ not __rabbitmq_homebrew }}"}
         # `./inv logs` looks for every service's log in one place.
         - path: "{{ __rabbitmq_layout.logs }}/rabbitmq-server.log"
-          target: "{{ __rabbitmq_log_dir }}/std_out.log"
+          target: "{{ __rabbitmq_default_log_dir }}/std_out.log"
           when: "{{ __rabbitmq_homebrew }}"
       trees: "{{ __rabbitmq_trees }}"
 
@@ -149,7 +149,7 @@
             timeout: "{{ rabbitmq_start_timeout }}"
           # An administrator turns plugins on and off in the running node; without one it reads them when it starts.
           watch: >-
-            {{ [__rabbitmq_config, __rabbitmq_env_config]
+            {{ [__rabbitmq_config_file, __rabbitmq_env_file]
               + ([] if rabbitmq_admin_user else [__rabbitmq_plugins_file])
               + ([__rabbitmq_cookie_file] if rabbitmq_cookie else []) }}
         unit: "{{ __rabbitmq_unit }}"
@@ -169,27 +169,31 @@
       - name: rabbitmq-server
         formula: rabbitmq
         <<: *server
-        log_files: ["{{ __rabbitmq_log_dir }}/std_error.log"]
+        log_files: ["{{ __rabbitmq_default_log_dir }}/std_error.log"]
         when: "{{ __rabbitmq_homebrew }}"
 
     # The data that RabbitMQ must not start without.
     service_data:
       service: rabbitmq-server
-      path: "{{ __rabbitmq_data }}"
-      usual: "{{ __rabbitmq_data_dir }}"
+      path: "{{ __rabbitmq_data_dir }}"
+      usual: "{{ __rabbitmq_default_data_dir }}"
       content: ["{{ rabbitmq_node_name }}/"]
       others: ["*@*/"]
       keep: "rabbitmq_node_name: %s"
-      brought: "{{ [__rabbitmq_data, __rabbitmq_log] | reject('in', [__rabbitmq_data_dir, __rabbitmq_log_dir]) }}"
+      brought: "{{ [__rabbitmq_data_dir, __rabbitmq_log_dir] | reject('in', [__rabbitmq_default_data_dir, __rabbitmq_default_log_dir]) }}"
       first_start: ["{{ rabbitmq_node_name }}", "{{ rabbitmq_node_name }}-feature_flags"]
       # A node that reports a failure is restarted, unless the cluster lacks another node already.
       username: "{{ '' if __rabbitmq_absent | default([]) else rabbitmq_admin_user }}"
-      password: "{{ __rabbitmq_member.password }}"
+      password: "{{ __rabbitmq_member_arguments.password }}"
 
     # The package's policy has labelled the usual ports and directories.
     service_selinux:
       when: "{{ ansible_facts.os_family == 'RedHat' }}"
       ports: "{{ __rabbitmq_port_types | rejectattr('port', 'in', [0, 5671, 5672, 15672, 25672]) }}"
       directories:
-        - {path: "{{ __rabbitmq_data }}", type: rabbitmq_var_lib_t, when: "{{ __rabbitmq_data not in [__rabbitmq_data_dir, __rabbitmq_log_dir] }}"}
-        - {path: "{{ __rabbitmq_log }}", type: rabbitmq_var_log_t, when: "{{ __rabbitmq_log not in [__rabbitmq_data_dir, __rabbitmq_log_dir] }}"}
+        - path: "{{ __rabbitmq_data_dir }}"
+          type: rabbitmq_var_lib_t
+          when: "{{ __rabbitmq_data_dir not in [__rabbitmq_default_data_dir, __rabbitmq_default_log_dir] }}"
+        - path: "{{ __rabbitmq_log_dir }}"
+          type: rabbitmq_var_log_t
+          when: "{{ __rabbitmq_log_dir not in [__rabbitmq_default_data_dir, __rabbitmq_default_log_dir] }}"

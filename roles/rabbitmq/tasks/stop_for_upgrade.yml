@@ -9,15 +9,15 @@
 - name: Download another release of RabbitMQ
   rabbitry.stack.packages:
     owner: rabbitmq
-    names: "{{ __rabbitmq_all_packages }}"
+    names: "{{ __rabbitmq_packages + __rabbitmq_vendor.names + rabbitmq_newer_packages }}"
     sources: "{{ __rabbitmq_vendor.sources }}"
     fetch: true
   register: __rabbitmq_fetched
 
 - name: Leave the cluster for another release
-  rabbitry.stack.member: "{{ __rabbitmq_member | combine({'state': 'leaving'}) }}"
+  rabbitry.stack.member: "{{ __rabbitmq_member_arguments | combine({'state': 'leaving'}) }}"
   register: __rabbitmq_left_for_upgrade
-  when: __rabbitmq_hands_over and __rabbitmq_fetched.moving | length > 0
+  when: __rabbitmq_leaves_before_stop and __rabbitmq_fetched.moving | length > 0
 
 - name: Stop RabbitMQ for another release
   rabbitry.stack.services:

@@ -1,3 +1,4 @@
+# Entry point: waits up to `rabbitmq_drain_timeout` seconds until the queues are empty.
 ---
 - name: Load the platform's names and paths
   ansible.builtin.import_tasks: platform.yml
@@ -5,7 +6,7 @@
 - name: Wait until the queues of RabbitMQ are empty
   rabbitry.stack.broker:
     state: safe_to_stop
-    url: "{{ __rabbitmq_api }}"
+    url: "{{ __rabbitmq_api_url }}"
     username: "{{ rabbitmq_admin_user }}"
     definitions: "{{ __rabbitmq_definitions }}"
     rabbitmqctl: "{{ __rabbitmq_ctl }}"

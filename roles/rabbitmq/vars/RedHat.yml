@@ -4,7 +4,7 @@
 __rabbitmq_packages:
   - rabbitmq-server
 # They would start half configured, and epmd on every address.
-__rabbitmq_held_units:
+__rabbitmq_masked_units:
   - rabbitmq-server.service
   - epmd.service
   - epmd.socket
@@ -13,8 +13,8 @@ __rabbitmq_group: rabbitmq
 # The vendor's Erlang brings no account for it.
 __rabbitmq_epmd_user: rabbitmq
 __rabbitmq_home: /var/lib/rabbitmq
-__rabbitmq_data_dir: /var/lib/rabbitmq/mnesia
-__rabbitmq_log_dir: /var/log/rabbitmq
+__rabbitmq_default_data_dir: /var/lib/rabbitmq/mnesia
+__rabbitmq_default_log_dir: /var/log/rabbitmq
 __rabbitmq_config_dir: /etc/rabbitmq
 __rabbitmq_unit: rabbitmq-server.service
 __rabbitmq_server: /usr/lib/rabbitmq/bin/rabbitmq-server

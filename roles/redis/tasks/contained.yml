@@ -8,11 +8,11 @@
   ansible.builtin.import_tasks: service.yml
   vars:
     __service_step: describe_files
-    __service_paths: ["{{ __redis_config }}", "{{ __redis_access }}"]
+    __service_paths: ["{{ __redis_config_file }}", "{{ __redis_access_file }}"]
 
 - name: Describe Redis
   ansible.builtin.set_fact:
     redis_contained:
       files: "{{ __service_described.files + __service_described.secret_files }}"
-      watch: "{{ __redis_watched }}"
+      watch: "{{ __redis_restart_files }}"
   no_log: true

@@ -1,7 +1,7 @@
 ---
 - name: Find out whether this Redis is the master
-  rabbitry.stack.redis_member: "{{ __redis_member }}"
-  register: __redis_rank
+  rabbitry.stack.redis_member: "{{ __redis_member_arguments }}"
+  register: __redis_replication
 
 # A sentinel with the new password must be accepted by every Redis. Otherwise it would start a failover.
 - name: Accept the new and the former password
@@ -16,10 +16,10 @@
     replicates: true
     settings: ""
     timeout: "{{ redis_start_timeout }}"
-  when: redis_former_password not in ['', redis_password] and __redis_rank.answers
+  when: redis_former_password not in ['', redis_password] and __redis_replication.answers
 
 # With these groups a playbook can restart the replicas before the master.
 - name: Group the master and its replicas
   ansible.builtin.group_by:
-    key: "{{ __redis_rank.master | ternary('redis_master', 'redis_follower') }}"
+    key: "{{ __redis_replication.master | ternary('redis_master', 'redis_follower') }}"
   changed_when: false

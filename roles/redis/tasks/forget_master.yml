@@ -7,4 +7,4 @@
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
-  loop: ["{{ __redis_node_state }}", "{{ __redis_sentinel_state }}"]
+  loop: ["{{ __redis_state_file }}", "{{ __redis_sentinel_state_file }}"]

@@ -1,3 +1,4 @@
+# service.yml has the packages, files and command lines. It is all that you need to read for a single Redis.
 ---
 - name: Load the platform's names and paths
   ansible.builtin.import_tasks: platform.yml

@@ -30,13 +30,13 @@
     __service_step: prepare
 
 - name: Replication has a first master
-  rabbitry.stack.redis_member: "{{ __redis_member | combine({'state': 'joined', 'files': __redis_member_files}) }}"
+  rabbitry.stack.redis_member: "{{ __redis_member_arguments | combine({'state': 'joined', 'files': __redis_member_files}) }}"
   vars:
     __redis_member_files:
-      data: "{{ __redis_data }}"
+      data: "{{ __redis_data_dir }}"
       names: "{{ __redis_data_files.all }}"
-      redis: "{{ __redis_node_state }}"
-      sentinel: "{{ __redis_sentinel_state }}"
+      redis: "{{ __redis_state_file }}"
+      sentinel: "{{ __redis_sentinel_state_file }}"
       user: "{{ __redis_user }}"
       group: "{{ __redis_group }}"
   register: __redis_joined
@@ -47,7 +47,7 @@
     __service_step: predict_restarts
 
 - name: Another Redis becomes master before the restart
-  rabbitry.stack.redis_member: "{{ __redis_member | combine({'state': 'replaced'}) }}"
+  rabbitry.stack.redis_member: "{{ __redis_member_arguments | combine({'state': 'replaced'}) }}"
   when: "'redis-server' in __service_predicted.restarted"
 
 - name: Run Redis and Sentinel
@@ -55,10 +55,10 @@
 
 # A new sentinel has the right quorum in its configuration. An older one has rewritten that file, so it gets the quorum by a command.
 - name: Sentinel has the quorum for the declared hosts
-  rabbitry.stack.redis_member: "{{ __redis_member | combine({'state': 'sentinel_updated'}) }}"
+  rabbitry.stack.redis_member: "{{ __redis_member_arguments | combine({'state': 'sentinel_updated'}) }}"
   throttle: 1
-  when: __redis_sentinel_state not in __redis_joined.written
+  when: __redis_sentinel_state_file not in __redis_joined.written
 
 - name: Redis has all data of its master before another one stops
-  rabbitry.stack.redis_member: "{{ __redis_member | combine({'state': 'caught_up'}) }}"
+  rabbitry.stack.redis_member: "{{ __redis_member_arguments | combine({'state': 'caught_up'}) }}"
   when: __redis_fetched.moving | default([]) | length > 0

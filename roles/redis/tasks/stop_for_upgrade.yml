@@ -8,7 +8,7 @@
   register: __redis_fetched
 
 - name: Another Redis becomes master before the upgrade
-  rabbitry.stack.redis_member: "{{ __redis_member | combine({'state': 'replaced'}) }}"
+  rabbitry.stack.redis_member: "{{ __redis_member_arguments | combine({'state': 'replaced'}) }}"
   when: __redis_replicated and __redis_fetched.moving | length > 0
 
 - name: Stop Redis for another release

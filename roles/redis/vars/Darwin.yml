@@ -1,17 +1,18 @@
 ---
 __redis_homebrew: true
 __redis_packages: [redis]
-__redis_held_units: []
+__redis_masked_units: []
 __redis_user: "{{ __redis_layout.user }}"
 __redis_group: "{{ __redis_layout.group }}"
-__redis_data_dir: "{{ __redis_layout.prefix }}/var/db/redis"
+__redis_default_data_dir: "{{ __redis_layout.prefix }}/var/db/redis"
 # Homebrew's for all formulae: the directory is left as it is.
 __redis_config_dir: "{{ __redis_layout.prefix }}/etc"
-__redis_access: "{{ __redis_config_dir }}/redis-access.conf"
+__redis_config_file: "{{ __redis_config_dir }}/redis.conf"
+__redis_access_file: "{{ __redis_config_dir }}/redis-access.conf"
 # On macOS a new file has the group of its directory, below Homebrew's prefix `admin`: any group is right.
 __redis_trees:
   # brew services gives Redis no umask of ours: the directory alone keeps others out.
-  - path: "{{ __redis_data }}"
+  - path: "{{ __redis_data_dir }}"
     user: "{{ __redis_user }}"
     directory_mode: "0755"
     file_mode: "0644"

@@ -2,12 +2,13 @@
 __redis_packages:
   - redis-server
 # It would start with the package's own configuration, without a password.
-__redis_held_units:
+__redis_masked_units:
   - redis-server.service
 __redis_user: redis
 __redis_group: redis
-__redis_data_dir: /var/lib/redis
+__redis_default_data_dir: /var/lib/redis
 __redis_config_dir: /etc/redis
+__redis_config_file: /etc/redis/redis.conf
 __redis_unit: redis-server.service
 __redis_server: /usr/bin/redis-server
 # What Debian's unit asks for and a container may be unable to give, the dearest first,

@@ -1,29 +1,26 @@
 ---
 # Names and paths for all platforms. The file of a platform adds packages, accounts and directories, and may replace these.
 __redis_platforms: [Container, Darwin, Debian, RedHat]
-__redis_platform_files:
-  - "{{ ansible_facts.os_family }}-{{ ansible_facts.distribution_major_version | default('') }}.yml"
-  - "{{ ansible_facts.os_family }}.yml"
 __redis_homebrew: false
 __redis_layout: "{{ ansible_facts | default({}) | rabbitry.stack.layout }}"
 
-__redis_config: "{{ __redis_config_dir }}/redis.conf"
-__redis_access: "{{ __redis_config_dir }}/access.conf"
+__redis_access_file: "{{ __redis_config_dir }}/access.conf"
 __redis_certificate_path: "{{ __redis_layout.configuration }}/certificates/redis"
-__redis_data: "{{ redis_data_dir or __redis_data_dir }}"
+__redis_data_dir: "{{ redis_data_dir or __redis_default_data_dir }}"
 # Another Redis may have its files in the same directory, so the data is known by its names.
 __redis_data_files: "{{ redis_settings | rabbitry.stack.redis_files(persist=redis_persist | bool) }}"
 __redis_host: "{{ (redis_reach or redis_bind) | rabbitry.stack.connect_address }}"
 __redis_ports: "{{ redis_port | rabbitry.stack.server_ports(redis_tls_port, tls_only=redis_tls | bool) }}"
 # Settings with these names are secrets, and go into access.conf, of which no difference is shown.
-__redis_secret_names: (auth|pass)$
+__redis_secret_pattern: (auth|pass)$
 # A change of these restarts Redis. A running server learns a password by ACL, but other secrets only from their file.
-__redis_watched: "{{ [__redis_config, __redis_access] if redis_settings | select('search', __redis_secret_names) | list else [__redis_config] }}"
+__redis_restart_files: >-
+  {{ [__redis_config_file] + ([__redis_access_file] if redis_settings | select('search', __redis_secret_pattern) | list else []) }}
 
 # Owners and modes in the data directory. The files of another Redis keep their owners.
 # A mode is an upper bound, so 0775 takes from such files only what lets everybody write.
 __redis_trees:
-  - path: "{{ __redis_data }}"
+  - path: "{{ __redis_data_dir }}"
     directory_mode: "0775"
     file_mode: "0775"
     rules:
@@ -37,17 +34,17 @@ __redis_trees:
 ## Several servers
 
 __redis_replicated: "{{ redis_nodes | length > 1 }}"
-__redis_users: "{{ __redis_config_dir }}/users.acl"
-__redis_sentinel_config: "{{ __redis_config_dir }}/sentinel.conf"
-__redis_sentinel_access: "{{ __redis_config_dir }}/sentinel-access.conf"
-__redis_sentinel_data: "{{ __redis_data }}/sentinel"
+__redis_acl_file: "{{ __redis_config_dir }}/users.acl"
+__redis_sentinel_config_file: "{{ __redis_config_dir }}/sentinel.conf"
+__redis_sentinel_access_file: "{{ __redis_config_dir }}/sentinel-access.conf"
+__redis_sentinel_dir: "{{ __redis_data_dir }}/sentinel"
 __redis_sentinel_ports: "{{ redis_sentinel_port | rabbitry.stack.server_ports(redis_sentinel_tls_port, tls_only=redis_tls | bool) }}"
 # Redis and Sentinel write who is master into these files. The declared settings are included after them, and so win.
-__redis_node_state: "{{ __redis_data }}/node.conf"
-__redis_sentinel_state: "{{ __redis_sentinel_data }}/state.conf"
-__redis_needrestart: /etc/needrestart/conf.d/rabbitry-redis.conf
+__redis_state_file: "{{ __redis_data_dir }}/node.conf"
+__redis_sentinel_state_file: "{{ __redis_sentinel_dir }}/state.conf"
+__redis_needrestart_file: /etc/needrestart/conf.d/rabbitry-redis.conf
 # This host's part in the group, for the module `redis_member`.
-__redis_member:
+__redis_member_arguments:
   name: "{{ redis_master_name }}"
   nodes: "{{ redis_nodes }}"
   address: "{{ redis_address }}"

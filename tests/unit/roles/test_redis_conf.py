@@ -16,13 +16,13 @@ from jinja2 import Environment
 from tests.support.repository import text
 
 VALUES = {
-    "__redis_access": "/etc/redis/access.conf",
-    "__redis_data": "/var/lib/redis",
+    "__redis_access_file": "/etc/redis/access.conf",
+    "__redis_data_dir": "/var/lib/redis",
     "__redis_replicated": False,
     "redis_bind": "127.0.0.1",
     "redis_tls": False,
     "__redis_ports": server_ports(6379, 0, False),
-    "__redis_secret_names": "pass$",
+    "__redis_secret_pattern": "pass$",
     "__redis_certificate_path": "/etc/rabbitry/certificates/redis",
     "redis_max_memory": "512mb",
     "redis_databases": 16,
@@ -50,8 +50,8 @@ def test_a_secret_setting_is_not_in_the_file_whose_differences_are_shown() -> No
 def test_redis_7_gets_all_pairs_in_one_line_and_redis_6_each_in_its_own() -> None:
     assert written() == ["save 3600 1 300 100 60 10000"]
     assert written(save="900 1") == ["save 3600 1 300 100 60 10000", "save 900 1"]
-    apart = yaml.safe_load(text("roles/redis/vars/RedHat-9.yml"))["__redis_saves"]
-    assert written({"__redis_saves": apart}) == ["save 3600 1", "save 300 100", "save 60 10000"]
+    apart = yaml.safe_load(text("roles/redis/vars/RedHat-9.yml"))["__redis_save_lines"]
+    assert written({"__redis_save_lines": apart}) == ["save 3600 1", "save 300 100", "save 60 10000"]
 
 
 def test_a_plain_port_is_closed_with_tls_only_and_clients_need_no_certificate() -> None:
@@ -65,7 +65,7 @@ def test_a_plain_port_is_closed_with_tls_only_and_clients_need_no_certificate() 
 
 def test_a_replica_s_own_file_decides_nothing_about_tls() -> None:
     """Redis writes there what it had, which the declared lines have to end."""
-    assert written({"__redis_replicated": True, "redis_address": "a", "__redis_users": "u"}, ("tls",)) == [
+    assert written({"__redis_replicated": True, "redis_address": "a", "__redis_acl_file": "u"}, ("tls",)) == [
         "tls-port 0",
         "tls-replication no",
     ]

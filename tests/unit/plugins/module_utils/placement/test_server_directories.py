@@ -36,7 +36,7 @@ def make(folder: Path, *names: str) -> None:
 def test_the_stacks_files_get_owner_and_mode_and_others_keep_theirs(tmp_path: Path) -> None:
     make(tmp_path, *OURS, *THEIRS)
     role = load("roles/redis/vars/main.yml")
-    variables = {"__redis_data": str(tmp_path), "__redis_user": "daemon", "__redis_group": "daemon"}
+    variables = {"__redis_data_dir": str(tmp_path), "__redis_user": "daemon", "__redis_group": "daemon"}
     (options,) = rendered(role["__redis_trees"], {**variables, "__redis_data_files": redis_files({}, True)})
     wanted = {one.path: one.after for one in Walk(Tree.from_options(options), Owners())}
     assert wanted == {
@@ -52,7 +52,7 @@ def test_the_stacks_files_get_owner_and_mode_and_others_keep_theirs(tmp_path: Pa
             "__rabbitmq_home",
             {".erlang.cookie": "0600", "mnesia/rabbit@web1.pid": "0640", "mnesia": "0750"},
         ),
-        ("__rabbitmq_log", {"rabbit@web1.log.1": "0640", "log/crash.log": "0640", "log": "0750"}),
+        ("__rabbitmq_log_dir", {"rabbit@web1.log.1": "0640", "log/crash.log": "0640", "log": "0750"}),
     ],
 )
 def test_the_same_holds_for_the_home_and_the_logs_of_rabbitmq(tmp_path, directory, ours) -> None:
