@@ -29,13 +29,22 @@ PLACES = {
 }
 DEBIAN = {"13": "trixie", "14": "forky"}
 # The first major version of each action that runs in a version of Node.
-ACTIONS = {"24": {"actions/checkout": 5, "actions/upload-artifact": 6}}
-PROJECT = tomllib.loads(text("pyproject.toml"))["project"]
+ACTIONS = {
+    "24": {
+        "actions/checkout": 5,
+        "actions/upload-artifact": 6,
+        "actions/upload-pages-artifact": 5,
+        "actions/deploy-pages": 5,
+    }
+}
+PYPROJECT = tomllib.loads(text("pyproject.toml"))
+PROJECT = PYPROJECT["project"]
 RUN, DEV = ".config/requirements-run.txt", ".config/requirements-dev.txt"
 # {lock: the lines that it is made from}
 LOCKS = {
     RUN: PROJECT["dependencies"],
     DEV: PROJECT["dependencies"] + PROJECT["optional-dependencies"]["dev"],
+    ".config/requirements-site.txt": PYPROJECT["dependency-groups"]["site"],
     **{
         str(path.with_suffix(".txt")): text(path).splitlines() for path in files() if path.match("locks/*.in")
     },
