@@ -273,7 +273,15 @@ def shared_cache(stack: Stack, evidence: Evidence) -> Finding | None:
         for address in (project.addresses if project else ())
         if address["is_of_stack"] and address["database"] in held and "cache" in address["name"].lower()
     ]
-    return _first(sentences, "") if sentences else None
+    if not sentences:
+        return None
+    apps = (app, *evidence.other_apps)
+    taken = [one.db for one in apps] + [one.broker_db for one in apps if not stack.has_amqp]
+    if BACKEND not in stack.managed and own_database(app.db, taken) != app.db:
+        return _first(sentences, "")
+    why = "on a managed Redis" if BACKEND in stack.managed else "in this stack"
+    remedy = "./inv help application/shared_cache   # shows how to give the cache a database that nobody uses"
+    return _first([*sentences, f"{why}, `stack_app_redis_url` has the same database as the results"], remedy)
 
 
 def address_unusable(stack: Stack, evidence: Evidence) -> Finding | None:

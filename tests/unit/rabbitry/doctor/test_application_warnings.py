@@ -249,6 +249,28 @@ def test_addresses_that_fail_or_are_another_application_s_are_named() -> None:
 
 
 @pytest.mark.parametrize(
+    ("db", "others", "managed", "is_apart"),
+    [(7, (), (), True), (8, (), (), False), (1, (9,), (), False), (0, (), ("redis-server",), False)],
+    ids=["a free database", "the eighth project", "another application's", "managed"],
+)
+def test_a_cache_is_told_where_the_applications_own_address_is_that_of_the_results(
+    db, others, managed, is_apart
+):
+    apps = [replace(STACK.app, name=f"app{number}", db=number) for number in (db, *others)]
+    stack = replace(STACK, apps=tuple(apps), managed=managed)
+
+    def warned(database):
+        cache = {"name": "CACHES['default']", "kind": "Redis", "is_of_stack": True, "error": ""}
+        project = {"routes": {"a": ""}, "addresses": [cache | {"database": str(database)}]}
+        return list(of_project(stack, stack.per_app()[0], project))
+
+    (warning,) = warned(db)
+    assert "clearing the cache deletes them" in warning.message and warned(15) == []
+    assert ("`stack_app_redis_url` has the same database" in "".join(warning.log)) != is_apart
+    assert ("{{ stack_app_redis_url }}" in warning.hint) == is_apart
+
+
+@pytest.mark.parametrize(
     ("own", "old"),
     [
         ('"redis://:hush@old.invalid"', "redis://old.invalid:6379/0"),
