@@ -24,6 +24,8 @@ class Phase:
     results: int = 0
     changed: int = 0
     failed: int = 0
+    failure: str = "failed"
+    """The line's last word if a task has failed."""
     remark: str = ""
     """A text that replaces the number of changes."""
     is_unproven: bool = False
@@ -43,7 +45,7 @@ class Phase:
     @property
     def verdict(self) -> str:
         if self.failed:
-            return "failed"
+            return self.failure
         if self.remark:
             return self.remark
         return f"{self.changed} {self.change}" if self.changed else "unchanged"

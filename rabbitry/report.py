@@ -244,6 +244,8 @@ class Progress:
         self._remarks: list[str] = []
         self._printed = 0
         self._waits: set[Waiting] = set()
+        self.leaves_failure_to_error = False
+        """Whether a phase that fails is only called aborted, so that the error is the first to say why."""
         self.faults: list[Fault] = []
         """Those of tasks that succeeded all the same, such as a worker that had to be killed."""
 
@@ -273,7 +275,9 @@ class Progress:
         if isinstance(event, Result) and not event.is_bad:
             self.faults += event.faults
             self.remark(event.remarks)
-        if isinstance(event, Result) and (self.verbose or event.is_bad):
+        if isinstance(event, Result) and (
+            self.verbose or (event.is_bad and not self.leaves_failure_to_error)
+        ):
             word = phase.change if phase and event.status == "changed" else event.status
             note(f"    {word:<11} {event.seconds:5.1f} s  {event.host}: {event.task}")
         if phase:
@@ -324,6 +328,7 @@ class Progress:
             phase.is_unproven, phase.remark = True, "interrupted"
         if phase and phase.results and (self.verbose or phase.failed or not phase.is_inner):
             phase.seconds = self._clock() - phase.began
+            phase.failure = "aborted" if self.leaves_failure_to_error else phase.failure
             note(paint(str(phase), MARKS[phase.mark], sys.stderr))
         for text in self._remarks[self._printed :]:
             note(wrapped(f"  {terminal_text.one_line(text)}"))

@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from itertools import dropwhile
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 
@@ -23,7 +24,8 @@ INDENT = 2
 def roll_back(back: WayBack, faults: Sequence[Fault], *, verbose: bool = False) -> list[Fault]:
     """After a deployment has failed with `faults`, roll back the hosts that already use its release.
 
-    Returns the faults to report: one if the rollback has succeeded, else also those of the rollback.
+    Returns the faults to report: one, which begins with the cause, if the rollback has succeeded;
+    else also those of the rollback.
     """
     environment, stack = back.environment, back.stack
     if not absent.has_begun_change(environment):
@@ -56,9 +58,12 @@ def roll_back(back: WayBack, faults: Sequence[Fault], *, verbose: bool = False) 
     if not tried:
         *first, last = causes
         return [*first, replace(last, log=(*last.log, *[""][: len(last.log)], *running)), *left]
-    hint = kept[0].hint if kept else causes[0].hint
-    lines = [*_describe(causes, verbose=verbose), "", *_wrapped(running), *_describe(left, verbose=verbose)]
-    return [Fault(_verdict(tried, before), hint, tuple(lines))]
+    cause = causes[0]
+    sentence = _wrapped([cause.message], len("error: "))
+    details = _describe(causes, verbose=verbose)[len(_wrapped([cause.message])) :]
+    outcome = [*_wrapped([_verdict(tried, before), *running]), *_describe(left, verbose=verbose)]
+    lines = dropwhile(lambda line: not line, [*details, "", *outcome])
+    return [Fault("\n".join(sentence), kept[0].hint if kept else cause.hint, tuple(lines))]
 
 
 def _once(faults: Iterable[Fault]) -> list[Fault]:
@@ -66,12 +71,12 @@ def _once(faults: Iterable[Fault]) -> list[Fault]:
 
 
 def _verdict(tried: Mapping[str, Deployment], histories: Mapping[str, ReleaseHistory]) -> str:
-    """The error's sentence; `tried` has the deployment's entry in each of the `histories` that has one."""
+    """Say what was rolled back; `tried` has the deployment's entry in those `histories` that have one."""
     host, new = next(iter(tried.items()))
     earlier = [use for use in histories[host].uses if use is not new and not use.failed]
     packages = " with its new packages" if earlier and earlier[-1].release == new.release else ""
     failing = some(host for host, use in tried.items() if use.failed)
-    return f"{new.title}{packages} {f'failed on {failing}, and ' if failing else ''}was rolled back"
+    return f"{new.title}{packages} {f'did not work on {failing}, and ' if failing else ''}was rolled back"
 
 
 def _describe(faults: Sequence[Fault], *, verbose: bool) -> list[str]:
@@ -86,8 +91,8 @@ def _describe(faults: Sequence[Fault], *, verbose: bool) -> list[str]:
     return lines
 
 
-def _wrapped(sentences: Iterable[str]) -> list[str]:
+def _wrapped(sentences: Iterable[str], margin: int = INDENT) -> list[str]:
     """The sentences as lines of a terminal; in a pipe each stays one line, for `grep`."""
-    width = report.width() - INDENT if sys.stderr.isatty() else sys.maxsize
+    width = report.width() - margin if sys.stderr.isatty() else sys.maxsize
     lines = (line for sentence in sentences for line in sentence.splitlines())
     return [part for line in lines for part in terminal_text.wrapped(line, width)]

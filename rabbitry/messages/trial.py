@@ -109,12 +109,13 @@ def kept_messages(environment: Environment, stack: Stack, run: str, failed: int)
     if not messages:
         return []
     unfinished = sum(message.exception == UNFINISHED for message in messages)
-    counts = (len(messages) - unfinished, "that failed"), (unfinished, "that did not end")
-    what = " and ".join(f"{counted(number, 'task')} {how}" for number, how in counts if number)
-    missing = failed - (len(messages) - unfinished)
-    others = f"; not kept: {missing:,}" if missing > 0 else ""
-    message = f"kept from the whole deployment, and not run again yet: {what}{others}"
-    return [Fault(message, f"{command}   # runs them again")]
+    missing = max(0, failed - (len(messages) - unfinished))
+    counts = (len(messages) - unfinished + missing, "had an error"), (unfinished, "did not finish")
+    what = " and ".join(f"{counted(number, 'run')} {how}" for number, how in counts if number)
+    saved = "its task is" if len(messages) + missing == 1 else "their tasks are"
+    message = f"until the rollback was complete, {what}; {saved} saved"
+    message += f", except for {missing:,}" if missing else ""
+    return [Fault(message, f"{command}   # sends the saved tasks again")]
 
 
 @contextlib.contextmanager

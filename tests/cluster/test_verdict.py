@@ -117,7 +117,7 @@ def shop():
 
 def test_a_release_whose_tasks_hang_is_taken_back(shop):
     said = shop.is_taken_back(SECONDS=100_000)
-    assert "`shop.order` did not end within" in said and "that did not end" in said
+    assert "`shop.order` did not end within" in said and "did not finish; " in said
 
 
 def test_a_release_that_fails_on_the_last_host_only_is_taken_back(shop):

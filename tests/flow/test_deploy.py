@@ -187,7 +187,8 @@ def test_a_release_that_does_not_work_is_taken_back(live: Live, kind: str) -> No
     done = live.inv("deploy", check=False)
     assert done.rc == 1
     assert re.search(
-        rf"error: release \w+ failed on localhost, and was rolled back\n\n  .*{reason}", done.text
+        rf"error: .*{reason}(?s:.*)\n  release \w+ did not work on localhost, and was rolled back\n",
+        done.text,
     )
     assert f"release {before[:8]} runs on localhost" in done.text and done.text.count("error:") == 1
     assert re.search(r"hint: (sudo journalctl -u stack-worker-default|.* --again)", done.text)

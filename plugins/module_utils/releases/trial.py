@@ -308,7 +308,7 @@ class Trial:
                 counts = sum(self._counts_since_begin(self.new, self._rows()).values(), Counts())
                 if counts.failed:
                     message = (
-                        f"{counts.failed:,} of {counts.ended:,} tasks failed under the new release in all"
+                        f"in all, {counts.failed:,} of the new release's {counts.ended:,} runs had an error"
                     )
                     return Fault(
                         message, "./inv tasks --failed", subject=str(counts.failed), kind="failed_runs"

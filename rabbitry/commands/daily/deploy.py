@@ -75,6 +75,7 @@ def deploy(
     releases.enter(environment, stack)
 
     with report.progress(verbose) as progress:
+        progress.leaves_failure_to_error = True
         attempt = _Attempt(environment, stack, new_run(), progress, despite_failures, verbose)
         with attempt.roll_back_on_failure():
             attempt.build_and_switch(any_commit=any_commit)

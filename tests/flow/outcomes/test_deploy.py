@@ -85,12 +85,15 @@ def test_a_release_whose_every_task_raises_is_taken_back(shop):
     assert "NameError: name 'rendom' is not defined, at shop.py:13 in work" in said.text
     assert "if rendom.random() < 0.02:" in said.text and "shop.broken" not in said.text
     failed = shop.failures()["shop.work", "NameError"]
-    assert f"yet: {failed['failed']:,} tasks that failed" in said.text and failed["kept"] == failed["failed"]
+    assert (
+        f"complete, {failed['failed']:,} runs had an error" in said.text
+        and failed["kept"] == failed["failed"]
+    )
     assert (
         said.text.count("error:") == said.text.count("hint:") == 1 and "--again" in said.err.splitlines()[-2]
     )
     assert (
-        "failed on localhost, and was rolled back" in said.text
+        "did not work on localhost, and was rolled back" in said.text
         and "web1" not in said.text.partition("error:")[2]
     )
     assert len(said.text.splitlines()) <= 25, said

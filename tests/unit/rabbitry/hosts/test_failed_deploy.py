@@ -12,7 +12,7 @@ from rabbitry import report
 from rabbitry.ansible import playbooks
 from rabbitry.commands.daily import deploy
 from rabbitry.errors import Fault, StackError
-from rabbitry.events import unprinted
+from rabbitry.events import Play, Result, unprinted
 from rabbitry.stack import absent
 from tests.unit.shared.releases.deploy_site import NEW, OLD, site, told, use
 from tests.unit.shared.stack.local_environment import environment
@@ -63,21 +63,34 @@ def screen(environment, site, monkeypatch, capsys):
     return deployed
 
 
-def test_one_error_has_the_commit_the_cause_what_runs_and_the_command_for_the_failed_tasks(screen):
+def test_one_error_has_the_cause_the_commit_what_runs_and_the_command_for_the_failed_tasks(screen):
     assert screen(CAUSE, COUNT).splitlines() == [
-        "error: release bbbbbbbb (main@22222222) failed on web2, and was rolled back",
-        "",
-        f"  {WHY}",
+        f"error: {WHY}",
         "",
         "    Traceback",
         "    KeyError: 'gross'",
         "",
+        "  release bbbbbbbb (main@22222222) did not work on web2, and was rolled back",
         "  release aaaaaaaa (main@11111111) runs on web1, web2",
-        "  kept from the whole deployment, and not run again yet: 3 tasks that failed",
+        "  until the rollback was complete, 3 runs had an error; their tasks are saved",
         "",
         "hint: ./inv tasks --failed run-1 --again",
-        "      #) runs them again",
+        "      #) sends the saved tasks again",
     ]
+
+
+@pytest.mark.parametrize("verbose", [False, True])
+def test_only_the_cause_says_failed(environment, site, monkeypatch, capsys, verbose):
+    def fail(attempt, **_):
+        attempt.progress.hear(Play("Workers"))
+        attempt.progress.hear(Result("web2", "Restart the workers", "failed", 0, "", "", (), (CAUSE,)))
+        raise StackError.of([CAUSE])
+
+    monkeypatch.setattr(deploy._Attempt, "build_and_switch", fail)
+    with pytest.raises(StackError):
+        deploy.deploy(environment, verbose=verbose)
+    progress = capsys.readouterr().err
+    assert "x Workers" in progress and ("failed" in progress) == verbose
 
 
 def test_on_a_terminal_no_line_is_wider_than_it(screen, monkeypatch):
@@ -97,7 +110,7 @@ def test_without_kept_tasks_the_hint_is_that_of_the_cause(screen):
 
 
 def test_failed_tasks_that_were_not_kept_are_counted(screen):
-    assert "1 task that failed; not kept: 2" in screen(CAUSE, COUNT, kept_tasks=1)
+    assert "3 runs had an error; their tasks are saved, except for 2" in screen(CAUSE, COUNT, kept_tasks=1)
 
 
 def test_no_warning_asks_for_the_deployment_that_has_just_failed(screen):
@@ -113,7 +126,7 @@ def test_a_killed_task_is_named(screen):
 
 
 def test_the_same_code_with_other_packages_is_told_apart(screen):
-    assert "with its new packages failed on web2" in screen(CAUSE, new=OLD | {"venv": "f" * 16})
+    assert "with its new packages did not work on web2" in screen(CAUSE, new=OLD | {"venv": "f" * 16})
 
 
 @pytest.mark.parametrize(

@@ -122,7 +122,7 @@ def test_a_release_whose_tasks_fail_is_taken_back_after_the_first_worker(stream)
     assert str(error) == (
         "release b was taken back and release a runs again: `shop.work` failed in 12 of 12 runs in `one`"
         f" on {socket.gethostname()} (before: 20 of 1,000) with NameError: name 'x' is not defined, at "
-        "shop.py:7 in work; 12 of 12 tasks failed under the new release in all"
+        "shop.py:7 in work; in all, 12 of the new release's 12 runs had an error"
     )
     assert error.log == ["Traceback", "NameError"] and "--despite-failures" in error.hint
     assert stream.machine.starts() == ["one", "one"] and stream.trial_key == "b\tv\t1"

@@ -56,8 +56,8 @@ def test_what_works_on_one_host_goes_back_when_it_does_not_on_another(
 ) -> None:
     site.breaks = "web2"
     (fault,) = refused(environment, deploy.deploy)
-    lines = ("release does not work", "", "  last line", "", "release aaaaaaaa runs on web1, web2")
-    assert fault == Fault("release bbbbbbbb was rolled back", "journalctl", lines)
+    lines = ("  last line", "", "release bbbbbbbb was rolled back", "release aaaaaaaa runs on web1, web2")
+    assert fault == Fault("release does not work", "journalctl", lines)
     assert site.ran[1] == ("rollback", {**MINE, "rabbitry_pairs": {"web1": OLD}})
     assert (site.release("web1"), site.release("web2")) == ("a", "a")
 
@@ -82,7 +82,7 @@ def test_an_earlier_deployment_is_not_taken_back_for_a_later_one(
 def test_a_release_without_proof_goes_back_everywhere(environment: Environment, site: Site) -> None:
     site.unproven = True
     (fault,) = refused(environment, deploy.deploy)
-    assert fault.log == ("no answer", "", "release aaaaaaaa runs on web1, web2")
+    assert fault.message == "no answer" and fault.log[-1] == "release aaaaaaaa runs on web1, web2"
     assert site.ran[1][1]["rabbitry_pairs"] == {"web1": OLD, "web2": OLD}
 
 
@@ -236,7 +236,7 @@ def test_changed_tasks_come_first_among_the_unseen_with_a_call(environment, site
 def test_a_queue_behind_overdue_tasks_does_not_excuse_the_test_task(environment, site):
     site.unproven, site.ready = True, {"math": 400}
     site.judged = {"web1": {"shop.work": runs(running=1, overdue=1)}}
-    assert "`shop.work` has not ended" in refused(environment, deploy.deploy)[0].log[1]
+    assert "`shop.work` has not ended" in "".join(refused(environment, deploy.deploy)[0].log)
     assert site.release("web1") == "a"
 
 
@@ -251,7 +251,7 @@ def test_kept_messages_are_dropped_if_the_release_stays_and_else_the_last_hint_s
         (fault,) = refused(environment, deploy.deploy)
         *_, commands, last = fault.log
         assert commands.endswith("bbbbbbbb have run, and what they did stays: `python manage.py migrate`")
-        assert last.endswith("1 task that failed") and fault.hint.startswith(
+        assert last.endswith("1 run had an error; its task is saved") and fault.hint.startswith(
             "./inv tasks --failed run-1 --again "
         )
     else:

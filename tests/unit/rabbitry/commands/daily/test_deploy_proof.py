@@ -61,7 +61,7 @@ def test_a_failing_program_is_blamed_on_the_release_only_if_it_worked_before(
 
     monkeypatch.setattr(programs, "check", check)
     site.failed_before = failed_before
-    with nullcontext() if stays else pytest.raises(StackError, match="was rolled back"):
+    with nullcontext() if stays else pytest.raises(StackError, match="bot is crashing"):
         deploy.deploy(environment, despite_failures=despite_failures)
     assert site.release("web1") == ("b" if stays else "a")
     assert ("not proven: `bot` keeps failing" in capsys.readouterr().out) is stays
