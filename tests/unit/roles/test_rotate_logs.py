@@ -1,20 +1,27 @@
-"""libexec/rotate-logs, which keeps the logs of launchd's jobs small."""
+"""libexec/rotate-logs, which keeps the logs of launchd's jobs small, and the same limit elsewhere."""
 
 from __future__ import annotations
 
+import re
+import runpy
 import subprocess
 import sys
 from pathlib import Path
 
-from rabbitry.stack.environment import ROOT
+import pytest
 
-LARGE = b"x" * 10 * 2**20
+from rabbitry.stack.environment import ROOT
+from tests.support.repository import text
+
+PROGRAM = ROOT / "roles/service/files/rotate-logs"
+LIMIT = runpy.run_path(str(PROGRAM))["LIMIT"]
+LARGE = b"x" * LIMIT
+MEGABYTES = LIMIT // 2**20
 
 
 def rotate(folder: Path) -> subprocess.CompletedProcess[str]:
-    program = ROOT / "roles/service/files/rotate-logs"
     return subprocess.run(
-        [sys.executable, "-IS", program, folder], capture_output=True, text=True, timeout=60
+        [sys.executable, "-IS", PROGRAM, folder], capture_output=True, text=True, timeout=60
     )
 
 
@@ -47,3 +54,22 @@ def test_a_log_that_cannot_be_copied_stays_whole_and_the_others_are_rotated(tmp_
     done = rotate(tmp_path)
     assert done.returncode == 1 and "a.log` cannot be rotated" in done.stderr
     assert [(tmp_path / name).stat().st_size for name in ("a.log", "b.log")] == [len(LARGE) + 1, 0]
+
+
+@pytest.mark.parametrize(
+    ("path", "pattern", "size"),
+    [
+        (
+            "plugins/module_utils/services/supervisord.py",
+            r'stdout_logfile_maxbytes": "(\w+)',
+            f"{MEGABYTES}MB",
+        ),
+        ("compose/compose.yaml", r"max-size: (\w+)", f"{MEGABYTES}m"),
+        ("compose/program.yaml", r"max-size: (\w+)", f"{MEGABYTES}m"),
+        ("roles/rabbitmq/templates/etc/rabbitmq/rabbitmq.conf.j2", r"rotation\.size = (\w+)", str(LIMIT)),
+        ("docs/problems.md", r"rotated at (\d+ \w+)", f"{MEGABYTES} MB"),
+    ],
+)
+def test_logs_are_rotated_at_the_same_size_everywhere(path: str, pattern: str, size: str) -> None:
+    """Hosts get rotate-logs and the files for Docker as they are, so these cannot share a constant."""
+    assert set(re.findall(pattern, text(path))) == {size}
