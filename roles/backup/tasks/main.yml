@@ -14,32 +14,32 @@
       when: "{{ backup_enabled | bool }}"
       directories: ["{{ __backup_state_directory }}"]
       files:
-        - path: "{{ __backup_program }}"
+        - path: &program "{{ __backup_layout.libexec }}/rabbitry_backup.py"
           content: "{{ 'backup.service' | rabbitry.stack.packed_program }}"
       secret_files:
-        - path: "{{ __backup_settings_file }}"
-          content: "{{ __backup_settings | to_nice_json }}\n"
+        - path: &settings "{{ __backup_layout.configuration }}/backup.json"
+          template: etc/rabbitry/backup.json.j2
           mode: "0600"
-          user: "{{ __backup_owner.user }}"
-          group: "{{ __backup_owner.group }}"
+          user: "{{ __backup_user }}"
+          group: "{{ __backup_group }}"
         # It has the public key, so the host cannot open its own backups.
         - path: "{{ __backup_key_file }}"
           content: "{{ __backup_recipient }}\n"
           mode: "0600"
-          user: "{{ __backup_owner.user }}"
-          group: "{{ __backup_owner.group }}"
+          user: "{{ __backup_user }}"
+          group: "{{ __backup_group }}"
 
     service_definitions:
       - name: stack-backup
         description: A backup of the servers each day
-        command: ["{{ backup_python }}", -S, "{{ __backup_program }}", "{{ __backup_settings_file }}"]
-        user: "{{ __backup_owner.user }}"
-        group: "{{ __backup_owner.group }}"
+        command: ["{{ backup_python }}", -S, *program, *settings]
+        user: "{{ __backup_user }}"
+        group: "{{ __backup_group }}"
         # A failed backup ends the program, which tries again after that.
         restart_delay: 600
         umask: "0077"
         # Files of an application are read as its account; systemd 257 takes this right from root in a sandbox.
         unit_options: {Service: [AmbientCapabilities=CAP_SETUID]}
         wait_for: "{{ backup_wait_for }}"
-        watch: ["{{ __backup_program }}", "{{ __backup_settings_file }}"]
+        watch: [*program, *settings]
         when: "{{ backup_enabled | bool }}"

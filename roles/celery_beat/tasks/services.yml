@@ -40,14 +40,14 @@
         group: "{{ celery_beat_group }}"
         working_dir: "{{ celery_beat_home }}/current"
         environment:
-          RABBITRY_READY_FILE: "{{ __celery_beat_ready_file }}"
+          RABBITRY_READY_FILE: &ready_file "{{ __celery_beat_layout.run }}/{{ __celery_beat_name }}/ready"
           RABBITRY_BEAT_FAILOVER: "{{ 'yes' if celery_beat_failover | bool else omit }}"
         environment_file: "{{ celery_beat_environment_file }}"
         umask: "0027"
         runtime_dirs: ["{{ __celery_beat_name }}"]
         wait_for: "{{ celery_beat_wait_for }}"
         ready:
-          file: "{{ __celery_beat_ready_file }}"
+          file: *ready_file
           timeout: 60
         watch: "{{ celery_beat_home | rabbitry.stack.celery_watched(beat=true) }}"
         when: "{{ celery_beat_enabled | bool }}"

@@ -11,13 +11,20 @@
     service_place:
       files:
         - path: "{{ __monitoring_folder }}/prometheus.yml"
-          content: "{{ __monitoring_settings | to_nice_yaml(sort_keys=false) }}"
+          template: etc/rabbitry/prometheus/prometheus.yml.j2
         - path: "{{ __monitoring_folder }}/rules.yml"
           content: "{{ lookup('ansible.builtin.file', monitoring_files ~ '/rules.yml', rstrip=false) }}"
         - path: "{{ __monitoring_folder }}/targets.json"
           content: "{{ lookup('ansible.builtin.file', monitoring_files ~ '/targets.json', rstrip=false) }}"
         - path: "{{ __monitoring_folder }}/ca.crt"
           content: "{{ monitoring_trusted_ca }}"
+
+    __monitoring_command:
+      - /usr/bin/prometheus
+      - --config.file={{ __monitoring_folder }}/prometheus.yml
+      - --storage.tsdb.path=/var/lib/prometheus/metrics2
+      - --storage.tsdb.retention.time={{ monitoring_retention }}
+      - --web.listen-address=127.0.0.1:{{ monitoring_port }}
 
     service_definitions:
       - name: prometheus

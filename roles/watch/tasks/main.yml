@@ -13,16 +13,16 @@
 
     service_place:
       directories:
-        - path: "{{ __watch_state }}"
+        - path: "{{ __watch_layout.state }}/watch"
           mode: "0700"
           user: "{{ __watch_user }}"
           group: "{{ __watch_group }}"
           data: true
       files:
-        - path: "{{ __watch_program }}"
+        - path: &program "{{ __watch_layout.libexec }}/stack-watch"
           content: "{{ 'watch.service' | rabbitry.stack.packed_program }}"
       secret_files:
-        - path: "{{ __watch_settings_file }}"
+        - path: &settings "{{ __watch_layout.configuration }}/watch.json"
           content: "{{ __watch_settings | to_json(sort_keys=true) }}"
           mode: "0600"
           user: "{{ __watch_user }}"
@@ -31,7 +31,7 @@
     service_definitions:
       - name: stack-watch
         description: Watcher of this host's services
-        command: ["{{ watch_python }}", -S, "{{ __watch_program }}"]
+        command: ["{{ watch_python }}", -S, *program]
         user: "{{ __watch_user }}"
         group: "{{ __watch_group }}"
         umask: "0077"
@@ -43,4 +43,4 @@
         fresh: 90
         # With `User=root` and its sandbox, systemd takes away the right to act as a service's account.
         unit_options: {Service: [User=]}
-        watch: ["{{ __watch_settings_file }}", "{{ __watch_program }}"]
+        watch: [*settings, *program]

@@ -4,12 +4,6 @@ __watch_user: "{{ __watch_layout.user or 'root' }}"
 
 __watch_group: "{{ __watch_layout.group or 'root' }}"
 
-__watch_program: "{{ __watch_layout.libexec }}/stack-watch"
-
-__watch_state: "{{ __watch_layout.state }}/watch"
-
-__watch_settings_file: "{{ __watch_layout.configuration }}/watch.json"
-
 # Passwords and the addresses of messages: only the watcher reads them.
 __watch_settings:
   stack: "{{ lookup('ansible.builtin.file', watch_stack_file) | from_json }}"
