@@ -93,6 +93,32 @@ def test_vars_merge_no_mappings(role: str) -> None:
     assert [str(path) for path in yaml_of(role, "vars") if re.search(r"\bcombine\b", text(path))] == []
 
 
+def nested_conditions(variables: str) -> list[str]:
+    expressions = re.findall(r"\{\{.*?\s\}\}", variables, re.S)
+    return [one for one in expressions if len(re.findall(r"\sif\s|\bternary\b", one)) > 1]
+
+
+@pytest.mark.parametrize("role", roles())
+def test_an_expression_in_vars_has_at_most_one_condition(role: str) -> None:
+    assert [one for path in yaml_of(role, "vars") for one in nested_conditions(text(path))] == []
+
+
+def test_conditions_are_counted_for_each_expression() -> None:
+    assert nested_conditions("a: {{ {1: {}} if b\n  else (2 if c else 3) }}")
+    assert not nested_conditions("a: {{ 1 if b else 2 }}/{{ c | ternary(3, 4) }}")
+
+
+def test_containers_and_clients_get_the_files_that_a_host_gets_for_an_application() -> None:
+    (host,), (client,), (_, container) = (
+        load(f"roles/celery_app/tasks/{name}.yml") for name in ("files", "client", "contained")
+    )
+    wanted = host["vars"]["__celery_app_files"]
+    assert client["vars"]["__celery_app_files"] == wanted
+    _, *mounted = container["ansible.builtin.set_fact"]["celery_app_contained"]["files"]
+    contained = mounted + container["vars"]["__celery_app_files"]
+    assert {one["path"]: one["mode"] for one in contained} == {one["path"]: one["mode"] for one in wanted}
+
+
 def test_the_readme_of_rabbitmq_names_each_task_file() -> None:
     section = text("roles/rabbitmq/README.md").partition("## Task files")[2].partition("\n## ")[0]
     assert {path.stem for path in yaml_of("rabbitmq", "tasks")} - set(

@@ -23,7 +23,7 @@ celery_app_environment: {}
 # URL of the broker, with user and password. The filter `amqp_url` builds one.
 celery_app_broker_url: amqp://127.0.0.1:5672//
 
-# URL of the result backend, with its password. The filter `redis_url` builds one.
+# URL of the result backend, with its password, in which special characters are percent-encoded.
 celery_app_result_backend: redis://127.0.0.1:6379/0
 
 # `redis` stores results in `celery_app_result_backend`; `settings` stores them where the application's settings say. Rabbitry's

@@ -28,7 +28,7 @@ argument_specs:
         type: str
         default: amqp://127.0.0.1:5672//
       celery_app_result_backend:
-        description: URL of the result backend, with its password. The filter `redis_url` builds one.
+        description: URL of the result backend, with its password, in which special characters are percent-encoded.
         type: str
         default: redis://127.0.0.1:6379/0
       celery_app_results:

@@ -4,15 +4,15 @@
   ansible.builtin.import_tasks: set_up.yml
   vars:
     __celery_app_commands: []
-    __celery_app_switch: "{{ celery_app_release_commands | length == 0 and __celery_app_at_once }}"
+    __celery_app_switch: "{{ celery_app_release_commands | length == 0 and __celery_app_switches_at_once }}"
 
 - name: Store the result of the build
   ansible.builtin.set_fact:
-    __celery_app_prepared: "{{ __celery_app_prepared | default({}) | combine({celery_app_home: __celery_app_now}) }}"
+    __celery_app_prepared: "{{ __celery_app_prepared | default({}) | combine({celery_app_home: __celery_app_build}) }}"
   vars:
-    __celery_app_now:
+    __celery_app_build:
       built: "{{ __celery_app_built }}"
-      pair: "{{ {'release': '', 'venv': ''} if __celery_app_own else __celery_app_made }}"
+      pair: "{{ {'release': '', 'venv': ''} if __celery_app_has_no_digest else __celery_app_new_pair }}"
   when:
     - not __celery_app_kept | default(false)
-    - celery_app_release_commands | length > 0 or not __celery_app_at_once
+    - celery_app_release_commands | length > 0 or not __celery_app_switches_at_once

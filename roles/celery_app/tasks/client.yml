@@ -8,7 +8,7 @@
           | selectattr('value') | items2dict | combine(celery_app_environment) | list }}
       module: "{{ celery_app_module }}"
       scheduler: "{{ celery_app_defaults.scheduler | default('') }}"
-      files: "{{ __celery_app_files }}"
+      files: "{{ celery_app_home | rabbitry.stack.celery_library + __celery_app_files | rabbitry.stack.resolved }}"
       home: "{{ celery_app_home }}"
       run: "{{ __celery_app_layout.run }}"
       source: "{{ celery_app_source or role_path ~ '/files/sample' }}"
@@ -19,4 +19,14 @@
       index: "{{ celery_app_index }}"
       lock: "{{ __celery_app_lock }}"
       release_commands: "{{ celery_app_release_commands }}"
+  vars:
+    __celery_app_files:
+      - path: "{{ celery_app_home }}/lib/stack_settings.json"
+        template: lib/stack_settings.json.j2
+        mode: "0640"
+        group: "{{ celery_app_group }}"
+      - path: "{{ celery_app_trusted_ca_file }}"
+        content: "{{ celery_app_trusted_ca }}"
+        mode: "0644"
+        when: "{{ celery_app_trusted_ca_file is truthy }}"
   no_log: true

@@ -8,13 +8,16 @@
     celery_app_contained:
       files:
         - path: "{{ __celery_app_environment_file }}"
-          content: "{{ __celery_app_environment_text }}"
-        - "{{ __celery_app_files | selectattr('path', 'search', 'stack_settings.json$') | first }}"
+          content: "{{ lookup('ansible.builtin.template', 'etc/rabbitry/celery.env.j2') }}"
+        - path: "{{ celery_app_home }}/lib/stack_settings.json"
+          content: "{{ lookup('ansible.builtin.template', 'lib/stack_settings.json.j2') }}"
+          mode: "0640"
+          group: "{{ celery_app_group }}"
       image:
         home: "{{ celery_app_home }}"
         account: "{{ celery_app_user }}"
-        files: "{{ __celery_app_files | rejectattr('path', 'search', 'stack_settings.json$') }}"
-        uv: "{{ __celery_app_uv_lock }}"
+        files: "{{ celery_app_home | rabbitry.stack.celery_library + __celery_app_files | rabbitry.stack.resolved }}"
+        uv: "{{ lookup('ansible.builtin.file', 'locks/uv.txt') }}"
         index: "{{ celery_app_index }}"
         mirror: "{{ celery_app_python_mirror }}"
         source: "{{ __celery_app_fetched.root }}"
@@ -45,5 +48,11 @@
         environment_file: "{{ __celery_app_environment_file }}"
   vars:
     # The volume that all containers of an application share.
-    __celery_app_data: /var/tmp
+    __celery_app_data_dir: /var/tmp
+    # The image has these beside the library. The files above have passwords, and are mounted.
+    __celery_app_files:
+      - path: "{{ celery_app_trusted_ca_file }}"
+        content: "{{ celery_app_trusted_ca }}"
+        mode: "0644"
+        when: "{{ celery_app_trusted_ca_file is truthy }}"
   no_log: true

@@ -5,4 +5,4 @@
   vars:
     __celery_app_by: up
     # A release that is kept was not built.
-    __celery_app_pair: "{{ __celery_app_prepared[celery_app_home].pair | default({'release': '', 'venv': ''}) }}"
+    __celery_app_wanted_pair: "{{ __celery_app_prepared[celery_app_home].pair | default({'release': '', 'venv': ''}) }}"

@@ -22,35 +22,36 @@
       facts: "{{ celery_app_facts }}"
       user: "{{ celery_app_user }}"
       environment_file: "{{ __celery_app_environment_file }}"
-      data: "{{ __celery_app_data }}"
+      data: "{{ __celery_app_data_dir }}"
       writable: "{{ celery_app_writable }}"
       public: "{{ celery_app_public }}"
       build_commands: "{{ celery_app_build_commands }}"
       collectstatic: "{{ celery_app_collectstatic }}"
       packages: "{{ __celery_app_built.source.packages }}"
       command_seconds: "{{ celery_app_release_seconds }}"
-      again: "{{ __celery_app_again }}"
+      again: "{{ __celery_app_is_deployment }}"
       keep: "{{ celery_app_keep_releases }}"
   vars:
     # Another host stands in while the first one is left out of the run.
     __celery_app_runs_commands: "{{ celery_app_release_first | bool or __celery_app_stands_in | default(false) }}"
-  block:
     # With several hosts, no host uses a release that cannot be imported on another host, or whose commands have failed.
+    __celery_app_waits_for_all_hosts: "{{ celery_app_release_shared | bool and __celery_app_commands | length > 0 }}"
+  block:
     - name: Release can be imported on every host
       rabbitry.stack.release:
         switch: false
-      when: __celery_app_in_steps
+      when: __celery_app_waits_for_all_hosts
       any_errors_fatal: true
 
     - name: Commands of the release have run
       rabbitry.stack.release:
         commands: "{{ __celery_app_commands }}"
         switch: false
-      when: __celery_app_in_steps and __celery_app_runs_commands
+      when: __celery_app_waits_for_all_hosts and __celery_app_runs_commands
       any_errors_fatal: true
 
     - name: Release is the application's source
       rabbitry.stack.release:
-        commands: "{{ __celery_app_commands if __celery_app_runs_commands and not __celery_app_in_steps else [] }}"
+        commands: "{{ __celery_app_commands if __celery_app_runs_commands and not __celery_app_waits_for_all_hosts else [] }}"
         switch: "{{ __celery_app_switch }}"
       register: __celery_app_release

@@ -1,39 +1,16 @@
-__celery_app_layout: "{{ ansible_facts | default({}) | rabbitry.stack.layout }}"
+## Names and paths
 
+__celery_app_layout: "{{ ansible_facts | default({}) | rabbitry.stack.layout }}"
 # What tells the applications of a host apart, also in its ledgers.
 __celery_app_suffix: "{{ '-' ~ celery_app_name if celery_app_name else '' }}"
-
 __celery_app_owner: "celery_app{{ __celery_app_suffix }}"
-
-# Python with its venv; Homebrew's has it, RHEL 9's own Python is too old.
-__celery_app_python_packages: "{{ {'Debian': ['python3-venv'], 'RedHat': ['python3'], 'Darwin': [],
-  'RedHat-9': ['python3.12']} }}"
-__celery_app_family: "{{ ansible_facts.os_family | default('Debian') }}"
-__celery_app_platform: "{{ __celery_app_family ~ '-' ~ ansible_facts.distribution_major_version | default('') }}"
-__celery_app_own_python: "{{ __celery_app_python_packages[__celery_app_platform]
-  | default(__celery_app_python_packages[__celery_app_family] | default([])) }}"
-__celery_app_packages: "{{ ([] if celery_app_uv else __celery_app_own_python)
-  + celery_app_packages | rabbitry.stack.system_packages(__celery_app_family, ansible_facts.distribution_major_version | default('')) }}"
-
-# A deployment puts a release in use worker by worker, in tasks/replace_programs.yml, and tries once more what was taken back.
-# Programs that site.yml replaces in their turn run on until then with the code that they have.
-__celery_app_switch: "{{ __celery_app_at_once }}"
-__celery_app_at_once: "{{ __celery_app_own or 'rabbitry_in_turn' not in group_names }}"
-__celery_app_again: false
-__celery_app_part: workers
-# Until the last host's turn, an old worker could take a task that is to prove the new release.
-__celery_app_has_last_workers: "{{ inventory_hostname == ansible_play_hosts_all | last }}"
-__celery_app_by: "{{ celery_app_pair | ternary('rollback', 'deploy') }}"
-__celery_app_pair: "{{ celery_app_pair or __celery_app_made }}"
-__celery_app_made: {release: "{{ __celery_app_release.digest }}", venv: "{{ __celery_app_release.venv }}"}
-# The host's own code or environment has no digest: the links lead there at once.
-__celery_app_own: "{{ celery_app_venv != '' or celery_app_source is match('existing:') }}"
+__celery_app_environment_file: "{{ __celery_app_layout.configuration }}/celery{{ __celery_app_suffix }}.env"
+# The application's own, for what it writes.
+__celery_app_data_dir: "{{ __celery_app_layout.state }}/data{{ __celery_app_suffix }}"
 
 __celery_app_lock: "{{ lookup('ansible.builtin.file', 'locks/' ~ __celery_app_fetched.set | default(celery_app_set) ~ '.txt') }}"
 
-__celery_app_uv_lock: "{{ lookup('ansible.builtin.file', 'locks/uv.txt') }}"
-
-__celery_app_environment_file: "{{ __celery_app_layout.configuration }}/celery{{ __celery_app_suffix }}.env"
+## Settings and environment variables
 
 __celery_app_settings: "{{ celery_app_settings or ['default'] | rabbitry.stack.celery_settings(celery_set=celery_app_set) }}"
 
@@ -41,23 +18,21 @@ __celery_app_defaults: >-
   {{ celery_app_defaults | rabbitry.stack.celery_app_defaults(__celery_app_installed.applications | default(none),
     app=celery_app_name, has_settings=celery_app_settings | length > 0) }}
 
-# What the application leaves open, rabbitry_loader.py takes from these.
-__celery_app_loader: "{{ __celery_app_settings | rabbitry.stack.celery_loader_variables(**__celery_app_defaults) }}"
-
 __celery_app_environment:
   RABBITRY_OWN_QUEUES: "{{ 'yes' if celery_app_own_queues | bool else '' }}"
   RABBITRY_TASK_LOG: "{{ 'yes' if celery_app_task_log | bool else 'no' }}"
   RABBITRY_TASK_OUTCOMES: "{{ 'yes' if celery_app_task_outcomes | bool else 'no' }}"
   RABBITRY_KEEP_FAILED_ARGUMENTS: "{{ 'yes' if celery_app_keep_failed_arguments | bool else 'no' }}"
   # Releases are read-only; this is the application's own directory, on each host another.
-  RABBITRY_DATA: "{{ __celery_app_data }}"
+  RABBITRY_DATA: "{{ __celery_app_data_dir }}"
   # What root runs by hand leaves nothing behind among our files; releases come with their bytecode.
   PYTHONDONTWRITEBYTECODE: "1"
   RABBITRY_OPEN_FILES: "{{ celery_app_open_files | string }}"
   CELERY_BROKER_URL: "{{ celery_app_broker_url }}"
 
 # Celery heeds CELERY_RESULT_BACKEND more than any setting; the other is for the probes alone.
-__celery_app_results: "{{ {'CELERY_RESULT_BACKEND' if celery_app_results == 'redis' else 'RABBITRY_RESULT_BACKEND': celery_app_result_backend} }}"
+__celery_app_backend_environment: >-
+  {{ {'CELERY_RESULT_BACKEND' if celery_app_results == 'redis' else 'RABBITRY_RESULT_BACKEND': celery_app_result_backend} }}
 
 # Those that are empty are not set.
 __celery_app_optional_environment:
@@ -71,34 +46,34 @@ __celery_app_optional_environment:
   # Apple's frameworks end a forked child that uses them. billiard before 4.3 forks on macOS; later ones spawn.
   OBJC_DISABLE_INITIALIZE_FORK_SAFETY: "{{ 'YES' if __celery_app_layout.prefix else '' }}"
   # Elsewhere the account's home is read-only, and libraries keep their caches below HOME.
-  HOME: "{{ '' if __celery_app_layout.prefix else __celery_app_data }}"
+  HOME: "{{ '' if __celery_app_layout.prefix else __celery_app_data_dir }}"
 
+# The whole environment: the user's variables, those above, and those that give rabbitry_loader.py the settings.
 __celery_app_variables: >-
   {{ celery_app_environment | rabbitry.stack.celery_app_variables(celery_app_home,
-    always=[__celery_app_loader, __celery_app_environment, __celery_app_results], optional=__celery_app_optional_environment) }}
+    always=[__celery_app_settings | rabbitry.stack.celery_loader_variables(**__celery_app_defaults),
+      __celery_app_environment, __celery_app_backend_environment],
+    optional=__celery_app_optional_environment) }}
 
-__celery_app_environment_text: "{{ __celery_app_variables
-  | rabbitry.stack.process_environment(celery_app_home ~ '/venv', __celery_app_layout.prefix) | rabbitry.stack.environment_file }}"
+## Releases
 
-__celery_app_commands: "{{ celery_app_release_commands }}"
-__celery_app_in_steps: "{{ celery_app_release_shared | bool and __celery_app_commands | length > 0 }}"
+# What a release is made of: the source and the virtual environment. A release that stays needs neither.
+__celery_app_built: >-
+  {{ {'source': {'root': '', 'package': '', 'existing': '', 'origin': {}, 'packages': {}}, 'venv': ''} if __celery_app_stays | default(false)
+    else {'source': __celery_app_fetched, 'venv': __celery_app_venv.path} }}
+# The release and the virtual environment that this run has made, and those that the programs are to run.
+__celery_app_new_pair: {release: "{{ __celery_app_release.digest }}", venv: "{{ __celery_app_release.venv }}"}
+__celery_app_wanted_pair: "{{ celery_app_pair or __celery_app_new_pair }}"
+# The host's own code or environment has no digest: the links lead there at once.
+__celery_app_has_no_digest: "{{ celery_app_venv != '' or celery_app_source is match('existing:') }}"
+# Programs that site.yml replaces in their turn run on until then with the code that they have.
+__celery_app_switches_at_once: "{{ __celery_app_has_no_digest or 'rabbitry_in_turn' not in group_names }}"
 # A release that preflight keeps in place of the source gets the source's settings, so it is imported with them.
 __celery_app_is_tried: "{{ not __celery_app_kept | default(false) or __celery_app_stays | default(false) }}"
-# What a release is made of, and its environment.
-__celery_app_built: "{{ __celery_app_nothing if __celery_app_stays | default(false)
-  else {'source': __celery_app_fetched, 'venv': __celery_app_venv.path} }}"
-__celery_app_nothing: {source: {root: "", package: "", existing: "", origin: {}, packages: {}}, venv: ""}
+# Until the last host's turn, an old worker could take a task that is to prove the new release.
+__celery_app_has_last_workers: "{{ inventory_hostname == ansible_play_hosts_all | last }}"
 
-# The application's own, for what it writes.
-__celery_app_data: "{{ __celery_app_layout.state }}/data{{ __celery_app_suffix }}"
-
-__celery_app_files: "{{ __celery_app_own_files + ([__celery_app_ca_entry] if celery_app_trusted_ca_file else []) }}"
-# Programs read it again for each connection.
-__celery_app_ca_entry: {path: "{{ celery_app_trusted_ca_file }}", content: "{{ celery_app_trusted_ca }}", mode: "0644"}
-__celery_app_own_files: "{{ celery_app_home | rabbitry.stack.celery_library + [__celery_app_settings_file] }}"
-# Settings may carry passwords of the user's own.
-__celery_app_settings_file:
-  path: "{{ celery_app_home }}/lib/stack_settings.json"
-  content: "{{ __celery_app_settings | to_nice_json(indent=2) ~ '\n' }}"
-  mode: "0640"
-  group: "{{ celery_app_group }}"
+# tasks/build_release.yml and tasks/build_for_site.yml give these other values.
+__celery_app_is_deployment: false
+__celery_app_switch: "{{ __celery_app_switches_at_once }}"
+__celery_app_commands: "{{ celery_app_release_commands }}"

@@ -96,7 +96,7 @@ def test_a_directory_goes_to_its_host_or_to_a_new_one_in_its_place() -> None:
 
 
 def test_in_containers_the_data_directory_is_where_the_role_puts_it() -> None:
-    assert f"__celery_app_data: {container.DATA}\n" in text("roles/celery_app/tasks/contained.yml")
+    assert f"__celery_app_data_dir: {container.DATA}\n" in text("roles/celery_app/tasks/contained.yml")
 
 
 def test_advice_on_messages_can_be_followed() -> None:
