@@ -180,7 +180,7 @@ def test_a_pages_links_are_commands_that_print_pages(home: Home, reader: str) ->
 @pytest.mark.parametrize("folder", ["reader", ""])
 def test_a_page_guesses_no_environment(home: Home, reader: str, folder: str) -> None:
     page = home.run(folder, "rabbitry help flower/down")
-    assert "into `.rabbitry/settings.yml`" in page and "note: ENV is" in page
+    assert " in `.rabbitry/settings.yml`" in page and "note: ENV is" in page
     (fix,) = re.findall(r"^rabbitry fix .*", page, re.M)
     assert home.run(reader, fix).startswith("error: no environment `ENV`")
 
@@ -189,7 +189,7 @@ def test_a_page_for_the_laptop_has_no_option(home: Home, reader: str) -> None:
     alone = home.project("alone", "rabbitry init").name
     for folder, option in ((alone, ""), (reader, " --env local")):
         page = home.run(folder, f"rabbitry help flower/down{option}")
-        assert "\nrabbitry fix flower/down\n" in page and re.search(r"into \S*\.rabbitry/settings\.yml", page)
+        assert "\nrabbitry fix flower/down\n" in page and re.search(r" in \S*\.rabbitry/settings\.yml", page)
 
 
 def test_explain_names_the_command_for_the_page_and_guesses_no_environment(home: Home, reader: str) -> None:

@@ -1,5 +1,5 @@
-# Ends the second beat.
-- name: End the second beat
+# Stops the second beat.
+- name: Stop the second beat
   hosts: scheduler
   gather_facts: false
   become: true

@@ -1,10 +1,10 @@
-# Makes an application whose task is never queued, and says so as celery_once does.
-- name: Schedule a task that refuses
+# Writes an application whose `apply_async` returns no task ID, as celery_once does.
+- name: Schedule a task that is never queued
   hosts: scheduler
   gather_facts: false
   become: true
   tasks:
-    - name: Make a place for it
+    - name: Create the example's directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory
@@ -31,7 +31,7 @@
 
 
           app.conf.beat_schedule = {"report": {"task": "once.report", "schedule": 1.0}}
-    - name: Write how it is started
+    - name: Write its start script
       ansible.builtin.copy:
         dest: /tmp/rabbitry-trouble/once.sh
         mode: "0755"

@@ -1,10 +1,10 @@
-# Writes a lock that never ends.
+# Writes a lock that never expires.
 - name: Hold the lock
   hosts: backends
   gather_facts: false
   become: true
   tasks:
-    - name: Take the lock for nobody, on the master
+    - name: Set the lock on the master, without an expiry time
       ansible.builtin.shell: |
         case "$(redis-cli INFO replication)" in *role:slave*) exit 0 ;; esac
         redis-cli SET redbeat::lock nobody

@@ -1,10 +1,10 @@
-# Removes a lock that never ends.
-- name: Free the lock
+# Removes a lock that never expires.
+- name: Release beat's lock
   hosts: backends
   gather_facts: false
   become: true
   tasks:
-    - name: Remove it from the master when it has no time to live
+    - name: Delete the lock on the master if it never expires
       ansible.builtin.shell: |
         case "$(redis-cli INFO replication)" in *role:slave*) exit 0 ;; esac
         for database in {{ rabbitry_plan.apps | map(attribute='db') | join(' ') }}; do

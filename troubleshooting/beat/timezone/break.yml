@@ -4,7 +4,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Make a place for it
+    - name: Create the example's directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory
@@ -22,7 +22,7 @@
           app = Celery("zones", broker="memory://")
           app.conf.timezone = os.environ["ZONE"]
           app.conf.beat_schedule = {"report": {"task": "report", "schedule": crontab(hour=6, minute=0)}}
-    - name: Write how it is started
+    - name: Write its start script
       ansible.builtin.copy:
         dest: /tmp/rabbitry-trouble/zones.sh
         mode: "0755"

@@ -4,7 +4,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Remove its place
+    - name: Remove its directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: absent

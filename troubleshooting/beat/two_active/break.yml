@@ -1,5 +1,5 @@
-# Starts a beat that does not ask for the lock.
-- name: Start a beat of its own
+# Starts a beat that ignores the lock.
+- name: Start an extra beat
   hosts: dashboard
   gather_facts: false
   become: true

@@ -1,5 +1,5 @@
-# Ends that beat.
-- name: End it
+# Stops the extra beat.
+- name: Stop the extra beat
   hosts: dashboard
   gather_facts: false
   become: true

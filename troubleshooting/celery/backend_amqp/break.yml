@@ -1,5 +1,5 @@
 # Makes the broker the result backend, as old tutorials do.
-- name: The backend that is gone
+- name: Use the removed amqp backend
   hosts: workers
   gather_facts: false
   become: true

@@ -1,4 +1,4 @@
-# Sends the workers to a port on which nobody listens.
+# Points the workers to a port on which nothing listens.
 - name: Another port in the broker's URL
   hosts: workers
   gather_facts: false

@@ -1,5 +1,5 @@
 # Sends tasks that expire at once. RabbitMQ would give them to a worker that waits, so the workers pause.
-- name: Tasks that nobody takes in time
+- name: Let tasks expire in their queue
   hosts: workers
   gather_facts: false
   become: true

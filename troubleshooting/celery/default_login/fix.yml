@@ -1,4 +1,4 @@
-# The second way of the page, which works on every stack: the program takes the application's own login.
+# The page's second fix, which works on every stack: the program uses the application's own credentials.
 - name: Log in as the application
   hosts: brokers
   gather_facts: false

@@ -1,4 +1,4 @@
-# Takes the project away.
+# Removes the project.
 - name: Remove the project
   hosts: workers
   gather_facts: false

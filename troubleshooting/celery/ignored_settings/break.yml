@@ -1,4 +1,4 @@
-# Gives a setting of the application in use by its old name too.
+# Gives one of the deployed application's settings under both its old and its new name.
 - name: An old name beside its new one
   hosts: workers
   gather_facts: false

@@ -1,4 +1,4 @@
-# Takes the settings away.
+# Removes the settings.
 - name: Remove the example
   hosts: workers
   gather_facts: false

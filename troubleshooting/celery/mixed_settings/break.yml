@@ -1,4 +1,4 @@
-# Adds a setting by its old name to the application in use.
+# Adds a setting with an old name to the deployed application.
 - name: An old name among new ones
   hosts: workers
   gather_facts: false

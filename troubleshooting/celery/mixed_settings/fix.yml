@@ -1,4 +1,4 @@
-# Takes the setting away again.
+# Removes the setting again.
 - name: New names only
   hosts: workers
   gather_facts: false

@@ -1,5 +1,5 @@
 # Lets the task return a number in place of the object.
-- name: Return what JSON can hold
+- name: Return a JSON-serializable value
   hosts: workers
   gather_facts: false
   become: true

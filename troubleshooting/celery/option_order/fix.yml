@@ -1,4 +1,4 @@
-# Takes the command line away.
+# Removes the start script.
 - name: Remove the old command line
   hosts: workers
   gather_facts: false

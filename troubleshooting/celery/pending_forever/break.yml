@@ -1,10 +1,10 @@
-# Asks for a result that nobody keeps.
+# Asks for a result that was never stored.
 - name: A result that stays pending
   hosts: workers
   gather_facts: false
   become: true
   tasks:
-    - name: Make a directory for it
+    - name: Create the example's directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory

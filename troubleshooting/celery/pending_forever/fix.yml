@@ -1,4 +1,4 @@
-# Takes the script away.
+# Removes the script.
 - name: Remove the script
   hosts: workers
   gather_facts: false

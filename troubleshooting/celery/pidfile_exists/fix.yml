@@ -1,4 +1,4 @@
-# Takes the file away.
+# Removes the file.
 - name: Remove the pid file
   hosts: workers
   gather_facts: false

@@ -1,4 +1,4 @@
-# Makes the running workers leave a queue.
+# Makes the running workers stop consuming a queue.
 - name: A queue without a consumer
   hosts: workers
   gather_facts: false

@@ -1,10 +1,10 @@
-# Writes a database that is root's, and a program that changes it.
+# Creates a database that belongs to root, and a program that writes to it.
 - name: A database that the application may only read
   hosts: workers
   gather_facts: false
   become: true
   tasks:
-    - name: Make a directory for it
+    - name: Create the example's directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory

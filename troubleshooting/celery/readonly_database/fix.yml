@@ -1,4 +1,4 @@
-# Takes the database away.
+# Removes the database.
 - name: Remove the example
   hosts: workers
   gather_facts: false

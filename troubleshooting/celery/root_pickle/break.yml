@@ -1,4 +1,4 @@
-# Has the application accept pickle.
+# Makes the application accept pickle.
 - name: Pickle in the settings
   hosts: workers
   gather_facts: false

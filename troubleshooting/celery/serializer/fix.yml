@@ -1,4 +1,4 @@
-# A new process has refused nothing.
+# Restarts the workers, which clears the finding.
 - name: Restart the workers
   hosts: workers
   gather_facts: false

@@ -1,5 +1,5 @@
-# Takes the file away again.
-- name: Uncover Celery
+# Removes the file again.
+- name: Remove the file that shadows Celery
   hosts: workers
   gather_facts: false
   become: true

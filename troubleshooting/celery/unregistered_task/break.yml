@@ -1,5 +1,5 @@
 # Sends a task by a name that no worker knows.
-- name: A task that nobody has
+- name: Send an unregistered task
   hosts: workers
   gather_facts: false
   become: true

@@ -1,5 +1,5 @@
 # Puts a password with a # into the broker's URL.
-- name: A raw character
+- name: Put an unencoded character into the URL
   hosts: workers
   gather_facts: false
   become: true

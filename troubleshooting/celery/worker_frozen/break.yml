@@ -1,5 +1,5 @@
-# Stops a worker's main process by a signal; its children stay as they are.
-- name: Hold a worker still
+# Suspends a worker's main process with SIGSTOP; its children keep running.
+- name: Suspend a worker
   hosts: workers
   gather_facts: false
   become: true

@@ -1,5 +1,5 @@
-# Lets the workers' processes go on; one that was not stopped does not notice.
-- name: Let the workers go on
+# Resumes the workers' processes. This has no effect on a process that is not suspended.
+- name: Resume the workers
   hosts: workers
   gather_facts: false
   become: true

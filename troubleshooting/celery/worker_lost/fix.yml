@@ -1,4 +1,4 @@
-# A new process has lost no child; the old one ends after its tasks.
+# Restarts the workers after their running tasks, which clears the finding.
 - name: Restart the workers
   hosts: workers
   gather_facts: false

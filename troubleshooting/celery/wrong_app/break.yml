@@ -1,10 +1,10 @@
-# Leads the current release to a directory without the application.
+# Points the link to the current release at a directory without the application.
 - name: The application is somewhere else
   hosts: workers
   gather_facts: false
   become: true
   tasks:
-    - name: Lead the link elsewhere
+    - name: Point the link elsewhere
       ansible.builtin.file:
         src: /opt/rabbitry/lib
         dest: /opt/rabbitry/current

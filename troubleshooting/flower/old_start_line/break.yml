@@ -1,5 +1,5 @@
-# Writes Flower's start as guides of old have it.
-- name: Start Flower by the old line
+# Writes Flower's command line as old tutorials have it.
+- name: Start Flower with an outdated command line
   hosts: dashboard
   gather_facts: false
   become: true
@@ -9,7 +9,7 @@
         path: /etc/systemd/system/stack-flower.service
         regexp: celery -A (\S+) flower
         replace: celery flower -A \1
-    - name: Let stack-flower start with it
+    - name: Restart stack-flower
       ansible.builtin.systemd_service:
         name: stack-flower
         state: restarted

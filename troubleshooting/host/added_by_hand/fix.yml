@@ -9,6 +9,6 @@
         path: /etc/systemd/system/stack-worker-default.service.d/override.conf
         state: absent
 
-    - name: Load what is left
+    - name: Reload systemd
       ansible.builtin.systemd_service:
         daemon_reload: true

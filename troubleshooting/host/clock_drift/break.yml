@@ -1,10 +1,10 @@
 # Sends the heartbeats of a worker whose clock is two minutes late.
-- name: Let a late clock be heard
+- name: Send heartbeats with a wrong time
   hosts: workers
   gather_facts: false
   become: true
   tasks:
-    - name: Make a place for it
+    - name: Create the example's directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory

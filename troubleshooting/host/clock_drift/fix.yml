@@ -1,5 +1,5 @@
-# Silences the worker with the late clock.
-- name: End the late worker
+# Stops the worker whose clock is late.
+- name: Stop the late worker
   hosts: workers
   gather_facts: false
   become: true
@@ -8,11 +8,11 @@
       ansible.builtin.systemd_service:
         name: trouble-late
         state: stopped
-    - name: Remove what it was made of
+    - name: Remove its files
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: absent
-    - name: Let the workers forget what they heard
+    - name: Clear the workers' warning
       rabbitry.stack.services:
         names: "{{ rabbitry_plan.apps | rabbitry.stack.app_services('worker') }}"
         state: restarted

@@ -1,4 +1,4 @@
-# Takes away what puts the sbin directories on PATH.
+# Removes the files that put the sbin directories on PATH.
 - name: Take the tools off PATH
   hosts: brokers:backends:workers:scheduler:dashboard
   gather_facts: false

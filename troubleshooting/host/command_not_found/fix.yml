@@ -4,10 +4,10 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Learn the platform
+    - name: Detect the platform
       ansible.builtin.setup:
         gather_subset: [min]
-    - name: Write the shells' lines again
+    - name: Restore PATH in the shells' startup files
       ansible.builtin.import_role:
         name: rabbitry.stack.shell_path
       vars:

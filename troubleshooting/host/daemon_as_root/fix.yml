@@ -1,5 +1,5 @@
-# Ends the worker that root started.
-- name: End the worker of root's
+# Stops the worker that root started.
+- name: Stop the worker that runs as root
   hosts: workers
   gather_facts: false
   become: true

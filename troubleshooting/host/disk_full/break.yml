@@ -16,7 +16,7 @@
         owner: redis
         group: redis
         recurse: true
-    - name: Let redis-server start with it
+    - name: Start redis-server
       ansible.builtin.systemd_service:
         name: redis-server
         state: restarted

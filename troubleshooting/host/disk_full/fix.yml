@@ -1,4 +1,4 @@
-# Takes the full disk away, and starts Redis on the one it had.
+# Unmounts the full disk, and starts Redis on its original one.
 - name: Make room
   hosts: backends
   gather_facts: false
@@ -8,7 +8,7 @@
       ansible.builtin.systemd_service:
         name: redis-server
         state: stopped
-    - name: Take the full disk away
+    - name: Unmount the full disk
       ansible.builtin.command: systemd-umount /var/lib/redis
       changed_when: true
     # Redis requires the mount of its data, so systemd would keep this unit and mount the disk again.

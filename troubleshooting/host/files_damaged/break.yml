@@ -8,7 +8,7 @@
       ansible.builtin.file:
         path: /etc/rabbitry/flowerconfig.py
         state: absent
-    - name: Let stack-flower start without it
+    - name: Restart stack-flower
       ansible.builtin.systemd_service:
         name: stack-flower
         state: restarted

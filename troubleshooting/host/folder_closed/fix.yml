@@ -4,7 +4,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Let every account pass
+    - name: Let every account enter it
       ansible.builtin.file:
         path: /opt
         mode: u+rwx,a+x

@@ -4,7 +4,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Remove the program
+    - name: Remove the example program
       ansible.builtin.file:
         path: /var/lib/rabbitry/flower/.cache
         state: absent

@@ -1,10 +1,10 @@
-# Writes a command line in a language that the host lacks.
-- name: A language that is not installed
+# Writes a command that uses a locale that the host lacks.
+- name: Use a locale that is not installed
   hosts: workers
   gather_facts: false
   become: true
   tasks:
-    - name: Make a directory for it
+    - name: Create the example's directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory

@@ -1,4 +1,4 @@
-# Puts a stranger on the port of Redis, and lets Redis start against it.
+# Starts another server on Redis' port, and then tries to start Redis.
 - name: Take the port of Redis
   hosts: backends
   gather_facts: false

@@ -1,10 +1,10 @@
-# Ends the stranger, by the name of its unit, and starts Redis.
+# Stops the other server's unit, and starts Redis.
 - name: Give Redis its port
   hosts: backends
   gather_facts: false
   become: true
   tasks:
-    - name: End the stranger
+    - name: Stop the other server
       ansible.builtin.systemd_service:
         name: trouble-stranger
         state: stopped

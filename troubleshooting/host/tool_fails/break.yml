@@ -4,6 +4,6 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Set its last day
+    - name: Set its expiry date
       ansible.builtin.command: usermod --expiredate 1 rabbitmq
       changed_when: true

@@ -1,5 +1,5 @@
-# Leaves the host as a run does that ends between a file and the restart for it.
-- name: End a run halfway
+# Simulates a run that was interrupted after it changed a file, and before it restarted the service.
+- name: Interrupt a run halfway
   hosts: dashboard
   gather_facts: false
   become: true

@@ -9,7 +9,7 @@
         path: /etc/systemd/system/stack-flower.service
         regexp: '^WorkingDirectory='
         line: WorkingDirectory=/opt/rabbitry/releases/gone
-    - name: Let stack-flower start with it
+    - name: Restart stack-flower
       ansible.builtin.systemd_service:
         name: stack-flower
         state: restarted

@@ -4,12 +4,12 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Demand a directory that is not there
+    - name: Require a directory that does not exist
       ansible.builtin.lineinfile:
         path: /etc/systemd/system/stack-beat.service
         regexp: '^ProtectSystem='
         line: ReadWritePaths=/var/log/no-such-directory
-    - name: Let stack-beat start with it
+    - name: Restart stack-beat
       ansible.builtin.systemd_service:
         name: stack-beat
         state: restarted

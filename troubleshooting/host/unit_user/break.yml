@@ -9,7 +9,7 @@
         path: /etc/systemd/system/stack-beat.service
         regexp: '^User='
         line: User=nosuchuser
-    - name: Let stack-beat start with it
+    - name: Restart stack-beat
       ansible.builtin.systemd_service:
         name: stack-beat
         state: restarted

@@ -1,4 +1,4 @@
-# Gives celery_once the Redis of the stack, then sends the task and takes the lock away.
+# Points celery_once to the stack's Redis, then sends the task and deletes its lock.
 - name: Keep locks in Redis
   hosts: workers
   gather_facts: false
@@ -9,7 +9,7 @@
         argv: [/tmp/rabbitry-trouble/venv/bin/python, /tmp/rabbitry-trouble/once.py, "redis://:{{ stack_redis_password }}@127.0.0.1:6379/9"]
       no_log: true
       changed_when: true
-    - name: Take the lock away
+    - name: Delete the lock
       ansible.builtin.command: redis-cli -n 9 FLUSHDB
       environment:
         REDISCLI_AUTH: "{{ stack_redis_password }}"

@@ -1,15 +1,15 @@
-# Sends a task once and loses it with its queue, so that nobody gives the lock back.
+# Sends a task and then loses it with its queue, so that its lock is never released.
 - name: Lose a task
   hosts: workers
   gather_facts: false
   become: true
   tasks:
-    - name: Make a place for the example
+    - name: Create the example's directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory
         mode: "0755"
-    - name: Make an environment
+    - name: Create a virtualenv
       ansible.builtin.command: "{{ ansible_playbook_python | dirname }}/uv venv --python /usr/bin/python3 /tmp/rabbitry-trouble/venv"
       args:
         creates: /tmp/rabbitry-trouble/venv

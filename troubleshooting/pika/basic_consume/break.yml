@@ -4,7 +4,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Make a place
+    - name: Create the example's directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory

@@ -1,10 +1,10 @@
-# Removes the program; in your own, name the arguments.
-- name: Program
+# Removes the example. In your own code, use the new argument names.
+- name: Remove the example
   hosts: brokers
   gather_facts: false
   become: true
   tasks:
-    - name: Remove the program
+    - name: Remove the example program
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: absent

@@ -4,7 +4,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Make an environment
+    - name: Create a virtualenv
       ansible.builtin.command: "{{ ansible_playbook_python | dirname }}/uv venv --python /usr/bin/python3 /tmp/rabbitry-trouble/venv"
       args:
         creates: /tmp/rabbitry-trouble/venv

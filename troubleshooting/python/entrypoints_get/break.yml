@@ -4,12 +4,12 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Make a place for the example
+    - name: Create the example's directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory
         mode: "0755"
-    - name: Make an environment
+    - name: Create a virtualenv
       ansible.builtin.command: "{{ ansible_playbook_python | dirname }}/uv venv --python /usr/bin/python3 /tmp/rabbitry-trouble/venv"
       args:
         creates: /tmp/rabbitry-trouble/venv

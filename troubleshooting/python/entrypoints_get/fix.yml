@@ -1,4 +1,4 @@
-# Installs a Celery of today into the same environment, which must then start.
+# Installs a current Celery into the same virtualenv, and checks that it starts.
 - name: Install a newer Celery
   hosts: workers
   gather_facts: false

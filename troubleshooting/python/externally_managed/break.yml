@@ -1,15 +1,15 @@
-# Makes pip the system's own, which it refuses to serve.
+# Prepares a Python that pip refuses to install into, as it does with the system's.
 - name: Install by pip
   hosts: workers
   gather_facts: false
   become: true
   tasks:
-    - name: Make a place for the example
+    - name: Create the example's directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory
         mode: "0755"
-    - name: Make an environment
+    - name: Create a virtualenv
       ansible.builtin.command: "{{ ansible_playbook_python | dirname }}/uv venv --python /usr/bin/python3 /tmp/rabbitry-trouble/venv"
       args:
         creates: /tmp/rabbitry-trouble/venv

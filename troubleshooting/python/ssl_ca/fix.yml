@@ -1,4 +1,4 @@
-# Lets pip trust the certificate, then ends the server.
+# Makes pip trust the certificate, then stops the server.
 - name: Trust the certificate
   hosts: workers
   gather_facts: false
@@ -13,7 +13,7 @@
       register: index_answer
       failed_when: "'CERTIFICATE' in index_answer.stderr"
       changed_when: false
-    - name: End the server
+    - name: Stop the server
       ansible.builtin.systemd_service:
         name: rabbitry-trouble
         state: stopped

@@ -1,5 +1,5 @@
-# There is nothing to fix but the habit: the script goes.
-- name: Forget the script
+# Nothing is broken, so this only removes the script.
+- name: Remove the example
   hosts: brokers
   gather_facts: false
   become: true

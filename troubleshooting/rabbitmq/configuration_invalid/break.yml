@@ -1,5 +1,5 @@
 # Adds a line to rabbitmq.conf that no version knows.
-- name: Spoil the configuration
+- name: Break the configuration
   hosts: brokers
   gather_facts: false
   become: true
@@ -8,7 +8,7 @@
       ansible.builtin.lineinfile:
         path: /etc/rabbitmq/rabbitmq.conf
         line: nonsense.key = 1
-    - name: Let it try to start again
+    - name: Try to start it again
       ansible.builtin.systemd_service:
         name: rabbitmq-server
         state: restarted

@@ -13,10 +13,10 @@
       ansible.builtin.systemd_service:
         name: rabbitmq-server
         state: restarted
-    - name: Look every five seconds
+    - name: Check the timeout every five seconds
       ansible.builtin.command: rabbitmqctl eval 'application:set_env(rabbit, channel_tick_interval, 5000).'
       changed_when: true
-    - name: Make a place
+    - name: Create the example's directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory

@@ -1,12 +1,12 @@
 # Removes the client, writes the declared timeout and restarts the broker.
-- name: Client
+- name: Remove the example client
   hosts: brokers
   gather_facts: false
   become: true
   tasks:
-    - name: Remove the program
+    - name: Remove the example program
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: absent
-- name: Everything as declared
+- name: Restore the declared configuration
   ansible.builtin.import_playbook: ../../../playbooks/site.yml

@@ -1,6 +1,6 @@
-# Nodes of a cluster share a declared cookie, which goes back into the file. A single node has none: it begins again with
+# A cluster's nodes share a declared cookie, which is written to the file again. A single node has none, so it restarts with
 # the one that its tools read.
-- name: Read the cookie again
+- name: Give the node and its tools the same cookie
   hosts: brokers
   gather_facts: false
   become: true
@@ -16,7 +16,7 @@
       diff: false
       no_log: true
       when: rabbitmq_cookie | length > 0
-    # Not in one go: `rabbitmqctl stop` is turned away too, so the stop itself counts as a failure.
+    # Stop and start are separate, because `rabbitmqctl stop` is rejected too, so a restart would count as failed.
     - name: Stop the broker
       rabbitry.stack.services:
         state: stopped

@@ -1,5 +1,5 @@
 # Makes the Erlang cookie readable for everybody, as a careless copy does.
-- name: Open the cookie
+- name: Make the cookie world-readable
   hosts: brokers
   gather_facts: false
   become: true
@@ -12,7 +12,7 @@
       ansible.builtin.file:
         path: /var/lib/rabbitmq/.erlang.cookie
         mode: "0644"
-    - name: Let it try to start
+    - name: Try to start it
       ansible.builtin.systemd_service:
         name: rabbitmq-server
         state: started

@@ -1,4 +1,4 @@
-# Takes the tag of the user that monitors away.
+# Removes the monitoring user's tag.
 - name: Change a user by hand
   hosts: brokers
   gather_facts: false

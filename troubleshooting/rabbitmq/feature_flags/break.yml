@@ -1,4 +1,4 @@
-# Takes a required flag out of the file in which the node's data name theirs.
+# Removes a required flag from the file that lists the node's enabled feature flags.
 - name: Make the data older
   hosts: brokers
   gather_facts: false
@@ -8,12 +8,12 @@
       ansible.builtin.systemd_service:
         name: rabbitmq-server
         state: stopped
-    - name: Make a place for the true file
+    - name: Create a directory for the original file
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory
         mode: "0755"
-    - name: Keep the true file
+    - name: Save the original file
       ansible.builtin.copy:
         src: /var/lib/rabbitmq/mnesia/rabbit@localhost-feature_flags
         dest: /tmp/rabbitry-trouble/feature_flags
@@ -24,7 +24,7 @@
         path: /var/lib/rabbitmq/mnesia/rabbit@localhost-feature_flags
         regexp: ^ *stream_single_active_consumer,
         state: absent
-    - name: Let it try to start
+    - name: Try to start it
       ansible.builtin.systemd_service:
         name: rabbitmq-server
         state: started

@@ -1,10 +1,10 @@
-# Puts the true list of flags back, which on a real host is the work of the old version.
-- name: Give the data their flags back
+# Restores the original list of flags. On a real host, the old RabbitMQ version must enable them.
+- name: Restore the feature flags
   hosts: brokers
   gather_facts: false
   become: true
   tasks:
-    - name: Put the true file back
+    - name: Restore the original file
       ansible.builtin.copy:
         src: /tmp/rabbitry-trouble/feature_flags
         dest: /var/lib/rabbitmq/mnesia/rabbit@localhost-feature_flags
@@ -12,7 +12,7 @@
         owner: rabbitmq
         group: rabbitmq
         mode: "0640"
-    - name: Forget the copy
+    - name: Remove the copy
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: absent

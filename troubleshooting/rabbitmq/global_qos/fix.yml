@@ -1,10 +1,10 @@
 # Removes the client; in a program of your own, leave global_qos out.
-- name: Client
+- name: Remove the example client
   hosts: brokers
   gather_facts: false
   become: true
   tasks:
-    - name: Remove the program
+    - name: Remove the example program
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: absent

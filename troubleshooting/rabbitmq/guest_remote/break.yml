@@ -1,4 +1,4 @@
-# Creates guest, lets the broker listen on every address, and writes a client that uses another than loopback.
+# Creates guest, makes the broker listen on every address, and writes a client that does not use loopback.
 - name: Let guest come from outside
   hosts: brokers
   gather_facts: false
@@ -15,7 +15,7 @@
     - name: Create guest
       ansible.builtin.command: rabbitmqctl add_user guest guest
       changed_when: true
-    - name: Make a place
+    - name: Create the example's directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory

@@ -1,5 +1,5 @@
 # Deletes guest and lets the broker listen as declared; the application has an account of its own.
-- name: Guest
+- name: Delete guest and the example
   hosts: brokers
   gather_facts: false
   become: true
@@ -7,9 +7,9 @@
     - name: Delete guest
       ansible.builtin.command: rabbitmqctl delete_user guest
       changed_when: true
-    - name: Remove the program
+    - name: Remove the example program
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: absent
-- name: Everything as declared
+- name: Restore the declared configuration
   ansible.builtin.import_playbook: ../../../playbooks/site.yml

@@ -1,4 +1,4 @@
-# Starts the broker under another node name, beside the data of its own.
+# Starts the broker under another node name, and leaves its old data in place.
 - name: Rename the node
   hosts: brokers
   gather_facts: false

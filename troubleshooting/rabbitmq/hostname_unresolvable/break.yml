@@ -9,7 +9,7 @@
         path: /etc/rabbitmq/rabbitmq-env.conf
         regexp: ^NODENAME=
         line: NODENAME=rabbit@nosuchhost-zz
-    - name: Let it try to start again
+    - name: Try to start it again
       ansible.builtin.systemd_service:
         name: rabbitmq-server
         state: restarted

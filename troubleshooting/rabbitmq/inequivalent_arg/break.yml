@@ -17,7 +17,7 @@
     - name: Delete the queue
       ansible.builtin.command: "rabbitmqctl delete_queue -p {{ stack_vhost }} {{ stack_queues[0] }}"
       changed_when: true
-    - name: Make another one of its name
+    - name: Declare a classic queue with the same name
       ansible.builtin.uri:
         url: "http://127.0.0.1:{{ stack_management_port }}/api/queues/{{ stack_vhost | urlencode }}/{{ stack_queues[0] }}"
         method: PUT

@@ -1,5 +1,5 @@
 # Deletes empty queues of another type than declared, and declares them anew.
-- name: Queues of another type
+- name: Delete empty queues of the wrong type
   hosts: brokers
   gather_facts: false
   become: true
@@ -24,5 +24,5 @@
         label: "{{ item.1 }}"
       when: found and found.type != item.0.queue_type and found.messages == 0
       changed_when: true
-- name: Everything as declared
+- name: Restore the declared configuration
   ansible.builtin.import_playbook: ../../../playbooks/site.yml

@@ -1,5 +1,5 @@
 # Turns the management plugin on, without a restart.
-- name: Turn the plugin on
+- name: Enable the management plugin
   hosts: brokers
   gather_facts: false
   become: true

@@ -1,4 +1,4 @@
-# Takes a queue's copy away from the last node.
+# Removes a queue's replica from the last node.
 - name: Leave a queue short of a member
   hosts: brokers
   gather_facts: false

@@ -1,5 +1,5 @@
-# Waits for every node, and gives each queue the members that it lacks.
-- name: Bring the cluster together
+# Waits for every node, and adds each queue's missing replicas.
+- name: Restore the cluster's nodes and replicas
   hosts: brokers
   gather_facts: false
   become: true

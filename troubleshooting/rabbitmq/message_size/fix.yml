@@ -1,4 +1,4 @@
-# Takes the program away: nothing of the message was kept.
+# Removes the program. The broker has stored nothing of the message.
 - name: Remove the example
   hosts: workers
   gather_facts: false

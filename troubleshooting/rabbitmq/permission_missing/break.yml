@@ -7,7 +7,7 @@
     - name: Allow nothing
       ansible.builtin.command: "rabbitmqctl set_permissions -p {{ stack_vhost }} {{ stack_user }} ^$ ^$ ^$"
       changed_when: true
-- name: Let the workers begin again
+- name: Make the workers reconnect
   hosts: workers
   gather_facts: false
   become: true

@@ -1,4 +1,4 @@
-# Sets the limit of memory to less than the broker has at its start.
+# Sets the memory limit below what the broker uses at startup.
 - name: Lower the limit
   hosts: brokers
   gather_facts: false

@@ -1,4 +1,4 @@
-# Puts the declared limit back, which ends the alarm at once.
+# Restores the declared limit, which clears the alarm immediately.
 - name: Raise the limit
   hosts: brokers
   gather_facts: false

@@ -20,7 +20,7 @@
         path: /var/log/rabbitmq/rabbit@localhost.log
         owner: root
         group: root
-    - name: Let it try to start
+    - name: Try to start it
       ansible.builtin.systemd_service:
         name: rabbitmq-server
         state: started

@@ -9,7 +9,7 @@
       environment:
         REDISCLI_AUTH: "{{ stack_redis_password }}"
       changed_when: true
-    - name: End the connections that are logged in
+    - name: Close the authenticated connections
       ansible.builtin.command: redis-cli CLIENT KILL TYPE normal SKIPME yes
       environment:
         REDISCLI_AUTH: "{{ stack_redis_password }}"

@@ -1,10 +1,10 @@
-# Shows what an intruder does to an open Redis, with one of its own, and leaves its sign in redis.conf.
+# Simulates a break-in on a separate Redis without a password, and leaves the same trace in redis.conf.
 - name: Write where an intruder would
   hosts: backends
   gather_facts: false
   become: true
   tasks:
-    - name: Make a place for the example
+    - name: Create the example's directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory
@@ -20,7 +20,7 @@
           redis-cli -p 6400 SAVE
           redis-cli -p 6400 SHUTDOWN NOSAVE
       changed_when: true
-    - name: Leave the sign
+    - name: Leave the trace in redis.conf
       ansible.builtin.lineinfile:
         path: /etc/redis/redis.conf
         regexp: ^dbfilename

@@ -1,5 +1,5 @@
-# Only for the example that `break.yml` made: on a host that was broken into nothing is to be repaired.
-- name: Take the sign away
+# Only undoes `break.yml`. A host that was really broken into must be reinstalled, not repaired.
+- name: Remove the trace
   hosts: backends
   gather_facts: false
   become: true

@@ -24,7 +24,7 @@
         dest: /tmp/rabbitry-trouble/copy.aof
         remote_src: true
         mode: preserve
-    - name: Write into it what is no command
+    - name: Write garbage into it
       ansible.builtin.shell: printf 'damaged\r\n' >>{{ redis_aof.files[-1].path | quote }}
       changed_when: true
     - name: Start Redis

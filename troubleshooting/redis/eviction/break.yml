@@ -1,5 +1,5 @@
-# Lets Redis throw away what somebody may still want.
-- name: Allow to forget
+# Lets Redis evict keys.
+- name: Change the eviction policy
   hosts: backends
   gather_facts: false
   become: true

@@ -1,4 +1,4 @@
-# Takes the drop-in away that allows few open files.
+# Removes the drop-in that lowers the open file limit.
 - name: Allow the declared number of open files
   hosts: backends
   gather_facts: false
@@ -8,7 +8,7 @@
       ansible.builtin.file:
         path: /etc/systemd/system/redis-server.service.d/zz-limit.conf
         state: absent
-    - name: Load what is left
+    - name: Reload systemd
       ansible.builtin.systemd_service:
         daemon_reload: true
     - name: Restart Redis

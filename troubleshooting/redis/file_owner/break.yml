@@ -1,4 +1,4 @@
-# Takes the configuration away from Redis, as an editor run by root may.
+# Makes the configuration unreadable for Redis, as an editor that runs as root can.
 - name: Give the configuration to root
   hosts: backends
   gather_facts: false

@@ -8,7 +8,7 @@
       ansible.builtin.systemd_service:
         name: redis-sentinel
         state: stopped
-    - name: Follow nobody
+    - name: Make each Redis a master
       ansible.builtin.command: redis-cli REPLICAOF NO ONE
       environment:
         REDISCLI_AUTH: "{{ redis_password }}"

@@ -1,10 +1,10 @@
-# Lets one save of Redis fail; what stood in its way is gone afterwards.
+# Makes one save of Redis fail, and then removes the cause.
 - name: Let a save fail
   hosts: backends
   gather_facts: false
   become: true
   tasks:
-    - name: Give the directory to root
+    - name: Make root the owner of the directory
       ansible.builtin.file:
         path: /var/lib/redis
         owner: root
@@ -23,7 +23,7 @@
       retries: 20
       delay: 1
       changed_when: false
-    - name: Give the directory back
+    - name: Restore the directory's owner
       ansible.builtin.file:
         path: /var/lib/redis
         owner: redis

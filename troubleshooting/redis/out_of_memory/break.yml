@@ -1,5 +1,5 @@
 # Leaves Redis no room for anything new.
-- name: Take the room away
+- name: Lower the memory limit
   hosts: backends
   gather_facts: false
   become: true

@@ -4,7 +4,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Give the directory to root
+    - name: Make root the owner of the directory
       ansible.builtin.file:
         path: /var/lib/redis
         owner: root

@@ -4,7 +4,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Make a place for the example
+    - name: Create the example's directory
       ansible.builtin.file:
         path: /tmp/rabbitry-trouble
         state: directory
@@ -31,7 +31,7 @@
           @app.task(name="example.long")
           def long() -> None:
               time.sleep(600)
-    - name: Let one worker hold the task until it is stopped, and another one until it is killed, 50 minutes ago
+    - name: Let one worker hold the task until it is stopped, and simulate another that was killed 50 minutes ago
       ansible.builtin.shell:
         chdir: /tmp/rabbitry-trouble
         cmd: |
