@@ -7,7 +7,7 @@ from pathlib import Path
 
 from .. import files
 from ..waiting import wait_while
-from .client import NotReady, Refused
+from .client import NotReady, Refused, Session
 from .persistence import SECONDS, Server
 
 BUSY = ("aof_rewrite_scheduled", "aof_rewrite_in_progress", "rdb_bgsave_in_progress")
@@ -16,7 +16,8 @@ BUSY = ("aof_rewrite_scheduled", "aof_rewrite_in_progress", "rdb_bgsave_in_progr
 def write_again(server: Server, password: str, *, check: bool) -> bool:
     """Have a Redis write its files itself; False if it cannot, as when its directory was deleted.
 
-    With `check` it is only asked whether it still has that directory.
+    A Redis that needs longer than SECONDS goes on alone. With `check` it is only asked whether it still has
+    that directory.
     """
     with suppress(NotReady, Refused), server.session(password) as session:
         live = session.pairs("CONFIG", "GET", "dir") | session.pairs("CONFIG", "GET", "appendonly")
@@ -24,11 +25,18 @@ def write_again(server: Server, password: str, *, check: bool) -> bool:
         if check or not has_directory:
             return has_directory
         has_log = live["appendonly"] == "yes"
+        # Redis refuses to begin a second save.
+        if _stays_busy(session):
+            return True
         session.call("BGREWRITEAOF" if has_log else "BGSAVE")
-        is_busy = wait_while(lambda: "1" in map(session.info("persistence").get, BUSY), SECONDS)
         result = "aof_last_bgrewrite_status" if has_log else "rdb_last_bgsave_status"
-        return not is_busy and session.info("persistence").get(result) == "ok"
+        return _stays_busy(session) or session.info("persistence").get(result) == "ok"
     return False
+
+
+def _stays_busy(session: Session) -> bool:
+    """Wait up to SECONDS for Redis to finish saving; returns whether it still saves."""
+    return bool(wait_while(lambda: "1" in map(session.info("persistence").get, BUSY), SECONDS))
 
 
 def from_memory(server: Server, password: str, *, check: bool) -> bool:
