@@ -6,7 +6,7 @@
     owner: site
     names: "{{ packages_names }}"
     sources: "{{ packages_vendor.sources }}"
-    mask: "{{ packages_facts | selectattr('key', 'search', '_held_units$') | map(attribute='value') | flatten }}"
+    mask: "{{ packages_facts | selectattr('key', 'search', '_masked_units$') | map(attribute='value') | flatten }}"
     wait: false
   when: packages_names | length > 0
   vars:

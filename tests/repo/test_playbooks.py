@@ -146,3 +146,12 @@ def test_a_verb_with_its_object_passes(name: str) -> None:
 )
 def test_a_noun_or_a_verb_without_an_object_does_not(name: str) -> None:
     assert not has_verb_and_object(name)
+
+
+@pytest.mark.parametrize("role", ["rabbitmq", "redis"])
+def test_the_common_installation_finds_a_server_s_packages_and_masked_units(role):
+    """It selects them by the ends of their names, and a package whose unit is not masked starts it."""
+    tasks = (ROOT / "playbooks/tasks/fetch_packages.yml").read_text(encoding="utf-8")
+    patterns = re.findall(r"selectattr\('key', 'search', '(.+?)'\)", tasks)
+    names = load(ROOT / f"roles/{role}/vars/Debian.yml")
+    assert [sum(bool(re.search(pattern, name)) for name in names) for pattern in patterns] == [1, 1]
