@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import atexit
-import difflib
 import gc
 import inspect
 import os
@@ -33,6 +32,7 @@ from rabbitry.cli import completion, help_text, wrong_turns
 from rabbitry.cli.nearest_option import corrected
 from rabbitry.cli.words import (
     as_invoke_reads,
+    nearest_command,
     own_and_passed_on,
     value_options,
     with_option_names,
@@ -61,8 +61,6 @@ OPTION = re.compile(
     r"(?P<help>.*(?:\n(?P=indent) +\S.*)*)\n?",
     re.M,
 )
-# {a command of other tools: ours for the same purpose}.
-ELSEWHERE = {"start": "up", "install": "up", "stop": "down", "ps": "status", "uninstall": "destroy"}
 # Invoke's words for what it does not know.
 UNKNOWN = re.compile(r"No idea what '(.+)' is!")
 WANTING = re.compile(r"Flag <Argument: ([\w-]+).*> needed value")
@@ -341,8 +339,8 @@ class CommandLine(Program):
             context = error.context or self.initial_context
             hint = corrected(self.argv[2:], word, context.flag_names()) or f"./inv {command}--help"
             return StackError(f"there is no option `{word}`", hint)
-        close = difflib.get_close_matches(word, tuple(self.collection.task_names), 1) or ["--help"]
-        return StackError(f"there is no command `{word}`", f"./inv {ELSEWHERE.get(word, close[0])}")
+        nearest = nearest_command(word, self.collection.task_names) or "--help"
+        return StackError(f"there is no command `{word}`", f"./inv {nearest}")
 
 
 def start(tasks: ModuleType) -> None:

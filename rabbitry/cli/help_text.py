@@ -5,6 +5,7 @@ from __future__ import annotations
 import difflib
 import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
 
 from invoke.parser.argument import Argument
 
@@ -24,10 +25,10 @@ PURPOSES = {
 }
 # The commands that the help begins with, and those of which it has only the names.
 EVERYDAY = ("dev", "call", "init", "up", "deploy", "status", "logs", "doctor")
-RARE = ("new", "describe", "images", "topology", "nodes", "certificates", "rebuild", "reset")
+RARE = ("new", "describe", "images", "nodes", "certificates", "rebuild", "reset")
 END = f"""\
 {NAME} help COMMAND shows a command's options. Most take --env NAME.
-{NAME} help tutorial.md prints that page; help redis/auth, a known problem.
+{NAME} help WORD searches the manual, and help tutorial.md prints that page.
 {NAME} --print-completion-script=bash (or zsh, fish) sets up the Tab key."""
 
 
@@ -45,21 +46,23 @@ def overview(commands: Iterable[tuple[str, str, str]]) -> str:
     return "\n\n".join([head, *parts, f"Rarely: {', '.join(RARE)}", END])
 
 
-def page(name: str) -> str:
-    """The text of a page of the manual, or of its successor if it has moved. `name` is its path below docs/
-    or docs/reference/. StackError for an unknown page.
+def manual() -> dict[str, Path]:
+    """The pages of the manual by their names: the path below docs/, or that of a role's README."""
+    docs = {str(path.relative_to(PRODUCT / "docs")): path for path in sorted(PRODUCT.glob("docs/**/*.md"))}
+    return docs | {str(path.relative_to(PRODUCT)): path for path in sorted(PRODUCT.glob("roles/*/README.md"))}
+
+
+def page(name: str) -> Path:
+    """The file of a page of the manual, or of its successor if it has moved. `name` may leave out docs/ and
+    reference/. StackError for an unknown page.
     """
-    folder = PRODUCT / "docs"
-    texts = {
-        str(path.relative_to(folder)): path.read_text(encoding="utf-8").rstrip()
-        for path in sorted(folder.rglob("*.md"))
-    }
-    name = name.removeprefix("docs/")
-    if text := texts.get(MOVED_PAGES.get(name, name)) or texts.get(f"reference/{name}"):
-        return text
-    pages = list(texts)
+    pages, name = manual(), name.removeprefix("docs/")
+    if path := pages.get(MOVED_PAGES.get(name, name)) or pages.get(f"reference/{name}"):
+        return path
     (nearest,) = difflib.get_close_matches(name, pages, 1, cutoff=0)
-    raise StackError(f"the manual has no page `{name}`; known: {listed(pages)}", f"./inv help {nearest}")
+    raise StackError(
+        f"the manual has no page `{name}`; known: {listed(list(pages))}", f"./inv help {nearest}"
+    )
 
 
 def of_command(name: str, text: str, options: Sequence[Argument], bare: str = "") -> str:

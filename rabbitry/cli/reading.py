@@ -1,15 +1,20 @@
-"""`help PAGE`: prints a page of the manual, or that of a known problem with the commands for one stack."""
+"""`help`: prints a page of the manual, that of a known problem for one stack, or what a search finds."""
 
 from __future__ import annotations
 
 import argparse
 import difflib
-from collections.abc import Container, Sequence
+import os
+import re
+from collections.abc import Collection, Sequence
+from functools import partial
+from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FOLDER
 
 from rabbitry import report
-from rabbitry.cli import help_text, wrong_turns
+from rabbitry.cli import help_text, page_text, search, wrong_turns
+from rabbitry.cli.words import nearest_command
 from rabbitry.doctor import pages
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import NoStack, StackError, listed
@@ -18,22 +23,54 @@ from rabbitry.stack.environment import DEFAULT, find, other_environments
 from rabbitry.stack.traits import Invocation, Traits
 
 
-def print_page(typed: Sequence[str], commands: Container[str]) -> bool:
-    """Print the page that the command line of `help` names; False if it names none."""
+def print_page(typed: Sequence[str], commands: Collection[str]) -> bool:
+    """Print the page that the command line of `help` names, or else the pages that have its words.
+
+    False if it names a command, also a misspelt one that no page has.
+    """
     parser = argparse.ArgumentParser(add_help=False, allow_abbrev=False)
     for names in (("--env", "-e"), ("--inventory", "-i"), ("--on",)):
         parser.add_argument(*names, nargs="?", default="", const="")
     options, words = parser.parse_known_args(typed)
-    name = words[-1] if words else ""
+    words = words[1:] if words[:1] in (["help"], ["--help"]) else words
+    name, query = words[-1] if words else "", " ".join(words)
+    has_options = any(re.fullmatch(r"--?[a-z][a-z-]*(=.*)?", word) for word in words)
     if name.endswith(".md") and f"{FOLDER}/" not in name:
-        report.foreign(pages.without_comments(help_text.page(name)))
-    elif "/" in name or ("_" in name and name.replace("_", "-") not in commands):
+        path = help_text.page(name)
+        report.foreign(page_text.formatted(path.read_text(encoding="utf-8"), partial(_way_to, path)))
+    elif has_options or all(word.replace("_", "-") in commands for word in words):
+        return False
+    elif not _names_problem(name) and (hits := search.find(query)):
+        search.print_hits(hits)
+        if command := nearest_command(query, commands, cutoff=0.8):
+            report.note(f"\nnote: there is no command `{query}`, but there is `./inv {command}`")
+    elif " " not in name and ("/" in name or "_" in name):
         env = "" if options.env == pages.PLACEHOLDER else options.env
         with wrong_turns.explained(Invocation("help", Traits(), {"env": env})):
             _print_problem(pages.slug_of(name), env, options.inventory, options.on)
-    else:
+    elif nearest_command(query, commands):
         return False
+    else:
+        raise StackError(f"`{query}` is not a command, and no page of the manual has it", "./inv --help")
     return True
+
+
+def _names_problem(name: str) -> bool:
+    """Whether `name` is written like a known problem, and ends as one of them does."""
+    last = pages.slug_of(name).rpartition("/")[2]
+    return ("/" in name or "_" in name) and any(slug.endswith(f"/{last}") for slug in entries())
+
+
+def _way_to(page: Path, address: str) -> str:
+    """The command that follows a link of `page`; "" if it stays on the page, or `help` cannot follow it."""
+    if "://" in address:
+        return address
+    file = address.partition("#")[0]
+    path = Path(os.path.normpath(page.parent / file))
+    names = {path: name for name, path in help_text.manual().items() if path.name != "commands.md"}
+    is_problem = path.match(f"{FOLDER}/*/*/README.md")
+    name = pages.slug_of(str(path)) if is_problem else names.get(path)
+    return f"`{search.command_for(name)}`" if file and name else ""
 
 
 def _print_problem(slug: str, env: str, inventory: str, on: str) -> None:
@@ -47,7 +84,9 @@ def _print_problem(slug: str, env: str, inventory: str, on: str) -> None:
         raise StackError(f"there is no known problem `{slug}`", f"./inv help {nearest}")
     if is_open:
         pages.leave_environment_open()
-    report.line(pages.text(entries()[slug], has_environment=not is_open))
+    report.foreign(
+        page_text.formatted(report.completed(pages.text(entries()[slug], has_environment=not is_open)))
+    )
     if is_open:
         names = other_environments()
         known = f"one of {listed([DEFAULT, *names])}" if names else "the environment with the problem"

@@ -18,7 +18,6 @@ OPTION = f" --env {PLACEHOLDER}"
 COMMAND = re.compile(rf"\brabbitry (?:(?P<name>[a-z-]+){OPTION}|(?=explain\b))")
 VARIABLE_FILE = re.compile(r"`\.rabbitry/settings\.yml`|the environment's file")
 LINK = re.compile(r"\[(?P<words>[^][]+)\]\((?P<path>\.\./[^)#]+)[^)]*\)")
-COMMENT = re.compile(r"(?<=\n\n)<!--.*-->\n\n|^<!--.*-->(?:\n|$)", re.M)
 
 
 def text(entry: Entry, *, has_environment: bool = True) -> str:
@@ -30,13 +29,8 @@ def text(entry: Entry, *, has_environment: bool = True) -> str:
         return way if link["words"] in path else f"{link['words']} ({way})"
 
     page = (PRODUCT / entry.page).read_text(encoding="utf-8").split("---\n", 2)[2].strip()
-    page = LINK.sub(followed, COMMAND.sub(r"./inv \g<name>", without_comments(page)))
+    page = LINK.sub(followed, COMMAND.sub(r"./inv \g<name>", page))
     return VARIABLE_FILE.sub("your group_vars", page) if has_environment else page
-
-
-def without_comments(page: str) -> str:
-    """A page of Markdown without the lines that a browser hides, which are for `./inv render`."""
-    return COMMENT.sub("", page).rstrip()
 
 
 def slug_of(name: str) -> str:

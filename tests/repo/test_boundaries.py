@@ -114,6 +114,7 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
         "packaging",
         "cryptography",
         *CLIENTS,
+        "markdown_it",
     ),
     "tasks.py": ("rabbitry", "invoke"),
 }

@@ -34,7 +34,10 @@ def test_its_commands_have_their_verbs_and_options(page: str) -> None:
         typed = re.split(r" -- |   ", call)[0].replace("[", "").replace("]", "").split()
         if typed[0] == "help":
             name = typed[-1]
-            if name not in ("help", "SLUG", *VERBS, *entries()) and not (ROOT / "docs" / name).is_file():
+            if (
+                name not in ("help", "SLUG", "WORD", *VERBS, *entries())
+                and not (ROOT / "docs" / name).is_file()
+            ):
                 unknown.append(call)
             continue
         words = with_option_names(own_and_passed_on(typed)[0], COLLECTION)
@@ -55,7 +58,7 @@ ALLOWED = {
     "the grammar of one command's words": {"cli/words.py": "bench call explain"},
     "the layout of the help and of the manual": {
         "cli/help_text.py": "call certificates deploy describe dev doctor images init logs new nodes rebuild "
-        "reset status topology up",
+        "reset status up",
         "contributing/command_page.py": "smoke",
     },
     "a message about the command of another process, or about the typed line": {

@@ -34,7 +34,7 @@ def test_each_page_of_a_release_still_opens(release: str) -> None:
 @for_each(MOVED_PAGES)
 def test_a_moved_page_has_no_file_and_opens_its_successor(name: str) -> None:
     assert Path("docs", name) not in PAGES
-    successor = text(f"docs/{MOVED_PAGES[name]}").rstrip()
+    successor = ROOT / "docs" / MOVED_PAGES[name]
     assert help_text.page(name) == help_text.page(f"docs/{name}") == successor
 
 
@@ -44,8 +44,8 @@ def test_each_page_begins_with_a_title() -> None:
 
 
 def test_help_finds_a_page_of_the_reference_by_its_name_and_prefers_a_guide() -> None:
-    assert help_text.page("verdict.md") == text("docs/reference/verdict.md").rstrip()
-    assert help_text.page("hosts.md") == text("docs/hosts.md").rstrip()
+    assert help_text.page("verdict.md") == ROOT / "docs/reference/verdict.md"
+    assert help_text.page("hosts.md") == ROOT / "docs/hosts.md"
 
 
 def test_help_offers_no_page_that_has_moved() -> None:

@@ -234,7 +234,13 @@ def test_hints_name_the_command_and_the_folder_is_found_from_below(site: Path, t
 
 def test_help_opens_a_page_by_its_earlier_name(site: Path, tmp_path: Path) -> None:
     shown = rabbitry("help", "docs/watching.md", site=site, folder=tmp_path).stdout
-    assert shown.strip() == (ROOT / "docs/alerts.md").read_text().strip()
+    assert shown.startswith("Get alerts\n===") and "(`rabbitry help reference/checks.md`)" in shown
+
+
+def test_help_searches_the_installed_pages(site: Path, tmp_path: Path) -> None:
+    found = rabbitry("help", "concurrency", site=site, folder=tmp_path).stdout
+    for page in ("application.md", "roles/celery_worker/README.md", "celery/mixed_settings"):
+        assert f"  rabbitry help {page}\n" in found
 
 
 def test_a_folder_refuses_another_version(site: Path, team: Path) -> None:

@@ -22,6 +22,7 @@ from tests.support.released.tool import wheel
 
 pytestmark = pytest.mark.ci
 
+TITLE = re.compile(r".+\n=+\n")
 HINT = re.compile(r"^(?:hint:|next) +(.*?)(?:   #.*)?$", re.M)
 # These would change this machine or a host.
 GOAL = re.compile(r"rabbitry (up|dev)\b")
@@ -128,7 +129,7 @@ def test_each_page_that_a_written_file_names_is_printed_by_its_command(home: Hom
     commands = set(re.findall(r"`(rabbitry help \S+)`", text))
     assert len(commands) >= 3 and "docs/" not in text and str(home.path / "site") not in text
     for command in commands:
-        assert home.run("shop", command).startswith("# ")
+        assert TITLE.match(home.run("shop", command))
 
 
 def test_plain_ansible_takes_the_environment_above_the_settings(home: Home) -> None:
@@ -165,22 +166,22 @@ def test_a_problems_page_has_the_commands_and_files_of_the_environment(
     home: Home, reader: str, line: str
 ) -> None:
     page = home.run(reader, line)
-    assert page.startswith("# ") and not re.search("ENV|severity:|group_vars|note:", page)
+    assert TITLE.match(page) and not re.search("ENV|severity:|group_vars|note:", page)
     assert "\nrabbitry fix --env prod redis/out_of_memory\n" in page
-    assert "raise `redis_max_memory` in `vars` of .rabbitry/prod.yml" in page
+    assert "raise `redis_max_memory` in `vars` of .rabbitry/prod.yml" in " ".join(page.split())
 
 
 def test_a_pages_links_are_commands_that_print_pages(home: Home, reader: str) -> None:
     page = home.run(reader, "rabbitry help --env prod celery/task_lost")
     links = re.findall(r"`(rabbitry help [^`]+)`", page)
     assert "](" not in page and "rabbitry help --env prod celery/worker_lost" in links and len(links) == 4
-    assert all(home.run(reader, link).startswith("# ") for link in links)
+    assert all(TITLE.match(home.run(reader, link)) for link in links)
 
 
 @pytest.mark.parametrize("folder", ["reader", ""])
 def test_a_page_guesses_no_environment(home: Home, reader: str, folder: str) -> None:
     page = home.run(folder, "rabbitry help flower/down")
-    assert " in `.rabbitry/settings.yml`" in page and "note: ENV is" in page
+    assert " in `.rabbitry/settings.yml`" in " ".join(page.split()) and "note: ENV is" in page
     (fix,) = re.findall(r"^rabbitry fix .*", page, re.M)
     assert home.run(reader, fix).startswith("error: no environment `ENV`")
 
@@ -189,14 +190,16 @@ def test_a_page_for_the_laptop_has_no_option(home: Home, reader: str) -> None:
     alone = home.project("alone", "rabbitry init").name
     for folder, option in ((alone, ""), (reader, " --env local")):
         page = home.run(folder, f"rabbitry help flower/down{option}")
-        assert "\nrabbitry fix flower/down\n" in page and re.search(r" in \S*\.rabbitry/settings\.yml", page)
+        assert "\nrabbitry fix flower/down\n" in page and re.search(
+            r"\sin\s+\S*\.rabbitry/settings\.yml", page
+        )
 
 
 def test_explain_names_the_command_for_the_page_and_guesses_no_environment(home: Home, reader: str) -> None:
     said = home.run(reader, "rabbitry explain \"OOM command not allowed when used memory > 'maxmemory'.\"")
     assert "hint: rabbitry fix --env ENV redis/out_of_memory\n" in said
     (command,) = re.findall(r"read: (.*)", said)
-    assert home.run(reader, command).startswith("# Redis")
+    assert home.run(reader, command).startswith("Redis")
 
 
 @pytest.mark.parametrize("name", ["celery/worker_lots", "worker_lost", "redis/worker_lost"])

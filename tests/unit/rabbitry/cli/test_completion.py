@@ -48,6 +48,7 @@ def test_other_shells_are_refused_by_name() -> None:
         (["upp"], "there is no command `upp`", "./inv up"),
         (["frobnicate"], "there is no command `frobnicate`", "./inv --help"),
         (["help", "statsu"], "there is no command `statsu`", "./inv status"),
+        (["help", "a zebra"], "`a zebra` is not a command, and no page of the manual has it", "./inv --help"),
         (["start"], "there is no command `start`", "./inv up"),
         (["stop"], "there is no command `stop`", "./inv down"),
         (["ps"], "there is no command `ps`", "./inv status"),

@@ -29,6 +29,7 @@ def test_everyday_commands_come_first_and_rare_ones_in_one_line(shown, words: tu
     listed = re.findall(r"^  (\S*)", text, re.M)
     (rare,) = re.findall(r"^Rarely: (.*)", text, re.M)
     assert listed[0] == "dev" and sorted([*listed, *rare.split(", ")]) == sorted(COMMANDS)
+    assert re.search(r"^  topology +Create .*users", text, re.M)
     assert max(map(len, text.splitlines())) <= 80 and "--write-pyc" not in text
 
 

@@ -1,21 +1,80 @@
-"""`help PAGE` prints a page as a browser shows it."""
+"""`help` prints a page as a browser shows it, and searches the manual for any other word."""
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
-from rabbitry.cli import reading
+from rabbitry.cli import help_text, page_text, reading
+from rabbitry.errors import StackError
+
+COMMANDS = ("up", "status", "logs", "dead-letters")
+
+
+@pytest.fixture
+def shown(capsys):
+    def show(*words):
+        assert reading.print_page(["help", *words], COMMANDS)
+        return "".join(capsys.readouterr())
+
+    return show
+
+
+def test_a_page_is_wrapped_but_never_in_a_command(monkeypatch):
+    monkeypatch.setattr(page_text, "WIDEST", 24)
+    page = (
+        "# Title\n\n<!-- for render -->\n\n**Type** this: `rabbitry up --env prod`, see [there](a.md).\n\n"
+        "1. one step that is too long\n2. two\n\n```console\n$ a command that is longer than a line\n```\n\n"
+        "| a | b |\n| - | - |\n| `x` | 1 |\n\n| key | means |\n| - | - |\n| y | more than fits beside it |\n"
+    )
+    assert page_text.formatted(page).split("\n\n") == [
+        "Title\n=====",
+        "Type this:\n`rabbitry up --env prod`,\nsee there (a.md).",
+        "1. one step that is too\n   long\n2. two",
+        "$ a command that is longer than a line",
+        "a    b\n`x`  1",
+        "key:\ny\n    means: more than\n      fits beside it",
+    ]
+
+
+def test_no_page_loses_a_word_or_keeps_its_markup(shown):
+    for name, path in help_text.manual().items():
+        printed = shown(name)
+        source = re.sub(r"(?s)<!--.*?-->|!\[.*?\)|\]\(.*?\)|(?<=```)\w+", " ", path.read_text())
+        # The head of an empty column is not shown.
+        source = re.sub(r"(?m)^\|.*\n\| ---.*", "", source)
+        assert set(re.findall(r"[A-Za-z]+", source)) <= set(re.findall(r"[A-Za-z]+", printed)), name
+        assert not re.search(r"(?m)\.md\)|^```|^\| ---|^<!--|\x1b", printed.replace("md`)", "")), name
 
 
 @pytest.mark.parametrize(
-    ("page", "kept"),
+    ("words", "page"),
     [
-        ("ports.md", "without TLS.\n\n| port |"),
-        ("variables.md", "# Variables\n\nYou configure"),
-        ("rabbitmq/erlang_incompatible", "on PATH.\n\n| RabbitMQ,"),
+        (["concurrency"], "application.md"),
+        (["time", "LIMIT"], "application/time_limit"),
+        (["stack_watch_ping"], "alerts.md"),
+        (["-bash: rabbitmqctl: command not found"], "host/command_not_found"),
+        (["tutorial"], "tutorial.md"),
     ],
 )
-def test_the_comments_for_render_are_left_out(page, kept, capsys):
-    assert reading.print_page([page], ())
-    printed = capsys.readouterr().out
-    assert "<!--" not in printed and "|\n\n" in printed + "\n" and kept in printed
+def test_a_search_names_the_page_among_the_first_and_each_page_opens(shown, words, page):
+    pages = re.findall(r"(?m)^  \./inv help (\S+)$", shown(*words))
+    assert page in pages[:3] and len(pages) == len(set(pages))
+    assert all(re.match(r".+\n=+\n", shown(name)) for name in pages)
+
+
+@pytest.mark.parametrize(("word", "command"), [("log", "logs"), ("start", "up"), ("concurrency", "")])
+def test_a_search_for_nearly_a_command_names_it(shown, word, command):
+    assert "".join(re.findall(r"note: .*`\./inv (\S+)`", shown(word))) == command
+
+
+@pytest.mark.parametrize("words", [["up"], ["dead_letters"], ["up", "--verbose"], ["statsu"], []])
+def test_a_command_is_left_to_its_own_help(words, capsys):
+    assert not reading.print_page(["help", *words], COMMANDS) and not capsys.readouterr().out
+
+
+@pytest.mark.parametrize("word", ["zebra", "concurrency zebra", "(", "", "no_zebra", "redis/zebra"])
+def test_what_no_page_has_is_an_error(word):
+    with pytest.raises(StackError):
+        reading.print_page(["help", word], COMMANDS)
