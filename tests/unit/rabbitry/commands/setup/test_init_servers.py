@@ -5,7 +5,10 @@ from __future__ import annotations
 import json
 import re
 import stat
+import subprocess
+import sys
 from contextlib import nullcontext
+from pathlib import Path
 
 import pytest
 import yaml
@@ -19,6 +22,7 @@ from rabbitry.commands.servers.restore import on_new_controller
 from rabbitry.commands.setup import init as verb
 from rabbitry.commands.setup.init_servers import NOT_FOR_GIT
 from rabbitry.errors import StackError
+from rabbitry.installation import COLLECTIONS
 from rabbitry.projects import sharing
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.project_folder import SETTINGS
@@ -274,3 +278,19 @@ def test_a_project_without_secrets_gets_no_file_for_them(here):
     prod = servers(here, here.project("shop"), "web1")
     require_secrets(prod)
     assert not (prod.root / "group_vars").exists()
+
+
+def test_a_relative_path_of_an_environment_begins_at_the_project(here):
+    shop = here.project("shop")
+    prod = servers(here, shop, "web1")
+    with prod.inventory.open("a") as inventory:
+        inventory.write("    stack_app_requirements: deploy/prod.txt\n")
+    words = ["-i", prod.inventory, "-i", prod.root / "rabbitry.yml", "--host", "web1"]
+    done = subprocess.run(
+        [Path(sys.executable).with_name("ansible-inventory"), *words],
+        env={"ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS), "HOME": str(here.home), "LC_ALL": "C.UTF-8"},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        check=True,
+    )
+    assert f'"{shop}/deploy/prod.txt"' in done.stdout.decode()
