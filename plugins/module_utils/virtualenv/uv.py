@@ -49,12 +49,9 @@ HINTS = (
         r"Failed to fetch",
         "stack_app_index: https://index.example.org/simple   # an index that has the packages",
     ),
-    (
-        r"Failed to build `[\w.-]+==",
-        "pin a version of that package that has a wheel for the application's Python, or remove the package "
-        "if only an older Python needed it",
-    ),
 )
+# A package of an index whose build has started and failed; its output may contain any of the words above.
+UNBUILT = re.compile(r"Failed to build `([\w.-]+)==([^`]+)`(?!.*(?:Failed to fetch|No space left))", re.S)
 
 
 @dataclass(frozen=True)
@@ -108,6 +105,8 @@ def run(command: list[str], environment: Mapping[str, str], name: str) -> str:
         lines: list[str] = masked(output_lines, [environment.get("UV_DEFAULT_INDEX", "")])
         text = "\n".join(lines)
         hint = next((hint for pattern, hint in HINTS if re.search(pattern, text, re.IGNORECASE)), "")
+        if unbuilt := UNBUILT.search(text):
+            hint = _wheel_hint(*unbuilt.groups())
         errors = [
             line.strip(f"{CROSS} ") for line in lines if line.strip().lower().startswith(("error", CROSS))
         ]
@@ -117,6 +116,15 @@ def run(command: list[str], environment: Mapping[str, str], name: str) -> str:
             hint = downloads.PROXY_HINT
         raise DeploymentError(f"`{name}` failed: {message}", hint, lines[-LOGGED:])
     return result.stdout
+
+
+def _wheel_hint(package: str, version: str) -> str:
+    """The ways to do without the build of a package that has no wheel for the application's Python."""
+    return (
+        f"uv lock --upgrade-package {package}   # or `poetry update {package}`, or raise its version in the "
+        f"requirements: {version} has no wheel for this Python and system. Or set celery_app_python to a "
+        "version that it has a wheel for, or remove the package if only an older Python needed it"
+    )
 
 
 def find_python(wanted: str) -> tuple[str, str]:
