@@ -6,6 +6,8 @@ The message reaches no queue, and Redis stores nothing.
 from __future__ import annotations
 
 import http.client
+import json
+import shlex
 import time
 from collections.abc import Callable, Mapping
 from contextlib import closing, suppress
@@ -21,8 +23,10 @@ from ..rabbitmq.management_api import ApiError
 from ..redis.client import NotReady, Refused
 from ..redis.keys import CHECK
 from ..services import site, supervisor
+from ..services.description import Service
+from ..services.environment_file import variables_in
 from ..waiting import in_time
-from . import redis
+from . import assets, redis
 from .question import Question
 from .rabbitmq_figures import TIMEOUT
 
@@ -39,8 +43,14 @@ REDIS_FIXES = {
 }
 
 
-def collect(question: Question, states: Mapping[str, ServiceState], *, sends: bool) -> dict[str, Attempt]:
-    """Return the attempts by `send APPLICATION` and `page PROGRAM`; `states` are those of the services."""
+def collect(
+    question: Question, states: Mapping[str, ServiceState], *, sends: bool, with_assets: bool = False
+) -> dict[str, Attempt]:
+    """Return the attempts by `send APPLICATION`, `page PROGRAM` and `assets PROGRAM`.
+
+    `states` are those of the services.
+    """
+    of_assets: dict[str, Callable[[], Attempt]] = {}
     acts: dict[str, Callable[[], Attempt]] = {
         f"send {own.app.name}": partial(send, own) for own in question.per_app() if sends
     }
@@ -54,10 +64,12 @@ def collect(question: Question, states: Mapping[str, ServiceState], *, sends: bo
             url = ready.http or (f"http://{ready.tcp}/" if ready.tcp else f"{site.UNIX}{ready.file}:/")
             domains = site.domains(ready.domain or site.OF_RELEASE, service.working_dir)
             is_settled = (states[name]["since"] or 0) < time.time() - START_TIME
-            acts[f"page {name}"] = partial(request, url, domains, is_settled=is_settled)
+            acts[f"page {name}"] = partial(request, url, domains, is_settled=is_settled, service=service)
+            of_assets[name] = partial(request_assets, url, domains, service)
     acts = {key: act for key, act in acts.items() if not question.stack.alerts.ignores(key.partition(" ")[2])}
     answers = in_time(acts, SECONDS + 1)
-    return {
+    working = (name for name in of_assets if with_assets and answers.get(f"page {name}") == DONE)
+    return in_time({f"assets {name}": of_assets[name] for name in working}, SECONDS) | {
         key: answers.get(key, Attempt(fault=f"no answer in {SECONDS:g} s", is_sure=False)) for key in acts
     }
 
@@ -115,7 +127,9 @@ def _declarations(question: Question) -> list[Mapping[str, object]]:
     return []
 
 
-def request(url: str, domains: list[str], *, is_settled: bool = False) -> Attempt:
+def request(
+    url: str, domains: list[str], *, is_settled: bool = False, service: Service | None = None
+) -> Attempt:
     """Request a page; a status from 500 on is a fault.
 
     Unless the program `is_settled`, it may be silent because it is starting, or stands at a breakpoint.
@@ -128,4 +142,28 @@ def request(url: str, domains: list[str], *, is_settled: bool = False) -> Attemp
         return Attempt(fault=f"gives no page for {url}, and hangs up", is_sure=not has_tls)
     except (OSError, ValueError) as error:
         return Attempt(fault=f"does not answer at {url}: {error}", is_sure=is_settled)
-    return Attempt(fault=f"answers {answer}", is_sure=True) if answer.status >= 500 else DONE
+    if answer.status < 500:
+        return DONE
+    failed = Attempt(fault=f"answers {answer}", is_sure=True)
+    if service and variables_in(service.environment_file).get("DJANGO_SETTINGS_MODULE"):
+        page = urlsplit(answer.url)
+        asked = f"{json.dumps(page.path)}, HTTP_HOST={json.dumps(page.netloc)}, secure=True, follow=True"
+        code = shlex.quote(f"from django.test import Client; Client().get({asked})")
+        failed["command"] = (
+            f"./inv run -- python -m django shell -c {code}   # shows the error, which Django has not logged"
+        )
+    return failed
+
+
+def request_assets(url: str, domains: list[str], service: Service) -> Attempt:
+    """Request the style sheets and scripts of a program's page."""
+    try:
+        page = site.ask(url, domains, with_html=True)
+    except (OSError, ValueError, http.client.HTTPException):
+        return DONE
+    # Static files may be collected into a folder outside of the release, which a variable names.
+    named = variables_in(service.environment_file).items()
+    folders = [
+        path for name, path in named if "STATIC" in name and "URL" not in name and path[:1] == "/" != path
+    ]
+    return assets.check(url, page, [*folders, service.working_dir]) if page.status == 200 else DONE

@@ -15,7 +15,7 @@ def take(question: Question) -> HostDocument:
     names = {program.service for app in question.stack.apps for program in app.programs}
     here = replace(question.here, services=tuple(one for one in question.here.services if one.name in names))
     own = replace(question, stack=replace(question.stack, hosts=(here,)), pages={})
-    pages = attempts.collect(own, status.services(own.services), sends=False)
+    pages = attempts.collect(own, status.services(own.services), sends=False, with_assets=True)
     # The states and logs come after the requests, which may take seconds, and may make a program end.
     return collect(
         own,

@@ -106,7 +106,7 @@ class Attempt(TypedDict, total=False):
     is_sure: bool
     """Whether the application's users meet that fault too."""
     command: str
-    """What mends the fault, if the answer tells."""
+    """What mends the fault or shows its cause, if the answer tells."""
 
 
 class WorkRecord(TypedDict, total=False):

@@ -8,7 +8,7 @@ import http.client
 import json
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import urljoin, urlsplit
 
@@ -30,6 +30,8 @@ SERVERS = {
 }
 REDIRECTS = (301, 302, 303, 307, 308)
 MOST_REDIRECTS = 5
+# Bytes of a page that are read.
+LONGEST = 2**19
 TITLE = re.compile(r"<title[^>]*>(.*?)</title>", re.IGNORECASE | re.DOTALL)
 
 
@@ -37,7 +39,7 @@ TITLE = re.compile(r"<title[^>]*>(.*?)</title>", re.IGNORECASE | re.DOTALL)
 class Answer:
     """A web program's HTTP response to a request for `url`, the page's address as visitors see it.
 
-    `location` is where a redirect leads, `title` that of the page.
+    `location` is where a redirect leads, `title` that of an error page, `html` the text of another page.
     """
 
     url: str
@@ -45,6 +47,7 @@ class Answer:
     reason: str = ""
     location: str = ""
     title: str = ""
+    html: str = field(default="", repr=False, compare=False)
 
     def is_healthy(self, wanted: int) -> bool:
         """Whether the response has the `wanted` status, or is a redirect that only the proxy or another site
@@ -80,7 +83,7 @@ def domains(domain: str, working_dir: str) -> list[str]:
     return list(dict.fromkeys([*found, ""]))
 
 
-def ask(url: str, names: Sequence[str], seconds: float = SECONDS) -> Answer:
+def ask(url: str, names: Sequence[str], seconds: float = SECONDS, *, with_html: bool = False) -> Answer:
     """Request `url` with each of `names` as the Host header, and return the first response that is not 400,
     or else the very first. Raises OSError and HTTPException.
 
@@ -88,24 +91,34 @@ def ask(url: str, names: Sequence[str], seconds: float = SECONDS) -> Answer:
     """
     answers = []
     for name in names:
-        answers.append(_follow_redirects(url, name, seconds))
+        answers.append(_follow_redirects(url, name, seconds, with_html))
         if answers[-1].status != http.client.BAD_REQUEST:
             return answers[-1]
     return answers[0]
 
 
-def _follow_redirects(url: str, name: str, seconds: float) -> Answer:
+def ask_beside(url: str, page: Answer, path: str) -> Answer:
+    """Request another `path` from the program that has answered with `page` at `url`."""
+    return _get(_parts(url)[0], urlsplit(page.url).netloc, path, SECONDS, with_html=True)
+
+
+def _parts(url: str) -> tuple[str, str]:
+    """The address or socket in a program's `url`, and the page."""
+    if url.startswith(UNIX):
+        place, _, page = url.removeprefix(UNIX).partition(":")
+        return place, page
+    place, slash, page = url.removeprefix("http://").partition("/")
+    return place, slash + page
+
+
+def _follow_redirects(url: str, name: str, seconds: float, with_html: bool) -> Answer:
     """Request `url` with the Host header `name`, follow redirects within the site, and return the last
     response. No other address is ever called.
     """
-    if url.startswith(UNIX):
-        place, _, page = url.removeprefix(UNIX).partition(":")
-        name = name or "localhost"
-    else:
-        place, slash, page = url.removeprefix("http://").partition("/")
-        name, page = name or place, slash + page
+    place, page = _parts(url)
+    name = name or ("localhost" if url.startswith(UNIX) else place)
     for _ in range(MOST_REDIRECTS):
-        answer = _get(place, name, page, seconds)
+        answer = _get(place, name, page, seconds, with_html)
         target = urlsplit(answer.location)
         following = target._replace(scheme="", netloc="", fragment="").geturl() or "/"
         # The same page again is the redirect to https of a site that does not heed X-Forwarded-Proto.
@@ -115,7 +128,7 @@ def _follow_redirects(url: str, name: str, seconds: float) -> Answer:
     return Answer(answer.url, answer.status, f"{answer.reason}, {MOST_REDIRECTS} times in a row,")
 
 
-def _get(place: str, name: str, page: str, seconds: float) -> Answer:
+def _get(place: str, name: str, page: str, seconds: float, with_html: bool) -> Answer:
     is_socket = place.startswith("/")
     connection = (
         UnixConnection(place, seconds) if is_socket else http.client.HTTPConnection(place, timeout=seconds)
@@ -127,8 +140,14 @@ def _get(place: str, name: str, page: str, seconds: float) -> Answer:
         response = connection.getresponse()
         is_redirect = response.status in REDIRECTS and response.getheader("Location")
         body = response.read(65536).decode(errors="replace") if response.status >= 400 else ""
+        text = b""
+        if with_html and response.headers.get_content_type() == "text/html":
+            # A page that is streamed may never end.
+            with contextlib.suppress(OSError, http.client.HTTPException):
+                text = response.read(LONGEST)
     url = f"https://{name}{page}"
     title = " ".join(html.unescape(found[1]).split())[:120] if (found := TITLE.search(body)) else ""
     # A target without a scheme is no redirect to https.
     location = urljoin(f"http://{name}{page}", response.getheader("Location")) if is_redirect else ""
-    return Answer(url, response.status, response.reason, location, "".join(filter(str.isprintable, title)))
+    title = "".join(filter(str.isprintable, title))
+    return Answer(url, response.status, response.reason, location, title, text.decode(errors="replace"))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 
 from ...model import BACKEND, BROKER, Stack
@@ -10,6 +11,9 @@ from ..finding import Finding, not_checked
 from ..limits import STALLED
 from ..sections import Attempt
 from .service import error_lines
+
+# An error about a file that a browser loads, or about the list of such files.
+UNBUILT = re.compile(r"(?i)manifest|\w\.(css|m?js)\b|webpack|\bvite\b")
 
 
 def cannot_send(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -26,16 +30,21 @@ def cannot_send(stack: Stack, evidence: Evidence) -> Finding | None:
 
 
 def page_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
-    """A web program runs, and answers with a server error or not at all."""
+    """A web program runs, and answers with a server error, not at all, or without its page's assets."""
     found = []
     for key, attempt in evidence.status["attempts"].items():
         kind, _, name = key.partition(" ")
         service = name if name in stack.app.services else ""
-        if kind != "page" or not attempt["fault"] or not (service or name.startswith(f"{stack.app.name}/")):
+        if kind == "send" or not attempt["fault"] or not (service or name.startswith(f"{stack.app.name}/")):
             continue
         command = f"./inv logs {name}" if service else "./inv dev   # its terminal shows the traceback"
         if attempt["is_sure"]:
             wrong, lines = f"`{name}` {attempt['fault']}", error_lines(evidence, name)
+            lines = lines if kind == "page" else ()
+            if not lines:
+                command = attempt.get("command", command)
+            elif UNBUILT.search(lines[-1]):
+                command += "   # if a build makes that file, put its commands into `stack_app_build_commands`"
             finding = Finding(wrong, lines, subject=name, command=command, patience=STALLED)
         else:
             finding = not_checked(f"the page of `{name}`", attempt["fault"], command)

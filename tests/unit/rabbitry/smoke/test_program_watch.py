@@ -132,6 +132,20 @@ def test_a_failing_page_is_a_warning_in_one_line_after_two_requests(capsys):
     )
 
 
+@pytest.mark.parametrize(
+    ("log", "hint"),
+    [
+        ((), "./inv run"),
+        (("KeyError: 'SECRET_KEY'",), f"./inv logs {NAME}"),
+        (("ValueError: Missing staticfiles manifest entry for 'app.css'",), "`stack_app_build_commands`"),
+    ],
+)
+def test_the_hint_of_a_failing_page_follows_its_log(log, hint):
+    log = log and ("Traceback (most recent call last):", *log)
+    (finding,) = Program(pages=({**BROKEN, "command": "./inv run"},), listens=[PORT], log=log).findings(PORT)
+    assert finding.command.endswith(hint)
+
+
 def test_a_server_that_listens_and_then_ends_is_no_mere_warning():
     program = Program((4,), listens=[PORT], pages=({"fault": "hangs up", "is_sure": True},))
     assert [finding.slug for finding in program.findings(PORT)] == [DOWN]
