@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
@@ -26,7 +25,6 @@ Row = tuple[str, str]
 LEFT_OUT = "left-out.txt"
 HEAD = "What the project's files say, and Rabbitry's variables do not. `init` has printed what matters.\n\n"
 ACCOUNT = "the services get an account of their own, unless stack_app_run_as names one"
-FRONT_END = re.compile(r"(npm|npx|yarn|pnpm|bun|node)( .*)?")
 # {kind of variable: what the user has to do about the variables `{}`}
 ASKED = {
     Kind.NEEDED: "values for {}",
@@ -164,10 +162,6 @@ def _edits(project: Project, asks_database: bool) -> Iterator[str]:
     ):
         if asked := [f"`{command_text(one.words)}` ({one.where})" for one in commands if not one.is_taken]:
             yield f"remove the `#` in {variable} if {condition} {some(asked, 2)}"
-    built = [one for kind, one in project.left_out if kind == left_out.Kind.BUILD]
-    if project.web and (front_end := [one for one in built if FRONT_END.fullmatch(one.text)]):
-        what = f"your image builds a front end ({front_end[0].where}), and pages may lack its files"
-        yield f"{what}; stack_app_build_commands takes the commands (docs/reference/releases.md)"
 
 
 def _named(project: Project, kind: Kind) -> str:

@@ -208,7 +208,9 @@ APPLICATION = {
             example="{kind: program, name: ffmpeg}",
             options={
                 "kind": Option(
-                    "what it is", choices=("program", "package", "file", "path", "address"), required=True
+                    "what it is",
+                    choices=("program", "package", "file", "path", "address", "build"),
+                    required=True,
                 ),
                 "name": Option("its name; that of a file is a path from the project's top", required=True),
                 "at": Option("the file and line, or the setting, that uses it"),

@@ -35,6 +35,11 @@ def fault(need: Need, source: str) -> Fault:
         return Fault(
             f"{uses} the package `{name}`, which the project does not list", "add it to the requirements"
         )
+    if kind == "build":
+        return Fault(
+            f"{at or 'the project'} builds a front end with `{name}`, and pages may lack its files",
+            "put these commands into `stack_app_build_commands` (docs/reference/releases.md)",
+        )
     if kind == "file" and not PurePosixPath(name).is_relative_to(source):
         return Fault(
             f"{uses} `{name}`, which lies outside of the source `{source}`",
@@ -103,8 +108,10 @@ def _is_met(
     if kind == "package":
         listed = requirements.lines(f"{source.packages.lock}\n{source.packages.wanted}")
         return bool(app["venv"] or source.package) or name in {line.name for line in listed}
+    is_built = any(not OF_DJANGO.search(str(command)) for command in app["build_commands"] or ())
+    if kind == "build":
+        return is_built or any(pattern.startswith("!") for pattern in app["exclude"] or ())
     if kind == "file":
-        is_built = any(not OF_DJANGO.search(str(command)) for command in app["build_commands"] or ())
         path = os.path.relpath(name, folder or ".")
         return (is_built and not path.startswith("..")) or any(one.name == path for one in source.entries)
     port = name.rpartition(":")[2]

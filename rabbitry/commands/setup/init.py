@@ -185,8 +185,7 @@ def _summary(environment: Environment, project: Project, folder: Path) -> Iterat
     omissions = settings.with_name(".state") / LEFT_OUT
     told = summary(project, os.path.relpath(settings), omissions, has_rabbitmq=has_rabbitmq)
     # This machine has the project's programs, paths and addresses, but a release lacks files here too.
-    unsent = [*project.evidence.unsent_files()] if project.evidence else []
-    for label, text in (*told, *comparison.rows(project, unsent)):
+    for label, text in (*told, *comparison.rows(project, comparison.files_of(project))):
         yield label, with_paths(text, environment.name, environment.inventory, settings)
 
 

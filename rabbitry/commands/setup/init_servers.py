@@ -66,7 +66,7 @@ def add_environment(folder: Path, name: str, hosts: Sequence[str], versions: str
         user_files.write(defaults, DEFAULTS.format(versions).encode())
     shown = from_here(environment.inventory)
     if environment.inventory.exists():
-        rows.append(("exists", shown))
+        rows += _add_needs(environment.inventory, project, needs)
     else:
         scheme = project.database.text if project.database else "postgresql"
         asked = (
@@ -86,6 +86,19 @@ def add_environment(folder: Path, name: str, hosts: Sequence[str], versions: str
     rows.sort(key=lambda row: {"wrote": 0, "exists": 0, "note": 2, "edit": 3}.get(row[0], 1))
     rows = [(label, with_paths(text, name, environment.inventory, settings)) for label, text in rows]
     return [*rows, *sharing.open_to_git(environment), ("next", f"./inv up --env {name}")]
+
+
+def _add_needs(inventory: Path, project: Project, needs: Sequence[comparison.Need]) -> list[Row]:
+    """Add the `needs` that an existing inventory does not name yet, and return rows about them."""
+    shown = from_here(inventory)
+    if user_files.is_encrypted(inventory) or not (
+        new := comparison.unlisted(user_files.text_of(inventory), needs)
+    ):
+        return [("exists", shown)]
+    if text := comparison.with_needs(user_files.text_to_rewrite(inventory, comparison.VARIABLE), new):
+        user_files.write(inventory, text.encode())
+    row = ("wrote", f"{shown}: {len(new)} more in {comparison.VARIABLE}") if text else ("exists", shown)
+    return [row, *comparison.rows(project, new)]
 
 
 def _as_it_works(folder: Path) -> tuple[Project, str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from rabbitry.detect import comparison
 from rabbitry.detect.project import read_project
 from tests.unit.shared.projects.inventories import IMAGE, JOBS, SITE, said, text_of, with_settings, written
 from tests.unit.shared.projects.layouts import laid
@@ -162,4 +163,6 @@ def test_a_web_server_in_whose_place_another_runs_is_named(tmp_path, command):
 @pytest.mark.parametrize(("step", "is_asked"), [("npm ci && npm run build", True), ("make", False)])
 def test_a_front_end_that_no_release_builds_is_asked_for(tmp_path, step, is_asked):
     given = {**SITE, "Dockerfile": f"{IMAGE}RUN {step}\nCMD gunicorn mill.wsgi\n"}
-    assert any("front end (Dockerfile:5)" in row for row in said(tmp_path, given, "edit")) == is_asked
+    laid(tmp_path, given)
+    build = {"kind": "build", "name": "npm run build", "at": "Dockerfile:5", "optional": True}
+    assert comparison.needs_of(read_project(tmp_path)) == ([build] if is_asked else [])

@@ -20,7 +20,8 @@ DOTENV = Entry(".env", "file", b"DB=/home/ann/shop.db\nSEARCH=localhost:9200\n")
 
 def still_open(top: Path, need: dict, **given) -> list:
     (top / ".rabbitry").mkdir(exist_ok=True)
-    app = {"needs": [need], "packages": [], "build_commands": [], "environment": {}, "venv": ""} | given
+    app = {"needs": [need], "packages": [], "build_commands": [], "environment": {}, "venv": ""}
+    app |= {"exclude": [], **given}
     source = Application(
         tree=top / "backend",
         entries=given.get("entries", [DOTENV]),
@@ -44,6 +45,8 @@ def still_open(top: Path, need: dict, **given) -> list:
         (FILE, {"build_commands": ["npm run build"]}),
         (PATH, {"environment": {"DB": "/srv/shop.db"}}),
         (PATH, {"entries": [Entry(".env", "file", b"DB=shop.db")]}),
+        ({"kind": "build", "name": "npm"}, {"build_commands": ["npm run build"]}),
+        ({"kind": "build", "name": "npm"}, {"exclude": ["!/static/built"]}),
         (PATH, {"lacks": []}),
         (ADDRESS, {"ports": [9200]}),
         (ADDRESS, {"entries": []}),

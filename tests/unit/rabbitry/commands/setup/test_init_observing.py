@@ -196,3 +196,16 @@ def test_plain_init_imports_nothing_and_names_built_files(here: Machine, capsys)
     here.init(project(here, "raise SystemExit", files))
     said = screen(capsys)
     assert "static/built/site.css" in said and "import" not in said.replace(str(here.home), "")
+
+
+@pytest.mark.parametrize("first", ["", "subprocess.run(['jq'])"])
+def test_a_second_init_adds_new_needs_and_keeps_the_users_lines(here: Machine, first: str) -> None:
+    shop = project(here, f"def later():\n    {first or 'pass'}\n")
+    inventory = servers(here, shop, "web1").inventory
+    inventory.write_text(inventory.read_text().replace("- {kind", "# - {kind"))
+    before = inventory.read_text().splitlines()
+    with (shop / "tasks.py").open("a") as code:
+        code.write("    subprocess.run(['exiftool'])\n")
+    for _ in range(2):
+        assert [need["name"] for need in needs(here, shop)] == ["exiftool"]
+    assert [line for line in inventory.read_text().splitlines() if line in before] == before
