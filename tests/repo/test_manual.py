@@ -97,6 +97,16 @@ def test_guides_write_the_installed_command() -> None:
     assert [str(guide) for guide in GUIDES if re.search(r"\./inv [a-z]", text(guide))] == []
 
 
+@for_each(GUIDES)
+def test_a_guide_links_a_command_where_its_text_first_names_it(guide: Path) -> None:
+    commands = re.findall(r"(?m)^## ([a-z-]+)$", text("docs/reference/commands.md"))
+    prose = re.sub(r"(?ms)^```.*?^```|^#.*?$|\[[^][]*\]\((?!reference/commands.md#)[^)]*\)", "", text(guide))
+    first: dict[str, str] = {}
+    for code, link in re.findall(r"`(?:rabbitry )?([^`]*)`(\]?)", prose):
+        first.setdefault(code.partition(" ")[0], link)
+    assert [name for name in commands if first.get(name) == ""] == [], "link to reference/commands.md"
+
+
 def test_only_the_page_on_upgrading_tells_of_earlier_versions() -> None:
     history = re.compile(r"(?i)\b(?:rabbitry|release|version) [01]\.\d|earlier versions?\b")
     assert [str(page) for page in PAGES if history.search(text(page))] == ["docs/upgrading.md"]
