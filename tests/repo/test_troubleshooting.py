@@ -12,6 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import SEVERITIES
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import DECISIONS
 
+from rabbitry.cli import page_text
 from rabbitry.commands.diagnosis import fix
 from rabbitry.contributing.render import PAGE, index
 from rabbitry.doctor import pages
@@ -26,6 +27,17 @@ ENVIRONMENTS = "the environment's file"
 HEADINGS = ["What you see", "Why", "Confirm", "Fix", "Keep it from coming back"]
 # A healthy host's logs, as they were printed.
 NOISE = (Path(__file__).parent / "healthy.log").read_text(encoding="utf-8").splitlines()
+# The last line of a page, which neither a browser nor `help` shows.
+NOT_EXECUTED = re.compile(r"\n<!-- Not in the troubleshooting suite, because .+ -->\n\Z")
+# {a coined term: the words of the guides}
+COINED = {
+    r"(?:taken|takes?) back": "rolled back",
+    r"(?:without|has no|have no) copies": "not replicated",
+    r"(?:finding|alarm|alert|worker|service|certificate|beat) (?:ends|ended|has ended)(?! with)": (
+        "clears, exits, crashes or expires"
+    ),
+    r"ends (?:by itself|again|after each start|as often as)": "exits or crashes",
+}
 
 every_entry = for_each(ENTRIES.values(), lambda entry: entry.slug)
 
@@ -57,11 +69,9 @@ def test_an_entry_is_whole(entry: Entry) -> None:
 
 @every_entry
 def test_an_entry_says_where_tests_execute_it_or_why_not(entry: Entry) -> None:
-    if entry.hosts:
-        assert set(entry.hosts) <= set(PLATFORMS)
-        assert entry.shows
-    else:
-        assert entry.because and not entry.shows
+    assert set(entry.hosts) <= set(PLATFORMS)
+    assert bool(entry.shows) == bool(entry.hosts) != bool(NOT_EXECUTED.search(text(entry.page)))
+    assert "troubleshooting suite" not in page_text.formatted(pages.text(entry))
 
 
 VERBS = {
@@ -87,6 +97,15 @@ def test_a_page_names_commands_and_variables_that_are_there(entry: Entry) -> Non
 
 def body(entry: Entry) -> str:
     return text(entry.page).split("---\n", 2)[2]
+
+
+@every_entry
+def test_a_page_uses_the_words_of_the_guides(entry: Entry) -> None:
+    # Blocks of code quote what programs print.
+    prose = re.sub(r"(?ms)^```.*?^```", "", NOT_EXECUTED.sub("", body(entry)))
+    said = " ".join(f"{entry.why} {entry.command} {entry.outside} {prose}".split())
+    found = {term: re.search(rf"\b{term}\b", said, re.I) for term in COINED}
+    assert {match[0]: COINED[term] for term, match in found.items() if match} == {}
 
 
 @every_entry

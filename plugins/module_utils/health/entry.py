@@ -69,9 +69,9 @@ class Entry(Problem):
     smoke: tuple[str, ...] = ()
     """Words in the names of the smoke checks that run after the fix."""
     hosts: tuple[str, ...] = ()
-    """The test hosts on which the tests cause and fix the problem."""
-    because: str = ""
-    """Why the tests do not execute the entry, if `hosts` is empty."""
+    """The test hosts on which the tests cause and fix the problem. If there are none, a comment at the end of
+    the page says why.
+    """
     shows: tuple[Shown, ...] = ()
     alone: bool = False
     """Whether tests must not combine it with other problems, because it needs an otherwise healthy stack."""
