@@ -74,6 +74,12 @@ def published(path: str) -> str:
     return path if path.endswith((".md", ".svg")) else f"{path}.txt"
 
 
+def for_site(prose: str) -> str:
+    """Adapt links, and the bars in a table's code: only GitHub needs their backslash, and hides it."""
+    prose = re.sub(r"`[^`]*`", lambda code: code[0].replace(r"\|", "|"), prose)
+    return LINK.sub(lambda link: published(link[0]), prose)
+
+
 def copy(path: str, folder: Path) -> None:
     """Copy a file into `folder`, and with a page all that it links to."""
     destination = folder / published(path)
@@ -84,7 +90,7 @@ def copy(path: str, folder: Path) -> None:
         shutil.copyfile(path, destination)
         return
     parts = FENCED.split(read(path))
-    parts[::2] = [LINK.sub(lambda link: published(link[0]), prose) for prose in parts[::2]]
+    parts[::2] = map(for_site, parts[::2])
     destination.write_text("".join(parts), encoding="utf-8")
     for other in linked(path, read(path)):
         if not Path(other).is_file():
