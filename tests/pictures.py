@@ -9,9 +9,8 @@ from rich.console import Console
 from rich.terminal_theme import DIMMED_MONOKAI
 from rich.text import Text
 
-from tests.flow.foreign.servers import install_command
 from tests.support import application
-from tests.support.checkout import ENVIRONMENT, Checkout
+from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 from tests.support.hosts import Host
 from tests.support.program import start
 from tests.support.repository import ROOT
@@ -25,6 +24,19 @@ COMMIT = "git add -A && git -c user.name=ann -c user.email=ann@example.org commi
 COLUMNS, MINUTE = 100, 60
 CELERYS_FRAMES = re.compile(r"(?m)(?:^    File .*/site-packages/celery/.*\n(?:      .*\n)*)+")
 ERASE_LINE = "\x1b[2K"
+USER = "ann"
+OF_USER = {**ENVIRONMENT, "HOME": f"/home/{USER}", "UV_SYSTEM_CERTS": "1"}
+
+
+def install_for_user(checkout: Checkout) -> None:
+    """Make an ordinary user who may use sudo, and install the command where that user can run it."""
+    checkout.inv("version", seconds=5 * MINUTE)
+    places = {"UV_SYSTEM_CERTS": "1", "UV_TOOL_BIN_DIR": "/usr/local/bin", "UV_TOOL_DIR": "/opt/tools"}
+    host = checkout.host
+    host.run(".venv/bin/uv tool install -q .", cwd=CLONE, env=places, seconds=5 * MINUTE)
+    host.run("apt-get update -qq && apt-get install -y -qq sudo", seconds=5 * MINUTE)
+    host.run(["useradd", "--create-home", USER])
+    host.write(f"/etc/sudoers.d/{USER}", f"{USER} ALL=(ALL) NOPASSWD: ALL\n", mode="0440")
 
 
 def open_shop(host: Host) -> None:
@@ -34,7 +46,8 @@ def open_shop(host: Host) -> None:
     host.write(f"{SOURCE}/requirements.txt", "celery[redis]\n")
     host.write(MAIL_SERVER, (PICTURED / "mail_server.py").read_text())
     steps = ("git init -q -b main", "rabbitry init", f"echo 'stack_watch: true' >>{VARIABLES}", COMMIT)
-    host.run(" && ".join([*steps, "rabbitry up"]), cwd=SOURCE, env=ENVIRONMENT, seconds=10 * MINUTE)
+    host.run(["chown", "-R", f"{USER}:", SOURCE])
+    host.run(" && ".join([*steps, "rabbitry up"]), user=USER, cwd=SOURCE, env=OF_USER, seconds=10 * MINUTE)
 
 
 def let_customers_in(host: Host) -> None:
@@ -48,8 +61,8 @@ def let_customers_in(host: Host) -> None:
 def screen(host: Host, command: str, code: int) -> str:
     """What stays on a terminal after a command that ends with `code`, below the line that was typed."""
     typed = ["script", "--quiet", "--return", "--command", f"stty cols {COLUMNS}; {command}", "/dev/null"]
-    terminal = {**ENVIRONMENT, "TERM": "xterm"}
-    result = host.run(typed, cwd=SOURCE, env=terminal, check=False, seconds=5 * MINUTE)
+    terminal = {**OF_USER, "TERM": "xterm"}
+    result = host.run(typed, user=USER, cwd=SOURCE, env=terminal, check=False, seconds=5 * MINUTE)
     assert result.rc == code and "site-packages/ansible_collections" not in result.out, result.out
     lines = [f"$ {command}"]
     for line in result.out.replace("\r", "").split("\n"):
@@ -62,7 +75,9 @@ def screen(host: Host, command: str, code: int) -> str:
 
 def rolled_back(host: Host) -> str:
     """`deploy` of a commit with a wrong key in one task; `…` stands for Celery's frames in the traceback."""
-    host.run(f"""sed -i 's/RATES\\["EUR"]/RATES["eur"]/' shop.py && {COMMIT}""", cwd=SOURCE)
+    host.run(
+        f"""sed -i 's/RATES\\["EUR"]/RATES["eur"]/' shop.py && {COMMIT}""", user=USER, cwd=SOURCE, env=OF_USER
+    )
     return CELERYS_FRAMES.sub("    …\n", screen(host, "rabbitry deploy", 1))
 
 
@@ -78,7 +93,7 @@ def draw(name: str, text: str) -> None:
 
 def main() -> None:
     with Checkout.fresh("pictures") as checkout:
-        install_command(checkout)
+        install_for_user(checkout)
         open_shop(checkout.host)
         draw("smoke", screen(checkout.host, "rabbitry smoke", 0))
         let_customers_in(checkout.host)
