@@ -117,15 +117,6 @@ class Workers:
         for queue in self._ask(name, "active_queues") or ():
             self.app.control.cancel_consumer(queue["name"], **options)
 
-    def wake(self, name: str) -> None:
-        """Send a message to a worker that no longer consumes and was told to stop. An idle worker notices
-        the signal only with its next message or timer, up to two seconds later.
-        """
-        # The signal may be on its way.
-        for _ in range(3 if name in self.cancelled else 0):
-            time.sleep(0.05)
-            self.app.control.broadcast("ping", destination=[self.node(name)], reply=False)
-
     def stands_in(self, temporary: str, name: str) -> None:
         """Record that the worker `temporary` consumes the queues of the worker `name` while that one is
         replaced.

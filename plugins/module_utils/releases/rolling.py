@@ -105,8 +105,6 @@ class Rolling:
         def stop_and_start() -> None:
             self.start([service])
             self.start(along)
-            if is_worker(service):
-                self.handover.remote.wake(service)
             self._wait_for_old_process(service)
 
         self.withdrawn = [other for other in self.withdrawn if other != service]

@@ -120,11 +120,6 @@ class Remote:
         with suppress(Unanswered, TimeoutError):
             self._call("cancel", option_value(service, "-n"), gives_back)
 
-    def wake(self, service: Service) -> None:
-        """Let an idle worker notice at once that it was told to stop."""
-        with suppress(Unanswered, TimeoutError):
-            self._call("wake", option_value(service, "-n"))
-
     def stands_in(self, temporary: Service, service: Service) -> None:
         """Arrange that the `temporary` worker is ended after the restart of `service`, even if this process
         is killed before.

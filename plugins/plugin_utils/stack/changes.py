@@ -197,6 +197,7 @@ def _services(app: App, report: Report, around: Surroundings) -> Iterator[Change
     yield Change("limit of open files", None, around.open_files, why, "stack_open_files")
     included = list(report.settings.get("include") or ())
     yield Change("include", included, [*included, "rabbitry_probe"], "the test tasks of `up` and `smoke`", "")
+    yield Change("mingle", "always", "if other workers run", "it waits a second for their answers", "")
     if app["task_outcomes"]:
         why = "workers measure how long tasks wait"
         yield Change("header of each task", None, "rabbitry_sent", why, "stack_task_outcomes")

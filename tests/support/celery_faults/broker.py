@@ -9,7 +9,7 @@ import amqp
 from amqp import spec
 from amqp.serialization import dumps, loads
 
-RESOURCE_LOCKED, NOT_ALLOWED = 405, 530
+NO_ROUTE, RESOURCE_LOCKED, NOT_ALLOWED = 312, 405, 530
 # Requests that are answered by the next method of their class, with these fields.
 ANSWERS = {
     spec.Connection.Open: ("s", [""]),
@@ -50,6 +50,7 @@ class Cluster:
         self.refusing = set()  # exchanges with a queue on a node that is down
         self.queues = {}  # {name of a queue that is not durable: its node}
         self.bindings = set()  # (queue, routing key)
+        self.unbound = set()  # exchanges without a queue
         self.connects = []  # nodes
         self.published = []  # (exchange, whether a confirm was asked for)
         self.waiting = deque()  # (headers, body) of the tasks in the queue `default`
@@ -132,7 +133,11 @@ class Socket:
             _, name, _, durable = loads("Bsbb", payload, 4)[0]
             self.declare(channel, name, durable)
         elif method == spec.Basic.Publish:
-            self.publish(channel, loads("Bs", payload, 4)[0][1])
+            _, exchange, key, is_mandatory = loads("Bssb", payload, 4)[0]
+            if is_mandatory and exchange in self.cluster.unbound:
+                self.send(channel, spec.Basic.Return, "Bsss", [NO_ROUTE, "NO_ROUTE", exchange, key])
+                self.send_content(channel, b"{}")
+            self.publish(channel, exchange)
 
     def consume(self, channel, tag):
         """A consumer keeps the prefetch with which it began; what its tag holds already counts for that."""
@@ -165,12 +170,13 @@ class Socket:
             consumer.credit -= 1
             consumer.held.add(self.deliveries)
             self.send(channel, spec.Basic.Deliver, "sLbss", [tag, self.deliveries, False, "", "default"])
-            kinds = {"content_type": "application/json", "content_encoding": "utf-8"}
-            properties = amqp.Message(application_headers=headers, **kinds)._serialize_properties()
-            self.frames.append(
-                (2, channel, struct.pack(">HHQ", spec.Basic.CLASS_ID, 0, len(body)) + properties)
-            )
-            self.frames.append((3, channel, body))
+            self.send_content(channel, body, headers)
+
+    def send_content(self, channel, body, headers=None):
+        kinds = {"content_type": "application/json", "content_encoding": "utf-8"}
+        properties = amqp.Message(application_headers=headers, **kinds)._serialize_properties()
+        self.frames.append((2, channel, struct.pack(">HHQ", spec.Basic.CLASS_ID, 0, len(body)) + properties))
+        self.frames.append((3, channel, body))
 
     def declare(self, channel, name, durable):
         if not durable and self.cluster.queues.setdefault(name, self.node) in self.cluster.down:

@@ -30,6 +30,7 @@ FAULTS = {
     "unconfirmed_events": ([True, True, True], [False, True, True]),
     "gathered_events": ([10, 10], [0, 1]),
     "countdown_prefetch": (8, 20),
+    "short_mingle": ([True, True, True], [False, True, True]),
     "command_queue": ("refused", "listens at q2"),
     "delayed_delivery": (["q1", "q2", "q3"], ["q2"]),
     "exact_bindings": ([["bulk.mails", "mails"], ["mails"]], [["bulk.mails"], ["mails"]]),

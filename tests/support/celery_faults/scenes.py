@@ -189,6 +189,17 @@ def command_queue(cluster):
     return f"listens at {cluster.connects[-1]}"
 
 
+def short_mingle(cluster):
+    """Whether a starting worker waits for answers: alone, beside another worker, and while a node is down."""
+    consumer, asked, waited = worker(shop()), [], []
+    consumer.app.control.inspect = lambda **_: SimpleNamespace(hello=lambda *_: asked.append("hello"))
+    for cluster.unbound, cluster.refusing in (({"celery.pidbox"}, ()), ((), ()), ((), {"celery.pidbox"})):
+        asked.clear()
+        start(consumer, "Mingle")
+        waited.append(bool(asked))
+    return waited
+
+
 def delayed_delivery(cluster):
     """The nodes at which a worker of the second one declares the queues of countdown tasks."""
     consumer = worker(shop())

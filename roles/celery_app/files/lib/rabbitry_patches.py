@@ -129,7 +129,7 @@ def may_be_a_cluster(url: str) -> bool:
 def patch_worker(instance: Any, **_: object) -> None:
     """Apply what a worker needs, and log the names; a receiver of the signal `celeryd_after_setup`."""
     patch_client()
-    wanted = [delivery_limit, gathered_events]
+    wanted = [delivery_limit, gathered_events, short_mingle]
     wanted += [result_retries] if instance.app.conf.get("result_backend_always_retry") else []
     if instance.app.connection_for_read().transport.driver_type == "amqp":
         wanted += [unconfirmed_events, command_queue, delayed_delivery, countdown_prefetch]
@@ -289,6 +289,12 @@ def countdown_prefetch(worker: Any) -> None:
     from rabbitry_prefetch import Renewal
 
     task_received.connect(Renewal(worker).count, weak=False)
+
+
+@patch("celery", "celery.worker.consumer:Mingle.send_hello", since=(5, 2), before=(6,))
+def short_mingle(worker: Any) -> None:
+    """Skip mingle when no other worker listens; Celery would wait a second for answers, at each start."""
+    import_module("rabbitry_mingle").skip_when_alone()
 
 
 @patch("kombu", "kombu.pidbox:Mailbox.get_queue", since=(5, 2), before=(6,))

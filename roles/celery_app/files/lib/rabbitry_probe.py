@@ -18,6 +18,7 @@ import rabbitry_give_back  # noqa: F401 - it adds a command to workers
 import rabbitry_limits
 import rabbitry_outcomes  # noqa: F401 - it connects its receivers
 import rabbitry_patches
+import rabbitry_wakeup  # noqa: F401 - it adds a boot step to workers
 from celery import Celery, Task, bootsteps, shared_task
 from celery.signals import (
     celeryd_after_setup,

@@ -96,9 +96,6 @@ class Machine:
     def cancel(self, service: Service, gives_back: bool = False) -> None:
         self.hand.calls.append(f"{'give back' if gives_back else 'drain'} {service.name}")
 
-    def wake(self, service: Service) -> None:
-        self.hand.calls.append(f"wake {service.name}")
-
     def stands_in(self, temporary: Service, service: Service) -> None:
         pass
 

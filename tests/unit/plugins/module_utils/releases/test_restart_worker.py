@@ -41,7 +41,7 @@ def machine(tmp_path, monkeypatch):
 def test_a_worker_gives_back_its_reserved_tasks_and_is_checked_after_its_start(machine):
     machine.lacks = lambda service, release: machine.hand.calls.append(f"check {service}")
     assert restart_worker("two") == {"fault": None, "notes": []}
-    assert machine.hand.calls == ["give back two", "start two", "wake two", "check two"]
+    assert machine.hand.calls == ["give back two", "start two", "check two"]
 
 
 @pytest.mark.parametrize("holds", [[[Task("7c1e", "shop.export", time.time() - 9)], []], [None]])

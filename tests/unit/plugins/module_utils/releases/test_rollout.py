@@ -110,7 +110,7 @@ def test_a_second_time_changes_nothing(machine: Machine) -> None:
 def test_what_runs_comes_to_rest_before_it_is_replaced(machine: Machine) -> None:
     machine.hand.set("two", state="stopped", pid=0)
     machine.rollout().put(B, "workers")
-    assert machine.hand.calls == ["drain one", "start one", "wake one", "start two", "wake two"]
+    assert machine.hand.calls == ["drain one", "start one", "start two"]
 
 
 def test_each_worker_works_before_the_next_ones_turn(machine: Machine) -> None:
