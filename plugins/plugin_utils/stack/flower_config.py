@@ -52,6 +52,41 @@ context = click.get_current_context(silent=True)
 if context and 0 < (context.obj.app.pool.limit or 0) < {CONNECTIONS}:
     pools.set_limit({CONNECTIONS})
 """
+# Flower 2.2 indexes a task for searches at each of its events. Any other kind of index is left as it is.
+LATE_INDEX = '''
+import inspect
+from contextlib import suppress
+
+with suppress(ImportError, AttributeError):
+    import flower.events
+
+    Index = flower.events.TaskSearchEngine
+
+    class LateIndex:
+        """Keeps changed tasks back until Flower uses its search index."""
+
+        def __init__(self, *args, **options):
+            self.index, self.changed = Index(*args, **options), {}
+
+        def upsert(self, task):
+            self.changed[task.uuid] = task
+
+        def remove(self, task_id):
+            self.changed.pop(task_id, None)
+            self.index.remove(task_id)
+
+        def __getattr__(self, name):
+            while self.changed:
+                self.index.upsert(self.changed.popitem()[1])
+            return getattr(self.index, name)
+
+    if all(
+        inspect.signature(getattr(Index, name)).parameters.keys()
+        == inspect.signature(getattr(LateIndex, name)).parameters.keys()
+        for name in ("upsert", "remove")
+    ):
+        flower.events.TaskSearchEngine = LateIndex
+'''
 FETCH = '        request.url = re.sub("//[^/]*@", "//", request.url)\n'
 
 
@@ -106,7 +141,7 @@ def flower_config(
     # Flower itself would look for the CA among the settings of Redis.
     client = CLIENT.replace(FETCH, f"{FETCH}        request.ca_certs = {ca_file!r}\n") if ca_file else CLIENT
     lines = [f"{name} = {value!r}\n" for name, value in options.items() if value is not None]
-    code = client + POOL + (METRICS_LOGIN if metrics_login else "")
+    code = client + POOL + LATE_INDEX + (METRICS_LOGIN if metrics_login else "")
     return '"""Written by Rabbitry; changes made here are overwritten."""\n\n' + "".join(lines) + code
 
 

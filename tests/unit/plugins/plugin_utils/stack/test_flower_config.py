@@ -5,7 +5,7 @@ from __future__ import annotations
 import subprocess
 import sys
 from dataclasses import dataclass
-from types import ModuleType
+from types import ModuleType, SimpleNamespace
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
@@ -128,6 +128,50 @@ def test_flower_can_log_in_at_the_broker_s_api_with_any_password(password: str) 
     request = Request(address.geturl())
     found["Client"]().fetch_impl(request, print)
     assert (request.url, SENT) == ("http://127.0.0.1:1/api/", [request])
+
+
+class Index:
+    """The interface of Flower 2.2's search index, which counts its work."""
+
+    def __init__(self):
+        self.states, self.upserts = {}, 0
+
+    def upsert(self, task):
+        self.states[task.uuid], self.upserts = task.state, self.upserts + 1
+
+    def remove(self, task_id):
+        self.states.pop(task_id, None)
+
+    def search(self):
+        return self.states
+
+
+class OtherIndex(Index):
+    def upsert(self, task, event): ...
+
+
+def flower_with(monkeypatch, **members):
+    events = SimpleNamespace(**members)
+    monkeypatch.setitem(sys.modules, "flower", SimpleNamespace(events=events))
+    monkeypatch.setitem(sys.modules, "flower.events", events)
+    options(flower_config(1, "h", "u", "p"))
+    return events
+
+
+def test_flower_indexes_a_task_once_when_somebody_searches(monkeypatch):
+    index = flower_with(monkeypatch, TaskSearchEngine=Index).TaskSearchEngine()
+    for state in ("RECEIVED", "STARTED", "SUCCESS"):
+        for name in "abc":
+            index.upsert(SimpleNamespace(uuid=name, state=state))
+    index.remove("a")
+    assert (index.search(), index.upserts) == ({"b": "SUCCESS", "c": "SUCCESS"}, 2)
+    index.remove("b")
+    assert index.search() == {"c": "SUCCESS"}
+
+
+@pytest.mark.parametrize("members", [{}, {"TaskSearchEngine": OtherIndex}, {"TaskSearchEngine": object}])
+def test_a_flower_with_another_index_or_none_is_left_as_it_is(monkeypatch, members):
+    assert vars(flower_with(monkeypatch, **members)) == members
 
 
 ASKS_WORKERS = """
