@@ -1,10 +1,25 @@
 # Waits for the services that `site` has started, and replaces those that several hosts run.
 - name: Start
+  hosts: "{{ 'rabbitry_stale:!rabbitry_in_turn' | rabbitry.stack.known_groups(groups) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: &stops "{{ groups.rabbitry_in_turn | default([]) | length > 0 }}"
+  tasks:
+    # The host's record must include the queues that this run has found in the applications. RabbitMQ starts meanwhile.
+    - &check_again
+      name: Check the host again
+      rabbitry.stack.preflight:
+        full: true
+        only: "{{ rabbitry_only | default('') }}"
+      vars: {rabbitry_by_tags: true}
+      when: rabbitry_refit.roles | default(false)
+
+- name: Start
   hosts: "{{ 'rabbitry_rabbitmq' | rabbitry.stack.known_groups(groups) }}"
   tags: [rabbitmq]
   gather_facts: false
   become: true
-  any_errors_fatal: &stops "{{ groups.rabbitry_in_turn | default([]) | length > 0 }}"
+  any_errors_fatal: *stops
   tasks:
     - name: Wait for RabbitMQ
       ansible.builtin.include_tasks: ../tasks/wait_for_broker.yml
@@ -16,8 +31,12 @@
   any_errors_fatal: *stops
   vars: {rabbitry_outcome: the services are ready}
   tasks:
-    - name: Wait for the services
-      ansible.builtin.import_tasks: ../tasks/wait_for_services.yml
+    - &wait
+      name: Wait for every service
+      rabbitry.stack.services:
+        state: started
+        other_than: "{{ ansible_facts.rabbitry.left_alone }}"
+      when: "'rabbitry_narrowed' not in group_names"
 
 - name: Replace running programs host by host
   ansible.builtin.import_playbook: replace_host_by_host.yml
@@ -28,8 +47,8 @@
   become: true
   vars: {rabbitry_outcome: the services are ready}
   tasks:
-    - name: Wait for the replaced services
-      ansible.builtin.import_tasks: ../tasks/wait_for_services.yml
+    - *check_again
+    - *wait
 
 - name: Start
   hosts: "{{ 'rabbitry_narrowed' | rabbitry.stack.known_groups(groups) }}"
