@@ -10,10 +10,12 @@ import sys
 from collections import defaultdict
 from collections.abc import Callable, Sequence
 from functools import partial
+from itertools import product
 from pathlib import Path
 
 import docker
 
+from tests.bench import earlier
 from tests.bench.counts import Counter
 from tests.support import ssh
 from tests.support.checkout import CLONE, Checkout
@@ -28,6 +30,8 @@ LOCK, UV = "roles/celery_app/files/locks/5.7.txt", ".venv/bin/uv"
 COLD_RATIO, SSH_RATIO, UNCHANGED_RATIO = 1.35, 1.8, 2.0
 READERS = ("status", "logs", "tasks")
 DEADLINE = 300
+# The end of the names of an earlier commit's figures.
+EARLIER = "_earlier"
 BASELINE = """\
 The script sets up the same stack once, without checks: one run of apt that does not wait for the disk, the
 environment built beside it, bytecode of what is imported only, each service started once."""
@@ -44,12 +48,13 @@ def main(arguments: Sequence[str]) -> int:
         "--ssh", action="store_true", help="also run `up` from another host, over ssh with sudo"
     )
     parser.add_argument("--json", type=Path, help="write the figures there too")
+    earlier.add_option(parser)
     options = parser.parse_args(arguments)
     if reason := why_not_built():
         print(f"error: {reason}", file=sys.stderr)
         return 1
     try:
-        seconds, starts = measure(options.suite, options.repeat, over_ssh=options.ssh)
+        seconds, starts = measure(options.suite, options.repeat, options.beside, over_ssh=options.ssh)
     except CommandFailed as failure:
         print(f"error: a measured command failed\n\n{failure}", file=sys.stderr)
         return 1
@@ -66,36 +71,41 @@ def main(arguments: Sequence[str]) -> int:
     return 0
 
 
-def measure(suite: Suite, repeat: int, *, over_ssh: bool = False) -> tuple[Seconds, dict[str, int]]:
-    """Run each `repeat` times by turns, on a host of its own. Also returns how often the commands that
-    change nothing start Ansible over ssh.
+def measure(suite: Suite, repeat: int, commit: str, *, over_ssh: bool) -> tuple[Seconds, dict[str, int]]:
+    """Run each `repeat` times by turns, on a host of its own, and `up` also at `commit` unless that is "".
+    Also returns how often the commands that change nothing start Ansible over ssh.
     """
     found: Seconds = defaultdict(list)
-    order, starts = ["script", "up", *["ssh"] * over_ssh], {}
+    sides = ["", commit] if commit else [""]
+    order = [("script", ""), *product(["up", *["ssh"] * over_ssh], sides)]
+    starts = {}
     for turn in range(repeat):
-        for which in order if turn % 2 == 0 else reversed(order):
+        for which, side in order if turn % 2 == 0 else reversed(order):
             if which == "ssh":
-                starts = from_another_host(found, suite)
+                starts[side] = from_another_host(found, suite, side)
             else:
                 with Checkout.fresh("bench", suite) as checkout:
-                    on_one_host(found, checkout, which)
-            print(f"turn {turn + 1} of {repeat}, {which}: done", file=sys.stderr, flush=True)
-    return found, starts
+                    on_one_host(found, checkout, which, side)
+            print(f"turn {turn + 1} of {repeat}, {which} {side}".rstrip(), file=sys.stderr, flush=True)
+    return found, starts.get("", {})
 
 
-def from_another_host(found: Seconds, suite: Suite) -> dict[str, int]:
+def from_another_host(found: Seconds, suite: Suite, commit: str) -> dict[str, int]:
     """Add the figures of `up` over ssh; returns the starts of Ansible of the commands that change nothing."""
     with ssh.site(suite, ["web1"], label="bench") as site:
+        earlier.check_out(commit, site.controller, ssh.CLONE, ssh.USER)
         site.write("inventory/bench.yml", ssh.everything(["web1"], "ops"))
         run = partial(site.inv, seconds=DEADLINE)
-        up(found, "_ssh", site.hosts, partial(run, "up", "--env", "bench"))
+        run("--list")
+        up(found, "_ssh" + EARLIER * bool(commit), site.hosts, partial(run, "up", "--env", "bench"))
         counter = Counter(site.controller, ssh.CLONE)
         return {name: counter.of(partial(run, name, "--env", "bench")).starts for name in ("up", *READERS)}
 
 
-def on_one_host(found: Seconds, checkout: Checkout, which: str) -> None:
+def on_one_host(found: Seconds, checkout: Checkout, which: str, commit: str) -> None:
     """Add the figures of the `script` or of `up`."""
     host = checkout.host
+    earlier.check_out(commit, host, CLONE)
     # Both hosts get Rabbitry's own environment: the script takes uv from there, and a machine that rolls out
     # a stack has it long before. It is shown, and is in neither figure.
     found["prepare"].append(timed([host], partial(checkout.inv, "--list", seconds=DEADLINE)))
@@ -103,7 +113,7 @@ def on_one_host(found: Seconds, checkout: Checkout, which: str) -> None:
         run = partial(host.run, ["bash", SCRIPT, LOCK, UV], cwd=CLONE, seconds=DEADLINE)
         found["script"].append(timed([host], run))
     else:
-        up(found, "", [host], partial(checkout.inv, "up", seconds=DEADLINE))
+        up(found, EARLIER * bool(commit), [host], partial(checkout.inv, "up", seconds=DEADLINE))
 
 
 def up(found: Seconds, suffix: str, hosts: Sequence[Host], run: Callable[[], Result]) -> None:
@@ -164,6 +174,10 @@ def table(found: Seconds, figures: dict[str, object]) -> str:
         if name in found:
             clock, busy = (median(found[name], which) / median(found[beside], which) for which in (0, 1))
             lines.append(f"{title}: {clock:.2f}, by processors {busy:.2f} (wanted: at most {wanted:g})")
+    for name in (name for name in titles if name + EARLIER in found):
+        clock, busy = (median(found[name], which) / median(found[name + EARLIER], which) for which in (0, 1))
+        every = " ".join(f"{run[0]:.1f}" for run in found[name + EARLIER])
+        lines.append(f"{titles[name]} / the earlier commit ({every}): {clock:.2f}, by processors {busy:.2f}")
     lines.append(f"on {figures['suite']}, {figures['cores']} cores, load {figures['load']:.1f}")
     return "\n".join(lines)
 
