@@ -311,9 +311,9 @@ def notes(module: AnsibleModule, staying: list[str]) -> list[Fault]:
     # A stack turns `remove_unlisted` off, and has a variable of its own.
     prune = "`rabbitmq_prune`" if params["remove_unlisted"] else "`stack_prune: true`"
     hint = "./inv topology --plan   # lists all undeclared objects"
-    found = [
-        Fault(f"RabbitMQ has the undeclared {name}, which only {prune} deletes", hint) for name in staying
-    ]
+    # Another application can leave sixty objects behind; only a stack has the command that lists them.
+    lists = staying if params["remove_unlisted"] or not staying else [some(staying)]
+    found = [Fault(f"RabbitMQ has the undeclared {text}, which only {prune} deletes", hint) for text in lists]
     if params["plugins"] and not params["prune"]:
         found += [
             Fault(f"the plugin `{name}` was enabled by hand, and stays", "add it to `rabbitmq_plugins`")
