@@ -12,6 +12,7 @@ from ..module_utils.arguments.definitions import ARGUMENTS
 from ..module_utils.errors import Fault
 from ..module_utils.ledger import Ledger
 from ..module_utils.module import ansible_module
+from ..module_utils.phrases import some
 from ..module_utils.rabbitmq import definitions
 from ..module_utils.rabbitmq.argument_spec import with_definitions
 from ..module_utils.rabbitmq.broker import Broker, BrokerError, LoginRefused
