@@ -203,7 +203,9 @@ def deletions(
         return Pruning(broker, spare, exported), []
     former = unlisted(spare, ledger.find("definitions", "rabbitmq"))
     if not params["remove_unlisted"]:
-        return Pruning(broker, (), exported), [str(change) for change in former]
+        # The warning names only the first few.
+        logins_first = sorted(former, key=lambda change: change.kind not in ("users", "permissions"))
+        return Pruning(broker, (), exported), [str(change) for change in logins_first]
     rules = [change for change in former if change.kind in RULES]
     staying = [change for change in spare if change.kind in (*RULES, "vhosts") or change in former]
     names = [str(change) for change in staying if change not in rules and change.kind != "users"]

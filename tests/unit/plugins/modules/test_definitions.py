@@ -29,3 +29,10 @@ def test_a_stack_names_a_removed_permission_and_not_one_that_was_given_by_hand(t
     assert all("payroll" in name and "analyst" in name for name in staying)
     notes = definitions.notes(SimpleNamespace(params={**params, "plugins": []}), staying)
     assert ["payroll" in note.message and "stack_prune" in note.message for note in notes] == [True] * named
+
+
+@pytest.mark.parametrize(("is_role_alone", "warnings"), [(False, 1), (True, 60)])
+def test_a_stack_warns_once_of_all_that_another_application_has_left(is_role_alone, warnings):
+    params = {"remove_unlisted": is_role_alone, "plugins": []}
+    staying = [f"queue `celery_delayed_{number}`" for number in range(60)]
+    assert len(definitions.notes(SimpleNamespace(params=params), staying)) == warnings
