@@ -16,6 +16,8 @@ from rabbitry.detect.parsing.source_files import TOP, SourceFiles
 SPECIFIER = re.compile(r"%(?:\((?:ENV_)?(\w+)\)\d*[sd]|.)")
 # A variable of supervisord, which has commas between them.
 PAIR = re.compile(r"""\w+=(?:"[^"]*"|'[^']*'|[^,\n]*)""")
+# (file, "LINE_NUMBER key", value)
+Setting = tuple[PurePosixPath, str, str]
 
 
 def procfiles(files: SourceFiles) -> Iterator[Process]:
@@ -44,29 +46,39 @@ def procfile_lines(files: SourceFiles, file: PurePosixPath) -> list[tuple[Stated
 
 def services(files: SourceFiles) -> Iterator[Process]:
     """The services of systemd and the programs of supervisord; those in one folder run together."""
-    for file in sorted(name for name in files.names if name.suffix in (".service", ".conf", ".ini")):
-        if not re.search(r"\[(Service\]|program:)", files.decoded(file)):
-            continue
-        text = files.instructions(file)
-        text = SPECIFIER.sub(lambda found: "%" if found[0] == "%%" else f"${{{found[1] or '?'}}}", text)
-        # Each key gets its line's number, which also keeps those that a unit repeats.
-        key, comment = (r"^\s*(?=\w+ *=)", "") if file.suffix == ".service" else (r"^(?=\w+ *[=:])", ";")
-        parser = configparser.ConfigParser(interpolation=None, strict=False, inline_comment_prefixes=comment)
-        try:
-            parser.read_file(re.sub(key, f"{at} ", line) for at, line in shell_words.joined_lines(text))
-        except configparser.Error as error:
-            files.unreadable[file] = f"it is not a valid INI file: {type(error).__name__}"
-            continue
-        shared = parser.items("supervisord") if "supervisord" in parser else []
-        for title in filter(re.compile("Service$|program:").match, parser.sections()):
-            settings = [pair for pair in shared if pair[0].endswith(" environment")] + parser.items(title)
+    names = sorted(name for name in files.names if name.suffix in (".service", ".conf", ".ini"))
+    for file in (name for name in names if not name.parent.name.endswith(".service.d")):
+        sections = _sections(files, file)
+        shared = [one for one in sections.get("supervisord", ()) if one[1].endswith(" environment")]
+        drop_ins = (_sections(files, name) for name in names if str(name.parent) == f"{file}.d")
+        added = [one for drop_in in drop_ins for one in drop_in.get("Service", ())]
+        for title in filter(re.compile("Service$|program:").match, sections):
+            settings = [*shared, *sections[title], *added]
             yield _service(files, file, title.partition(":")[2] or file.stem, settings)
 
 
-def _service(files: SourceFiles, file: PurePosixPath, name: str, settings: list[tuple[str, str]]) -> Process:
-    """The Process of a systemd unit or supervisord program; `settings` are ("LINE_NUMBER key", value)."""
-    shell, stage, starts, unread = Shell(files, file, _place(files, "/")), stage_of(file), [], []
-    for numbered, text in settings:
+def _sections(files: SourceFiles, file: PurePosixPath) -> dict[str, list[Setting]]:
+    """The settings in each section of a file of systemd or supervisord; {} for any other file."""
+    if not re.search(r"\[(Service\]|program:)", files.decoded(file)):
+        return {}
+    text = files.instructions(file)
+    text = SPECIFIER.sub(lambda found: "%" if found[0] == "%%" else f"${{{found[1] or '?'}}}", text)
+    # Each key gets its line's number, which also keeps those that a unit repeats.
+    key, comment = (r"^\s*(?=\w+ *=)", "") if "[Service]" in text else (r"^(?=\w+ *[=:])", ";")
+    parser = configparser.ConfigParser(interpolation=None, strict=False, inline_comment_prefixes=comment)
+    try:
+        parser.read_file(re.sub(key, f"{at} ", line) for at, line in shell_words.joined_lines(text))
+    except configparser.Error as error:
+        files.unreadable[file] = f"it is not a valid INI file: {type(error).__name__}"
+        return {}
+    return {title: [(file, *pair) for pair in parser.items(title)] for title in parser.sections()}
+
+
+def _service(files: SourceFiles, file: PurePosixPath, name: str, settings: list[Setting]) -> Process:
+    """The Process of a systemd unit or supervisord program."""
+    shell, stage, unread = Shell(files, file, _place(files, "/")), stage_of(file), []
+    starts: list[tuple[str, PurePosixPath, int, str]] = []
+    for origin, numbered, text in settings:
         number, _, key = numbered.partition(" ")
         line, value = int(number) if number.isdigit() else 0, text.replace("${program_name}", name)
         if key == "environment":
@@ -74,22 +86,24 @@ def _service(files: SourceFiles, file: PurePosixPath, name: str, settings: list[
                 value if file.suffix == ".service" else " ".join(PAIR.findall(value)), {}
             )
             pairs = (word.partition("=") for word in words)
-            shell.variables |= {variable: Stated(given, file, line) for variable, _, given in pairs}
+            shell.variables |= {variable: Stated(given, origin, line) for variable, _, given in pairs}
         elif key in ("workingdirectory", "directory"):
             shell.place = _place(files, value)
         elif key in ("execstartpre", "execstart", "command"):
-            starts.append((line, value.lstrip("-+!@:")))
+            # An empty value takes back the earlier ones.
+            starts = (
+                [*starts, (key, origin, line, value)] if value else [one for one in starts if one[0] != key]
+            )
         elif key == "autostart":
             stage = stage if configparser.ConfigParser.BOOLEAN_STATES.get(value.lower()) else Stage.MENTION
         else:
-            unread.append(Stated(key or numbered, file, line))
-    for line, command in starts:
-        shell.line = line
-        shell.start(shell_words.words_of(command, texts(shell.variables)))
-    given = {numbered.partition(" ")[2]: text.lower() for numbered, text in settings}
+            unread.append(Stated(key or numbered, origin, line))
+    for _, shell.file, shell.line, command in starts:
+        shell.start(shell_words.words_of(command.lstrip("-+!@:"), texts(shell.variables)))
+    given = {numbered.partition(" ")[2]: text.lower() for _, numbered, text in settings}
     ends = given.get("type") == "oneshot" or file.with_suffix(".timer") in files.names
     ends = ends or given.get("autorestart") == "false" or given.get("startsecs") == "0"
-    named = Stated(name, file, shell.line)
+    named = Stated(name, shell.file, shell.line)
     return Process(named, file.parent, stage, shell.found, unread=unread, lasts=not ends)
 
 
