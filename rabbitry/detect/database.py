@@ -104,6 +104,8 @@ def value(variable: Variable, scheme: str, example: str, driver: str = "") -> st
     if part == "ENGINE":
         named = (text for text in (example, variable.default) if re.search(KINDS[scheme], text))
         engine = next((one for one in named if re.fullmatch(r"[a-z0-9_.+]+", one)), "")
+        # SQLAlchemy's name for it.
+        engine = engine or (f"{scheme}+{driver}".rstrip("+") if variable.default == "sqlite" else "")
         return engine or (f"django.db.backends.{scheme}" if variable.target == "ENGINE" else None)
     default = f" | default({PORTS[scheme]}, true)" if part == "PORT" else ""
     return Template(f"{{{{ {ADDRESS} | {PARTS[part]}{default} }}}}") if part else None
@@ -158,4 +160,5 @@ def _part(variable: Variable) -> str:
     else:
         found = PIECE.fullmatch(variable.name.upper())
         part = found["part"] if found and not OTHER.search(variable.name.upper()) else ""
+    part = "ENGINE" if part in ("DRIVER", "DIALECT") and variable.default.startswith("sqlite") else part
     return part if part in PARTS or part == "ENGINE" else ""

@@ -242,3 +242,11 @@ def test_psycopg_3_is_named_where_it_is_not_the_default(tmp_path, version, is_na
     given = {**JOBS, "jobs/base.py": code, "requirements.txt": f"celery\nSQLAlchemy{version}\npsycopg\n"}
     url = written(tmp_path, given)["stack_app_environment"]["DATABASE_URL"]
     assert ("'postgresql+psycopg'" in url) == is_named
+
+
+@pytest.mark.parametrize(("default", "value"), [("sqlite", "postgresql"), ("ODBC Driver 18", None)])
+def test_the_parts_of_a_server_do_not_go_to_sqlite(tmp_path, default, value):
+    lines = f'URL.create(os.getenv("DB_DRIVER", "{default}"), host=os.getenv("DB_HOST"))'
+    given = with_settings(lines, **{"compose.yml": "services: {db: {image: 'postgres:17'}}"})
+    variables = written(tmp_path, given)["stack_app_environment"]
+    assert "DB_HOST" in variables and variables.get("DB_DRIVER") == value
