@@ -106,7 +106,7 @@ def run(command: list[str], environment: Mapping[str, str], name: str) -> str:
         text = "\n".join(lines)
         hint = next((hint for pattern, hint in HINTS if re.search(pattern, text, re.IGNORECASE)), "")
         if unbuilt := UNBUILT.search(text):
-            hint = _wheel_hint(*unbuilt.groups())
+            hint = _build_hint(unbuilt[1], unbuilt[2], text)
         errors = [
             line.strip(f"{CROSS} ") for line in lines if line.strip().lower().startswith(("error", CROSS))
         ]
@@ -118,12 +118,15 @@ def run(command: list[str], environment: Mapping[str, str], name: str) -> str:
     return result.stdout
 
 
-def _wheel_hint(package: str, version: str) -> str:
-    """The ways to do without the build of a package that has no wheel for the application's Python."""
+def _build_hint(package: str, version: str, output: str) -> str:
+    """What the failed build of a package lacks, or else the ways to do without it."""
+    if header := re.search(r"fatal error: '?([\w./+-]+\.h\w*)(?:: No such file|' file not found)", output):
+        return f"add the system package that has `{header[1]}` to celery_app_packages"
     return (
         f"uv lock --upgrade-package {package}   # or `poetry update {package}`, or raise its version in the "
         f"requirements: {version} has no wheel for this Python and system. Or set celery_app_python to a "
-        "version that it has a wheel for, or remove the package if only an older Python needed it"
+        "version that it has a wheel for, or remove the package if only an older Python needed it. If it "
+        "builds on your machine, add the system packages for that to celery_app_packages"
     )
 
 

@@ -105,6 +105,7 @@ def test_the_certificate_authority_reaches_uv_and_pip() -> None:
         ("error: Failed to build `backports-zoneinfo==0.2.1`", "only an older Python"),
         ("error: Failed to build `pyyaml==5.4.1`: hashlib, conflict", "--upgrade-package pyyaml   # "),
         ("error: Failed to build `pyyaml==5.4.1`: Failed to fetch", "stack_app_index"),
+        ("error: Failed to build `icu==1`: a.c:4: fatal error: utf.h: No such file", "that has `utf.h`"),
         ("The virtual environment was not created: ensurepip is not available", "python3-venv"),
     ],
 )
