@@ -67,7 +67,7 @@ class Evidence:
 
     `uses` are those of its import, and are empty where only its files could be read. `required` are the
     packages that it lists, `of_image` the programs that its image gets, each with its place, and `defaults`
-    those of the variables that its code reads.
+    the values that the variables of its code have in the user's shell, or else by default.
     """
 
     files: SourceFiles
@@ -109,10 +109,19 @@ class Evidence:
                 if NAMES_PROGRAM.fullmatch(name) and (word := _first_word(value, {})) in PACKAGE_OF:
                     yield word, f"{file}:{value.lineno}", False
 
+    @cached_property
+    def _brought(self) -> set[str]:
+        """The packages that a release gets."""
+        requires = {normalised(name): texts for name, texts in self.uses.packages.items()}
+        return _with_requirements({*self.required, "redis"}, requires)
+
+    def compiled(self) -> list[str]:
+        """The packages of a release that had no wheel for the working environment."""
+        return sorted(self._brought.intersection(map(normalised, self.uses.compiled)))
+
     def packages(self) -> Iterator[Need]:
         """The installed packages that the code always imports, and that the `required` ones do not bring."""
-        requires = {normalised(name): texts for name, texts in self.uses.packages.items()}
-        brought, seen = _with_requirements({*self.required, "redis"}, requires), set[str]()
+        brought, seen = self._brought, set[str]()
         # Without Celery the list was not understood.
         for file in self.loaded if "celery" in brought else ():
             for node in self.files.tree(file).body:

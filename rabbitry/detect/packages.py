@@ -149,10 +149,12 @@ def _lists_packages(files: SourceFiles, folder: PurePosixPath) -> bool:
     return bool(own or lock(files, folder) or folder / "setup.py" in files.names)
 
 
-def system(names: set[str]) -> list[str]:
-    """The Debian packages that these Python packages need, in alphabetical order."""
+def system(names: set[str], compiled: Sequence[str] = ()) -> list[str]:
+    """The Debian packages that these Python packages need, of which some are `compiled`, sorted by name."""
     missing = {name for name in names if names.isdisjoint(BINARY.get(name, ()))}
-    return sorted({package for name in missing for package in SYSTEM.get(name, ())})
+    missing |= {name.removesuffix("-binary") for name in compiled}
+    needed = {package for name in missing for package in SYSTEM.get(name, ())}
+    return sorted(needed.union([*COMPILER, "pkg-config"] if compiled else ()))
 
 
 def required_names(

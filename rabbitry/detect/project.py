@@ -137,7 +137,8 @@ def read_project(root: Path, named: str = "", seen: Observation | None = None) -
         _add_module(project, layout, layout.module)
         _add_processes(project, layout, layout.module, taken)
     required = installed.required_names(files, home)
-    installed.system |= dict.fromkeys(packages.system(required), str(listing))
+    compiled = project.evidence.compiled() if project.evidence else []
+    installed.system |= dict.fromkeys(packages.system(required, compiled), str(listing))
     for step in (step for step in project.steps.build if "compilemessages" in step.words):
         installed.system["gettext"] = step.where
     names = {*required, *installed.system, *installed.groups, *installed.extras, listing.name.lower()}
@@ -297,7 +298,9 @@ def _add_environment(
         # The program `flask` reads it to find the application.
         variables.insert(0, environment.Variable("FLASK_APP", app.file, is_needed=False))
     variables += seen.further_variables(variables, loaded) if seen else ()
-    _add_evidence(project, layout, loaded, {variable.name: variable.default for variable in variables})
+    of_shell = seen.of_shell() if seen else {}
+    working = {name: one.text for name, one in of_shell.items()}
+    _add_evidence(project, layout, loaded, {one.name: one.default for one in variables} | working)
     listing = Stated(" ".join(sorted(site.packages)), _listing(layout, project.installation))
     project.database = database.kind(
         deployments, stated, variables, database.in_source(files, loaded), listing
@@ -307,9 +310,9 @@ def _add_environment(
     driver = database.driver(scheme, site.packages, files.decoded(listing.file))
     in_dotenv = environment.in_dotenv(files, loaded) | (seen.in_dotenv(files) if seen else {})
     own = {name: stated.text for name, stated in in_dotenv.items()}
-    before = (seen.of_shell() if seen else {}) | _values_before(layout, starts, has_loaded_dotenv=bool(own))
+    before = of_shell | _values_before(layout, starts, has_loaded_dotenv=bool(own))
     quoted = environment.quoted(files, before.keys() - {variable.name for variable in variables})
-    witnesses = Witnesses(deployed, stated, own, hosts, site.django, scheme, driver, before, quoted)
+    witnesses = Witnesses(deployed, stated, own, hosts, site.django, scheme, driver, before, quoted, working)
     project.environment = [*values.entries(variables, witnesses)]
     _replace_dotenv_databases(project, layout, site, in_dotenv)
     project.environment = values.with_sent_values(

@@ -72,7 +72,10 @@ def addresses(
     whole = {(value, _family(name.upper())) for name, (value, is_certain) in found.items() if is_certain}
     # Beside the whole URL, further variables of its family are options.
     found = {name: one for name, one in found.items() if one[1] or (one[0], _family(name)) not in whole}
-    for (server, family), own in parts.items():
+    for (named, family), own in parts.items():
+        # Whatever its name says, an address with this port is one of Redis.
+        ports = (examples.get(one.name) or one.default for one, part in own if part == PARTS["PORT"])
+        server = OWN if named == BROKER and "6379" in ports else named
         hosts = [variable for variable, part in own if part == PARTS["HOST"]]
         # Parts cannot stand for the whole URL without a password, and need not if the host has no value.
         is_unset = hosts and not any(host.default or host.name in dotenv for host in hosts)

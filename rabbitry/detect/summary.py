@@ -9,7 +9,7 @@ from pathlib import Path
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.open_variables import MOST
 
-from rabbitry.detect import database, left_out, stack_values
+from rabbitry.detect import database, left_out, packages, stack_values
 from rabbitry.detect.broker import REDIS
 from rabbitry.detect.decisions import LIKE, command_text
 from rabbitry.detect.deployment.process import Stated
@@ -154,6 +154,12 @@ def _edits(project: Project, asks_database: bool) -> Iterator[str]:
         yield f"{what}; name in stack_app_module a module that does the same start-up"
     if project.database and asks_database:
         yield "your database's address in stack_app_database_url (docs/database.md)"
+    compiled = project.evidence.compiled() if project.evidence else []
+    unknown = [name for name in compiled if name.removesuffix("-binary") not in packages.SYSTEM]
+    omitted = (one.text for kind, one in project.left_out if kind == left_out.Kind.PACKAGE)
+    if unknown and (headers := sorted({name for name in omitted if name.endswith("-dev")})):
+        what = f"a server compiles {some(unknown)}, as this machine did"
+        yield f"{what}; add the headers for that to stack_app_packages. Your image has {', '.join(headers)}"
     yield from (what.format(names) for kind, what in ASKED.items() if (names := _named(project, kind)))
     for variable, condition, commands in (
         ("stack_programs", "a service must run", project.steps.programs),

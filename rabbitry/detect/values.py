@@ -63,7 +63,8 @@ class Witnesses:
     `deployed` are the values of a deployment that is not for development, `stated` these and all examples,
     `own` those of a `.env` that its code loads. `hosts` are the names of its containers,
     `scheme` and `driver` are those of its database. `before` are the values that its processes had without
-    loading them, and `quoted` those of their names that stand in quotes in its code.
+    loading them, and `quoted` those of their names that stand in quotes in its code. `working` are those
+    that its import has read from the user's shell.
     """
 
     deployed: Mapping[str, Stated]
@@ -75,6 +76,7 @@ class Witnesses:
     driver: str
     before: Mapping[str, Stated]
     quoted: frozenset[str]
+    working: Mapping[str, str]
 
 
 def entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[Entry]:
@@ -102,7 +104,7 @@ def _entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[En
     given = stack_values.GIVEN | (stack_values.GIVEN_TO_DJANGO if witnesses.django else set())
     read = {variable.name: variable for variable in variables}
     examples = {name: stated.text for name, stated in witnesses.stated.items()}
-    addresses = stack_values.addresses(variables, examples, witnesses.own)
+    addresses = stack_values.addresses(variables, {**examples, **witnesses.working}, witnesses.own)
     for name in sorted({*read, *witnesses.stated, *witnesses.before} - given):
         if not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", name):
             continue

@@ -44,6 +44,8 @@ class Uses:
     """{installed package: its requirements}"""
     provided: dict[str, list[str]] = field(default_factory=dict)
     """{imported top-level module: the packages that have it}"""
+    compiled: list[str] = field(default_factory=list)
+    """The installed packages that this machine has compiled, for lack of a wheel; known only on Linux."""
     commands: list[str] = field(default_factory=list)
     """Those of the installed packages."""
     variables: dict[str, str] = field(default_factory=dict)
@@ -120,6 +122,8 @@ class Watch:
         uses, modules = self.uses, sys.modules.copy()
         files = (self.own(attributes(module).get("__file__")) for module in modules.values())
         uses.modules = [file for file in dict.fromkeys(files) if file.endswith(".py")]
+        # The project itself may be installed too.
+        foreign = {name for name, one in modules.items() if not self.own(attributes(one).get("__file__"))}
         for package in metadata.distributions():
             # One with damaged metadata must not hide the others.
             with suppress(Exception):
@@ -127,7 +131,10 @@ class Watch:
                 uses.packages[name] = package.requires or []
                 uses.commands += [one.name for one in package.entry_points if one.group == "console_scripts"]
                 tops = set(re.findall(r"(?m)^(\w+)[/.]", package.read_text("RECORD") or ""))
-                for top in tops & modules.keys():
+                # An index takes no wheel with this tag.
+                if re.search(r"(?m)^Tag: \S+-linux_", package.read_text("WHEEL") or ""):
+                    uses.compiled.append(name)
+                for top in tops & foreign:
                     uses.provided.setdefault(top, []).append(name)
 
     def add_settings(self, app: Any) -> None:

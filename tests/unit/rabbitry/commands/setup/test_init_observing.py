@@ -19,6 +19,7 @@ from tests.unit.shared.projects.user_machine import Machine, here, servers
 __all__ = ["here"]
 
 APP = 'import os, pathlib, subprocess\nfrom celery import Celery\napp = Celery("tasks")\n'
+COMPILER = {"build-essential", "pkg-config", "python3-dev"}
 PYTHON = "{}.{}".format(*sys.version_info)
 
 
@@ -209,3 +210,60 @@ def test_a_second_init_adds_new_needs_and_keeps_the_users_lines(here: Machine, f
     for _ in range(2):
         assert [need["name"] for need in needs(here, shop)] == ["exiftool"]
     assert [line for line in inventory.read_text().splitlines() if line in before] == before
+
+
+def installed(shop: Path, name: str, tag: str = "py3-none-any") -> None:
+    folder = shop / f".venv/lib/python{PYTHON}/site-packages/{name}-1.dist-info"
+    folder.mkdir()
+    (folder / "METADATA").write_text(f"Name: {name}\nVersion: 1\n")
+    (folder / "RECORD").write_text(f"{name}.pth,,\n")
+    (folder / "WHEEL").write_text(f"Tag: {tag}\n")
+
+
+def test_the_installed_project_is_no_missing_package(here: Machine) -> None:
+    shop = project(here, "import mill\n", {"mill.py": "", "requirements.txt": "celery\n"})
+    installed(shop, "mill")
+    assert needs(here, shop) == []
+
+
+@pytest.mark.parametrize(
+    ("name", "tag", "added", "is_asked"),
+    [
+        ("psycopg2_binary", "linux", {*COMPILER, "libpq-dev", "libpq5"}, False),
+        ("icu", "linux", COMPILER, True),
+        ("icu", "manylinux_2_28", set(), False),
+        ("unlisted", "linux", set(), False),
+    ],
+)
+def test_a_package_that_was_compiled_gets_a_compiler(here: Machine, capsys, name, tag, added, is_asked):
+    image = "FROM python:3.12\nRUN apt-get install -y libicu-dev\nCMD celery -A tasks worker\n"
+    shop = project(here, files={"requirements.txt": "celery\nicu\npsycopg2-binary\n", "Dockerfile": image})
+    installed(shop, name, f"cp312-cp312-{tag}_x86_64")
+    needs(here, shop)
+    assert set(yaml.safe_load((shop / SETTINGS).read_text()).get("stack_app_packages", ())) == added
+    assert ("Your image has libicu-dev" in screen(capsys)) == is_asked
+
+
+@pytest.mark.parametrize("is_set", [True, False])
+def test_an_address_that_the_shell_has_is_in_use(here: Machine, is_set: bool) -> None:
+    if is_set:
+        here.monkeypatch.setenv("MESSAGE_BROKER", "amqp://localhost")
+    shop = project(here, 'os.getenv("MESSAGE_BROKER")\n')
+    needs(here, shop)
+    given = yaml.safe_load((shop / SETTINGS).read_text()).get("stack_app_environment", {})
+    assert ("MESSAGE_BROKER" in given) == is_set
+
+
+def test_a_port_of_redis_in_the_shell_is_no_fixed_address(here: Machine) -> None:
+    here.monkeypatch.setenv("AMQP_PORT", "6379")
+    code = 'import socket\nsocket.create_connection(("localhost", int(os.environ["AMQP_PORT"])))\n'
+    shop = project(here, code)
+    assert needs(here, shop) == []
+    assert "redis_url" in yaml.safe_load((shop / SETTINGS).read_text())["stack_app_environment"]["AMQP_PORT"]
+
+
+@pytest.mark.parametrize("venv", [True, False])
+def test_only_the_import_shows_an_own_reader_of_dotenv(here: Machine, capsys, venv: bool) -> None:
+    code = 'for a in open(".env"): os.environ.setdefault(*a.split("="))\nos.getenv("RELAY", "far")\n'
+    needs(here, project(here, code, {".env": "RELAY=near"}, venv=venv))
+    assert ("values for RELAY" in screen(capsys)) != venv
